@@ -15,14 +15,19 @@ let package = Package(
         .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
         .systemLibrary(name: "CArchive", pkgConfig: "libarchive", providers: [.apt(["libarchive-dev"])]),
         .systemLibrary(name: "CISAL", pkgConfig: "libisal", providers: [.apt(["libisal-dev"])]),
+        .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
         .systemLibrary(name: "CAvahi", providers: [.apt(["libavahi-client-dev"])]),
+        .systemLibrary(
+            name: "CMicroHTTPD", pkgConfig: "libmicrohttpd", providers: [.apt(["libmicrohttpd-dev"])]),
         .systemLibrary(name: "CNATS", providers: [.apt(["libnats-dev"])]),
         .target(name: "CTOML"),
         .target(name: "CFuse", linkerSettings: [.linkedLibrary("fuse3")]),
         .target(name: "CSystem"),
+        // In debug builds, too: tests hash and prove as much as users do.
+        .target(name: "CKernels", cSettings: [.unsafeFlags(["-O2"])]),
 
         // What the core may lean on: cryptography, compression, erasure coding, and the operating system's plain facts.
-        .target(name: "QuloudCrypto", dependencies: ["CSodium", "CCrypto"]),
+        .target(name: "QuloudCrypto", dependencies: ["CSodium", "CCrypto", "CKernels"]),
         .target(name: "QuloudZstd", dependencies: ["CZstd"]),
         .target(name: "QuloudErasure", dependencies: ["CISAL"]),
         .target(name: "QuloudSystem", dependencies: ["CSystem"]),
@@ -38,8 +43,11 @@ let package = Package(
         // Finds invitations on the local network.
         .target(name: "QuloudDiscovery", dependencies: ["CAvahi"]),
 
+        // Sends messages to web servers.
+        .target(name: "QuloudHTTP", dependencies: ["QuloudSystem", "CCurl"]),
+
         // What commands show snapshots through.
-        .target(name: "QuloudArchive", dependencies: ["QuloudSystem", "CArchive"]),
+        .target(name: "QuloudArchive", dependencies: ["QuloudServices", "QuloudCore", "QuloudSystem", "CArchive"]),
         .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"]),
 
         // The application: what owners' and holders' nodes do, over ports; and what people read of it.
@@ -48,12 +56,20 @@ let package = Package(
             name: "QuloudPresentation",
             dependencies: ["QuloudServices", "QuloudCore", "QuloudSystem", "CQREncode"]),
 
+        // The node in a browser. Its style and script are files, and end up in the program.
+        .target(
+            name: "QuloudPage",
+            dependencies: [
+                "QuloudPresentation", "QuloudServices", "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudSystem",
+                "CMicroHTTPD",
+            ], resources: [.embedInCode("Assets/page.css"), .embedInCode("Assets/page.js")]),
+
         // Composition root, and the commands.
         .target(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudServices", "QuloudCore", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery",
-                "QuloudSystem", "CTOML",
+                "QuloudHTTP", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem", "CTOML",
             ]),
         .executableTarget(
             name: "quloud",
@@ -97,6 +113,7 @@ let package = Package(
         .testTarget(name: "QuloudDiscoveryTests", dependencies: ["QuloudDiscovery", "QuloudSystem", "QuloudTestKit"]),
         .testTarget(name: "QuloudServicesTests", dependencies: ["QuloudServices", "QuloudTestKit"]),
         .testTarget(name: "QuloudPresentationTests", dependencies: ["QuloudPresentation", "QuloudServices"]),
+        .testTarget(name: "QuloudPageTests", dependencies: ["QuloudPage", "QuloudTestKit"]),
         .testTarget(
             name: "QuloudDaemonTests",
             dependencies: ["QuloudDaemon", "QuloudServices", "QuloudSystem", "QuloudTestKit"]),
@@ -110,7 +127,9 @@ let package = Package(
             name: "CrashPointTests", dependencies: ["QuloudDaemon", "QuloudFiles", "QuloudSQLite", "QuloudTestKit"]),
         .testTarget(
             name: "EndToEndTests",
-            dependencies: ["quloud", "QuloudServices", "QuloudNATS", "QuloudCore", "QuloudCrypto", "QuloudTestKit"]),
+            dependencies: [
+                "quloud", "QuloudServices", "QuloudNATS", "QuloudSQLite", "QuloudCore", "QuloudCrypto", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "SimulationTests",
             dependencies: ["quloud-simulate", "QuloudSimulation", "QuloudSystem", "QuloudTestKit"]),
@@ -124,7 +143,7 @@ if Context.environment["QULOUD_FUZZ"] != nil {
     package.targets.append(.executableTarget(name: "quloud-fuzz", dependencies: ["QuloudForeignBytes"]))
 }
 
-let writtenInC: Set = ["CTOML", "CSystem", "CFaultDisk"]
+let writtenInC: Set = ["CTOML", "CSystem", "CKernels", "CFaultDisk"]
 
 for target in package.targets where [.regular, .executable, .test].contains(target.type) {
     guard !writtenInC.contains(target.name) else { continue }
@@ -137,5 +156,10 @@ for target in package.targets where [.regular, .executable, .test].contains(targ
     // looks at what it would do.
     if Context.environment["QULOUD_LOST_STORES"] == nil {
         target.swiftSettings?.append(.unsafeFlags(["-Xllvm", "-dse-memoryssa-otherbb-cost=1000000"]))
+    }
+    // What is tested is optimized in a release build. Optimizing the tests themselves takes longer than all of them run; but for those that
+    // look at what the compiler makes of them.
+    if target.type == .test, target.name != "CompilerTests" {
+        target.swiftSettings?.append(.unsafeFlags(["-Onone"], .when(configuration: .release)))
     }
 }

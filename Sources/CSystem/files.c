@@ -21,7 +21,7 @@ _Static_assert(quloud_path_only == O_PATH, "O_PATH");
 static const int reading = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
 
 int quloud_open_unnamed(int directory, unsigned int mode) {
-    return openat(directory, ".", O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
+    return openat(directory, ".", O_TMPFILE | O_RDWR | O_CLOEXEC, mode);
 }
 
 int quloud_open_reading(int directory, const char *name, int flags) {
@@ -104,9 +104,12 @@ int quloud_set_file_xattr(int file, const char *name, const void *value, size_t 
 
 void quloud_keep_freed_memory(void) {
     mallopt(M_ARENA_MAX, 1);
-    mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    // Larger than what files are read into. What is larger still is rare, and would leave holes that nothing fills.
+    mallopt(M_MMAP_THRESHOLD, 4 << 20);
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
 }
+
+void quloud_give_back_freed_memory(void) { malloc_trim(0); }
 
 long quloud_list_file_xattrs(int file, char *list, size_t size) { return flistxattr(file, list, size); }
 

@@ -12,18 +12,19 @@
 #include <unistd.h>
 
 // Only async-signal-safe calls: the parent has other threads.
-static _Noreturn void become(const char *path, char *const argv[], char *const envp[], int output_fd, int report_fd,
-                             pid_t parent) {
+static _Noreturn void become(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd,
+                             int report_fd, pid_t parent) {
     struct sigaction normal = {.sa_handler = SIG_DFL};
     for (int number = 1; number < NSIG; number++) sigaction(number, &normal, NULL);
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     setpgid(0, 0);
+    quloud_leave_rights_of_root();
     // The parent may have died before this took effect: then nobody would ever send the signal.
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0) goto failed;
     if (getppid() != parent) _exit(127);
-    int input = open("/dev/null", O_RDONLY);
+    int input = input_fd >= 0 ? input_fd : open("/dev/null", O_RDONLY);
     if (input < 0 || dup2(input, 0) < 0 || dup2(output_fd, 1) < 0 || dup2(output_fd, 2) < 0) goto failed;
     // Everything else closes at exec; the report descriptor too, which tells the parent that exec worked.
     if (syscall(SYS_close_range, 3U, ~0U, 4U /* CLOSE_RANGE_CLOEXEC */) != 0) {
@@ -37,7 +38,7 @@ failed:;
     _exit(127);
 }
 
-int quloud_spawn(const char *path, char *const argv[], char *const envp[], int output_fd) {
+int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd) {
     int report[2];
     if (pipe2(report, O_CLOEXEC) != 0) return -errno;
     // No handler of ours may run in the child before it has reset them.
@@ -46,7 +47,7 @@ int quloud_spawn(const char *path, char *const argv[], char *const envp[], int o
     pthread_sigmask(SIG_SETMASK, &all, &before);
     pid_t parent = getpid();
     pid_t child = fork();
-    if (child == 0) become(path, argv, envp, output_fd, report[1], parent);
+    if (child == 0) become(path, argv, envp, input_fd, output_fd, report[1], parent);
     int failure = child < 0 ? errno : 0;
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     close(report[1]);

@@ -3,7 +3,8 @@ import QuloudSystem
 
 import var Glibc.ENOMEM
 
-/// A tar archive as it is written, in the pax format, which knows long names and large files.
+/// A tar archive as it is written, in the pax format, which knows long names and large files. Whoever writes it takes the bytes away from time
+/// to time.
 package final class TarStream {
     /// What to write of an entry; its content follows in `write`.
     package struct Entry {
@@ -30,17 +31,35 @@ package final class TarStream {
         }
     }
 
-    private let archive: OpaquePointer
+    private final class Output { var bytes: [UInt8] = [] }
 
-    /// - Parameter descriptor: where it goes; stays the caller's to close.
-    package init(to descriptor: Int32) throws(Errno) {
+    private let archive: OpaquePointer
+    private let output = Output()
+
+    package init() throws(Errno) {
         guard let archive = archive_write_new() else { throw Errno(ENOMEM, "make an archive") }
         self.archive = archive
         archive_write_set_format_pax_restricted(archive)
-        try check(archive_write_open_fd(archive, descriptor))
+        // `output` lives as long as the archive, which is freed in `deinit`.
+        let context = Unmanaged.passUnretained(output).toOpaque()
+        try check(
+            archive_write_open(
+                archive, context, nil,
+                { _, context, bytes, count in
+                    guard let context else { return -1 }
+                    let output = Unmanaged<Output>.fromOpaque(context).takeUnretainedValue()
+                    output.bytes.append(contentsOf: UnsafeRawBufferPointer(start: bytes, count: count))
+                    return count
+                }, nil))
     }
 
-    deinit { archive_write_free(archive) }
+    deinit { withExtendedLifetime(output) { _ = archive_write_free(archive) } }
+
+    /// What was written since the last call.
+    package func take() -> [UInt8] {
+        defer { output.bytes = [] }
+        return output.bytes
+    }
 
     package func begin(_ entry: Entry) throws(Errno) {
         guard let raw = archive_entry_new() else { throw Errno(ENOMEM, "make an entry of an archive") }

@@ -20,6 +20,14 @@ package enum Limits {
     /// Earlier heads that a holder tells of at once, and for how long it remembers one of each day.
     package static let earlierHeadsMax = 64
     package static let earlierHeadsFor: Duration = .seconds(60 * 86_400)
+    /// A signed checkpoint, with the signature of a witness.
+    package static let checkpointSizeMax = 1024
+    /// Logs that a witness follows for one member: its own, also after it took new words, and little more.
+    package static let logsPerMemberMax = 8
+    /// Vaults of one member whose keys a node has a part of.
+    package static let deedsPerMemberMax = 16
+    /// Pairs of checkpoints that an owner keeps because they do not fit together. Whoever has its key could make any number.
+    package static let evidenceMax = 256
     /// A request is good for this long at most; holders remember nonces as long.
     package static let requestValidity: Duration = .seconds(300)
     /// Clocks may differ by this much.

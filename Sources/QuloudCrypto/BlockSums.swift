@@ -1,4 +1,4 @@
-import CCrypto
+import CKernels
 
 /// Sums over blocks of bytes modulo p = 2^61 − 1, seven bytes at a time: the arithmetic of proofs of storage for which the owner needs no data
 /// (Shacham and Waters, "Compact Proofs of Retrievability", eprint.iacr.org/2008/073).

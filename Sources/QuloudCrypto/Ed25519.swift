@@ -31,6 +31,8 @@ package enum Ed25519 {
             try KeyPair(seed: SecretBytes(random: 32))
         }
 
+        func withSecretKey(_ body: (UnsafeRawBufferPointer) -> Void) { secretKey.withUnsafeBytes(body) }
+
         /// The signature of a message, 64 bytes.
         package func sign(_ message: some ByteView) -> [UInt8] {
             [UInt8](unsafeUninitializedCapacity: signatureCount) { signature, initialised in

@@ -1,27 +1,32 @@
-/// A 32-byte secret as 24 English words with a checksum (BIP-39: 256 bits and the first 8 bits of their SHA-256, in
-/// groups of 11 bits). The words are ordinary strings, so keep them no longer than needed.
+/// A secret as English words with a checksum (BIP-39): 32 bytes and the first 8 bits of their SHA-256 are 24 words of 11 bits, 16 bytes and
+/// the first 4 bits are 12. The words are ordinary strings, so keep them no longer than needed.
 package enum RecoveryWords {
-    /// How many words there are.
+    /// How many words an owner's secret has.
     package static let count = 24
+    /// The same for 16 bytes.
+    package static let shortCount = 12
 
-    /// The words of a secret of 32 bytes.
+    /// The words of a secret of 32 bytes, or of 16.
     /// - Throws: `malformedKey` for any other length.
     package static func encode(_ secret: SecretBytes) throws(CryptoError) -> [String] {
-        guard secret.count == 32 else { throw .malformedKey }
-        let checked = SecretBytes(count: 33) { out in
+        guard [16, 32].contains(secret.count) else { throw .malformedKey }
+        let checked = SecretBytes(count: secret.count + 1) { out in
             secret.withUnsafeBytes { raw in
                 out.copyMemory(from: raw)
-                out[32] = SHA256.hash(raw).bytes[0]
+                out[raw.count] = checksum(raw)
             }
         }
-        return checked.withUnsafeBytes { raw in
-            (0..<count).map { word in
-                let index = (word * 11..<(word + 1) * 11).reduce(0) { number, bit in
-                    number << 1 | Int(raw[bit / 8] >> UInt8(7 - bit % 8) & 1)
-                }
-                return WordList.words[index]
-            }
-        }
+        return checked.withUnsafeBytes { WordBits.words($0, count: secret.count * 3 / 4) }
+    }
+
+    /// In the highest bits, one for each four bytes.
+    private static func checksum(_ secret: UnsafeRawBufferPointer) -> UInt8 {
+        SHA256.hash(secret).bytes[0] & ~(UInt8.max >> (secret.count / 4))
+    }
+
+    /// The first bits of a hash as words, for people to compare.
+    package static func naming(_ hash: UnsafeRawBufferPointer, count: Int) -> [String] {
+        WordBits.words(hash, count: min(count, hash.count * 8 / 11))
     }
 
     /// So many words of the list, drawn at random: 11 bits each.
@@ -38,22 +43,20 @@ package enum RecoveryWords {
         return nil
     }
 
-    /// The secret of 24 words. Letter case does not matter.
-    package static func decode(_ words: [String]) throws(RecoveryWordsError) -> SecretBytes {
-        guard words.count == count else { throw .wrongCount(words.count) }
+    /// The secret of 24 words, or of as many as `count` says, 12. Letter case does not matter.
+    package static func decode(
+        _ words: [String], count: Int = RecoveryWords.count
+    ) throws(RecoveryWordsError) -> SecretBytes {
+        guard words.count == count else { throw .wrongCount(words.count, expected: count) }
         if let (position, nearest) = unknown(in: words) { throw .unknownWord(position: position, nearest: nearest) }
-        let indices = words.compactMap { WordList.index(of: $0.lowercased()) }
-        let checked = SecretBytes(count: 33) { out in
-            for bit in 0..<33 * 8 where indices[bit / 11] >> (10 - bit % 11) & 1 == 1 {
-                out[bit / 8] |= 1 << UInt8(7 - bit % 8)
-            }
-        }
+        let size = count * 4 / 3
+        let checked = SecretBytes(count: size + 1) { WordBits.set($0, to: words) }
         let matches = checked.withUnsafeBytes { raw in
-            SHA256.hash(UnsafeRawBufferPointer(rebasing: raw.prefix(32))).bytes[0] == raw[32]
+            checksum(UnsafeRawBufferPointer(rebasing: raw.prefix(size))) == raw[size]
         }
         guard matches else { throw .wrongChecksum }
-        return SecretBytes(count: 32) { out in
-            checked.withUnsafeBytes { out.copyMemory(from: UnsafeRawBufferPointer(rebasing: $0.prefix(32))) }
+        return SecretBytes(count: size) { out in
+            checked.withUnsafeBytes { out.copyMemory(from: UnsafeRawBufferPointer(rebasing: $0.prefix(size))) }
         }
     }
 }

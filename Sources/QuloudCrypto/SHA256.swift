@@ -1,4 +1,5 @@
 import CCrypto
+import CKernels
 
 /// SHA-256 by libcrypto, which uses the processor's SHA instructions.
 package enum SHA256 {
@@ -13,6 +14,31 @@ package enum SHA256 {
     /// The digest of an array.
     package static func hash(_ bytes: [UInt8]) -> Bytes32 {
         bytes.withRawBytes { hash($0) }
+    }
+
+    /// SHA-256 of the hashes of sixteen parts, 64 · ⌊count / 1024⌋ bytes each, and of the bytes behind them: for what is long, because a
+    /// processor works out several hashes in the time of one.
+    package static func tree(_ bytes: UnsafeRawBufferPointer) -> Bytes32 { tree(bytes, by: ways) }
+
+    /// The same, of an array.
+    package static func tree(_ bytes: [UInt8]) -> Bytes32 { bytes.withRawBytes { tree($0) } }
+
+    static let ways = 0..<Int32(quloud_sha256_ways)
+
+    /// By the first of these ways that the processor has the instructions for; else by libcrypto, one part after the other.
+    static func tree(_ bytes: UnsafeRawBufferPointer, by ways: Range<Int32>) -> Bytes32 {
+        let parts = Int(quloud_parts)
+        let size = bytes.count / (64 * parts) * 64
+        var digests = [UInt8](repeating: 0, count: 32 * parts)
+        if !ways.contains(where: { quloud_sha256_parts($0, bytes.bytes, size, &digests) == 1 }) {
+            digests = (0..<parts).flatMap {
+                hash(UnsafeRawBufferPointer(rebasing: bytes[$0 * size..<($0 + 1) * size])).bytes
+            }
+        }
+        var root = SHA256Hasher()
+        root.update(digests)
+        root.update(UnsafeRawBufferPointer(rebasing: bytes[(parts * size)...]))
+        return root.finalize()
     }
 
     /// The digest of all parts, one after the other, with nothing in between.

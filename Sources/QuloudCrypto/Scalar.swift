@@ -23,6 +23,9 @@ package struct Scalar: Sendable {
         secret = SecretBytes(copying: bytes)
     }
 
+    /// A small number, which is no secret.
+    init(_ number: UInt8) { secret = SecretBytes(count: 32) { $0[0] = number } }
+
     /// A fresh random scalar, not zero.
     package static func random() -> Scalar {
         Scalar(SecretBytes(count: 32) { crypto_core_ristretto255_scalar_random($0.bytes) })
@@ -51,6 +54,16 @@ package struct Scalar: Sendable {
     /// The difference modulo L.
     package func subtracting(_ other: Scalar) -> Scalar {
         combined(with: other) { crypto_core_ristretto255_scalar_sub($0, $1, $2) }
+    }
+
+    var negated: Scalar { Scalar(0).subtracting(self) }
+
+    /// What it is multiplied by to give 1; zero for zero.
+    var inverted: Scalar {
+        Scalar(
+            SecretBytes(count: 32) { out in
+                _ = secret.withUnsafeBytes { crypto_core_ristretto255_scalar_invert(out.bytes, $0.bytes) }
+            })
     }
 
     /// The product modulo L.

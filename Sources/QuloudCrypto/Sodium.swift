@@ -1,3 +1,4 @@
+import CCrypto
 import CSodium
 
 /// Starting libsodium. Everything in this target starts it by itself on first use; the daemon calls `start` early so
@@ -9,6 +10,14 @@ package enum Sodium {
     /// Initialises libsodium; safe to call from any thread and any number of times.
     package static func start() throws(CryptoError) {
         guard isReady else { throw .initialisationFailed }
+    }
+
+    /// The libraries that keep the secrets, as they call their versions.
+    package static var versions: [(library: String, version: String)] {
+        [
+            ("libsodium", String(cString: sodium_version_string())),
+            ("openssl", String(cString: OpenSSL_version(OPENSSL_VERSION_STRING))),
+        ]
     }
 
     /// For calls that cannot throw. Depends on nothing but the system's random source, never on input.

@@ -7,7 +7,7 @@ extension ForeignParser {
         receipt, receiptEnvelope, proofResponse, sumsResponse, stockResponse, standingResponse, outcome, headHeld,
         announcement,
         presence,
-        catalogHead,
+        catalogHead, witnessResponse, signedNote, checkpoint,
     ]
 
     private static let receipt = ForeignParser("receipt") {
@@ -177,7 +177,7 @@ extension ForeignParser {
     }
 
     /// With the node's id behind the prefix, and its signature at the end.
-    private static func signed(_ bytes: [UInt8], domain: String) throws -> [UInt8] {
+    static func signed(_ bytes: [UInt8], domain: String) throws -> [UInt8] {
         let node = try ForeignKeys.all().node
         guard let body = bytes.putting(node.id.value.bytes, at: MessageKind.prefixCount) else {
             throw MessageError.malformed

@@ -19,6 +19,7 @@ extension ForeignParser {
             AuditRequest(sample: 7, node: "ab", chunk: "cd"), HealRequest(), StatusRequest(),
             ForgetRequest(snapshots: ["ab", "latest"]), PruneRequest(isDry: true), UndeleteRequest(snapshot: "cd"),
             VaultsRequest(), RotateRequest(vault: "photos", reseals: true),
+            CustodyLogRequest(about: "photos", limit: 5), VerifyCustodyRequest(chain: "photos", hashes: ["ab"]),
         ]
         return try requests.map { Array(try JSONEncoder().encode(OperationEnvelope($0))) }
     } parse: { bytes in

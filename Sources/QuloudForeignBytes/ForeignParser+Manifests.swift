@@ -3,7 +3,9 @@ import QuloudCrypto
 
 extension ForeignParser {
     /// What an owner reads back of its own: records, roots, the list of snapshots, what a head points to.
-    static let manifests = [manifestRecord, manifestStream, manifestRoot, snapshotList, headContent, fileContent]
+    static let manifests = [
+        manifestRecord, manifestStream, manifestRoot, snapshotList, headContent, fileContent, custodyEntry, custodyLog,
+    ]
 
     private static let refs = [ForeignKeys.chunk, ForeignKeys.otherChunk].map {
         ChunkRef(id: $0, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000)
@@ -57,7 +59,12 @@ extension ForeignParser {
     }
 
     private static let manifestRoot = ForeignParser("manifest-root") {
-        [ManifestRoot(parts: []).encoded, ManifestRoot(parts: [refs, refs]).encoded]
+        guard let path = TreePath(Array("a/b".utf8)) else { return [] }
+        let database = SavedDatabase(path: path, size: 4096, digest: ForeignKeys.requestHash)
+        return [
+            ManifestRoot(parts: []).encoded,
+            ManifestRoot(parts: [refs, refs], databases: [database, database]).encoded,
+        ]
     } parse: { bytes in
         .canonical(try ManifestRoot(encoded: bytes).encoded, bytes)
     }
@@ -90,5 +97,30 @@ extension ForeignParser {
         [[], FileContent.encode(segments)]
     } parse: { bytes in
         .canonical(FileContent.encode(try FileContent.decode(bytes)), bytes)
+    }
+
+    private static let custodyEntry = ForeignParser("custody-entry") {
+        let member = MemberRecord(node: NodeID(ForeignKeys.requestHash), name: "garden", roles: [.own])
+        let batch = LogBatch(
+            name: "ssh", number: 1, events: 1...9, times: ForeignKeys.now...ForeignKeys.now,
+            root: ForeignKeys.requestHash, chunks: refs)
+        let pointer = Pointer(name: "photos", content: ForeignKeys.requestHash, digest: ForeignKeys.requestHash)
+        let facts: [CustodyFact] = [.memberAdmitted(member), .logBatch(batch), .pointerMoved(pointer)]
+        return facts.map { CustodyEntry($0, at: ForeignKeys.now).encoded }
+    } parse: { bytes in
+        .canonical(try CustodyEntry(encoded: bytes).encoded, bytes)
+    }
+
+    private static let custodyLog = ForeignParser("custody-log") {
+        var log = CustodyLog()
+        var logs = [log.encoded]
+        for number in 0..<5 as Range<UInt64> {
+            let entry = CustodyEntry(.logTrimmed(name: "ssh", before: number), at: ForeignKeys.now)
+            _ = log.append(CustodyLeaf(index: number, entry))
+            logs.append(log.encoded)
+        }
+        return logs
+    } parse: { bytes in
+        .canonical(try CustodyLog(encoded: bytes).encoded, bytes)
     }
 }

@@ -4,9 +4,9 @@ import QuloudCrypto
 extension ForeignParser {
     /// What a holder hears.
     static let requests =
-        [storeRequest, proofRequest, stockRequest]
-        + [.retrieveRequest, .locateRequest, .renewRequest, .releaseRequest, .storeCommit, .headPut].map(
-            ownershipRequest)
+        [storeRequest, proofRequest, stockRequest, witnessRequest]
+        + [.retrieveRequest, .locateRequest, .renewRequest, .releaseRequest, .discardRequest, .storeCommit, .headPut]
+        .map(ownershipRequest)
         + [.announceRequest, .headGet, .presenceRequest].map(openRequest)
 
     /// The input is a request without its proof; it gets the owner's point, and a proof.
@@ -47,6 +47,7 @@ extension ForeignParser {
                 case .locateRequest: .locate(answerTo: MailboxID(keys.mailbox.publicKey))
                 case .renewRequest: .renew(lease: .seconds(5000), guardFor: .seconds(3000))
                 case .releaseRequest: .release
+                case .discardRequest: .discard
                 case .storeCommit:
                     .commit(
                         winners: [keys.node.id, NodeID(Bytes32())], of: MailboxID(keys.mailbox.publicKey))

@@ -7,7 +7,7 @@ import QuloudSystem
 extension ForeignParser {
     /// What people write: configuration, words, keys, addresses, sizes.
     static let texts = [
-        configuration, recoveryWords, keyFile, lockedKeyFile, brokerAddress, listenAddress, byteSize, duration,
+        configuration, recoveryWords, keyPart, keyFile, lockedKeyFile, brokerAddress, listenAddress, byteSize, duration,
         treePath,
         excludePattern, hex, deliverySubject, serverVersion,
     ]
@@ -31,7 +31,7 @@ extension ForeignParser {
         ]
     } parse: { bytes in
         let file = ConfigurationFile(name: "node.toml", directory: "/etc", bytes: bytes)
-        let paths = ConfigurationPaths(home: "/home/a", workingDirectory: "/", isRoot: false)
+        let paths = ConfigurationPaths(home: "/home/a", workingDirectory: "/", isOfMachine: false)
         do throws(ConfigurationError) {
             _ = try Configuration.resolve(file: file, paths: paths)
             return .taken
@@ -48,6 +48,14 @@ extension ForeignParser {
         let words = TypedWords.parse(String(decoding: bytes, as: UTF8.self))
         let secret = try RecoveryWords.decode(words)
         return .promise(try RecoveryWords.encode(secret) == words, "other words for the same secret")
+    }
+
+    private static let keyPart = ForeignParser("key-part") {
+        let root = SecretBytes(copying: [UInt8](0..<32))
+        return try KeyPart.split(root, needed: 2, total: 3).map { Array($0.words.joined(separator: " ").utf8) }
+    } parse: { bytes in
+        let words = TypedWords.parse(String(decoding: bytes, as: UTF8.self))
+        return .promise(try KeyPart(words: words).words == words, "other words for the same part")
     }
 
     private static let keyFile = ForeignParser("key-file") {

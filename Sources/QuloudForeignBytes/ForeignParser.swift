@@ -27,7 +27,7 @@ package struct ForeignParser: Sendable {
     }
 
     /// Every parser of the project that sees foreign bytes.
-    package static let all = requests + answers + chunks + manifests + control + texts + guests
+    package static let all = requests + answers + chunks + manifests + control + texts + guests + logs + shares + trusts
 }
 
 extension ForeignParser.Verdict {

@@ -13,6 +13,9 @@ package final class Database {
     /// Its pages contradict each other: nothing more is written into it, not even from its own log.
     private var isDamaged = false
 
+    /// Of SQLite.
+    package static var libraryVersion: String { String(cString: sqlite3_libversion()) }
+
     /// Takes over an open handle.
     init(handle: OpaquePointer, path: String) {
         self.handle = handle

@@ -64,17 +64,16 @@ package final class Haul: Sendable {
 
     /// On the thread that called `Simulation.prepare`.
     package func run() -> Outcome {
-        JobHook.current.withLock { $0 = scheduler }
-        defer { JobHook.current.withLock { $0 = nil } }
-        let ending = scheduler.run { [self] in await work() }
-        let time = scheduler.uptime
-        fabric.close()
-        _ = scheduler.drain(steps: 500_000)
+        let time = Mutex(Duration.zero)
+        let problem = scheduler.play(over: fabric) { [self] in
+            await work()
+            time.withLock { $0 = scheduler.uptime }
+        }
         let (arrived, interruptions) = state.withLock { ($0.arrived.count, $0.interruptions) }
         return Outcome(
             arrived: arrived, chunks: chunks, interruptions: interruptions, payload: chunks * Self.size,
-            sent: lines[0].carried.up, fetched: lines[1].carried.down, time: time,
-            least: .milliseconds(Int64(Double(chunks * Self.size) * 1000 / lines[0].speed)), hasEnded: ending == .done)
+            sent: lines[0].carried.up, fetched: lines[1].carried.down, time: time.withLock { $0 },
+            least: .milliseconds(Int64(Double(chunks * Self.size) * 1000 / lines[0].speed)), hasEnded: problem == nil)
     }
 
     private func work() async {

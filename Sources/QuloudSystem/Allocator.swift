@@ -7,4 +7,9 @@ package enum Allocator {
     package static func reusesFreedMemory() {
         quloud_keep_freed_memory()
     }
+
+    /// Gives back what was kept, when a piece of work is over: a node rests most of the time.
+    package static func givesBackFreedMemory() {
+        quloud_give_back_freed_memory()
+    }
 }

@@ -3,39 +3,71 @@ import Glibc
 
 /// Runs a short program to its end and returns what it printed.
 package enum CapturedRun {
+    /// For programs that print little.
     /// - Parameter outputMax: bytes of output that are kept; the rest is cut off.
     /// - Returns: how it ended, and the beginning of its standard output and error together.
     package static func run(
         _ program: String, _ arguments: [String], outputMax: Int = 16 * 1024
     ) async throws(ChildProcess.SpawnError) -> (exit: ChildProcess.Exit, output: String) {
-        let (exit, output, _) = try await run(program, arguments, environment: [], timeout: nil, outputMax)
-        return (exit, output)
-    }
-
-    /// Ends it, and what it started, when its time is over or the task is cancelled.
-    ///
-    /// - Returns: how it ended, and the last of its standard output and error together.
-    package static func run(
-        _ program: String, _ arguments: [String], environment: [String], timeout: Duration
-    ) async throws(ChildProcess.SpawnError) -> (exit: ChildProcess.Exit, output: String, isTimedOut: Bool) {
-        try await run(program, arguments, environment: environment, timeout: timeout, -4096)
-    }
-
-    private static func run(
-        _ program: String, _ arguments: [String], environment: [String], timeout: Duration?, _ outputMax: Int
-    ) async throws(ChildProcess.SpawnError) -> (exit: ChildProcess.Exit, output: String, isTimedOut: Bool) {
         // A file in memory cannot fill up and block the child, unlike a pipe.
         let descriptor = quloud_memory_file()
         guard descriptor >= 0 else { throw ChildProcess.SpawnError(program: program, code: -descriptor) }
         defer { close(descriptor) }
-        let child = try await ChildProcess.spawn(program, arguments, environment: environment, output: descriptor)
-        let isTimedOut = await Self.wait(for: child, timeout)
+        let child = try await ChildProcess.spawn(program, arguments, output: descriptor)
+        _ = await wait(for: child, nil)
         let exit = await child.wait()
-        // Below zero: the last bytes instead of the first.
-        let start = outputMax < 0 ? max(0, lseek(descriptor, 0, SEEK_END) + off_t(outputMax)) : 0
-        var bytes = [UInt8](repeating: 0, count: abs(outputMax))
-        let count = pread(descriptor, &bytes, bytes.count, start)
-        return (exit, String(decoding: bytes[..<max(0, count)], as: UTF8.self), isTimedOut)
+        var bytes = [UInt8](repeating: 0, count: outputMax)
+        let count = pread(descriptor, &bytes, bytes.count, 0)
+        return (exit, String(decoding: bytes[..<max(0, count)], as: UTF8.self))
+    }
+
+    /// For commands of others. Ends it, and what it started, when its time is over or the task is cancelled.
+    ///
+    /// - Parameter input: what it reads.
+    /// - Returns: how it ended, and the last of its standard output and error together.
+    package static func run(
+        _ program: String, _ arguments: [String], environment: [String], input: [UInt8] = [], timeout: Duration
+    ) async throws(ChildProcess.SpawnError) -> (exit: ChildProcess.Exit, output: String, isTimedOut: Bool) {
+        let tail: OutputTail
+        do { tail = try OutputTail(sizeMax: 4096) } catch {
+            throw ChildProcess.SpawnError(program: program, code: error.code)
+        }
+        let source = try input.isEmpty ? nil : file(of: input, for: program)
+        let child = try await ChildProcess.spawn(
+            program, arguments, environment: environment, input: source?.number, output: tail.output.number)
+        withExtendedLifetime(source) {}
+        tail.start()
+        let isTimedOut = await wait(for: child, timeout)
+        let exit = await child.wait()
+        return (exit, String(decoding: await tail.finish(), as: UTF8.self), isTimedOut)
+    }
+
+    /// For commands that talk to the user: their output goes where this program's own goes. The command is in a network of its own, in which nobody
+    /// else is.
+    package static func withoutNetwork(
+        _ command: String, input: [UInt8]
+    ) async throws(ChildProcess.SpawnError) -> ChildProcess.Exit {
+        let program = "/usr/bin/unshare"
+        let source = try file(of: input, for: program)
+        let child = try await ChildProcess.spawn(
+            program, ["--user", "--map-current-user", "--net", "--", "/bin/sh", "-c", command],
+            environment: Environment.all().map { "\($0.key)=\($0.value)" }, input: source.number,
+            output: STDOUT_FILENO)
+        withExtendedLifetime(source) {}
+        return await withTaskCancellationHandler {
+            await child.wait()
+        } onCancel: {
+            child.end()
+        }
+    }
+
+    private static func file(of input: [UInt8], for program: String) throws(ChildProcess.SpawnError) -> FileDescriptor {
+        let number = quloud_memory_file()
+        guard number >= 0 else { throw ChildProcess.SpawnError(program: program, code: -number) }
+        let file = FileDescriptor(number)
+        // At its start, and without moving from there: the child begins to read where the descriptor is.
+        do { try file.write(input) } catch { throw ChildProcess.SpawnError(program: program, code: error.code) }
+        return file
     }
 
     /// Returns true when it had to be ended since its time was over.

@@ -34,13 +34,14 @@ package final class ChildProcess: Sendable {
         self.id = id
     }
 
-    /// Starts a program; its standard output and error go to `output`, which stays the caller's to close.
+    /// Starts a program; its standard output and error go to `output`, which stays the caller's to close, as `input` does.
+    /// - Parameter input: what it reads; nil for nothing.
     package static func spawn(
-        _ program: String, _ arguments: [String], environment: [String] = [], output: Int32
+        _ program: String, _ arguments: [String], environment: [String] = [], input: Int32? = nil, output: Int32
     ) async throws(SpawnError) -> ChildProcess {
         let id = await withCheckedContinuation { continuation in
             SpawnThread.shared.run {
-                continuation.resume(returning: start(program, arguments, environment, output))
+                continuation.resume(returning: start(program, arguments, environment, input ?? -1, output))
             }
         }
         guard id > 0 else { throw SpawnError(program: program, code: -id) }
@@ -90,14 +91,14 @@ package final class ChildProcess: Sendable {
     }
 
     private static func start(
-        _ program: String, _ arguments: [String], _ environment: [String], _ output: Int32
+        _ program: String, _ arguments: [String], _ environment: [String], _ input: Int32, _ output: Int32
     ) -> pid_t {
         var argv: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) }
         var envp: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) }
         defer { for text in argv + envp { free(text) } }
         argv.append(nil)
         envp.append(nil)
-        return quloud_spawn(program, argv, envp, output)
+        return quloud_spawn(program, argv, envp, input, output)
     }
 }
 

@@ -64,6 +64,16 @@ extension FileDescriptor {
     /// Takes the lock on the whole file, which goes with it; fails with `EWOULDBLOCK` when somebody else has it open and locked.
     package func lock() throws(Errno) { try retrying("lock") { Int(flock(number, LOCK_EX | LOCK_NB)) } }
 
+    /// Whether another process has a lock of fcntl(2) on that byte.
+    package func isLockedByOthers(at offset: Int64) -> Bool {
+        defer { withExtendedLifetime(self) {} }
+        var lock = flock()
+        lock.l_type = Int16(F_WRLCK)
+        lock.l_whence = Int16(SEEK_SET)
+        (lock.l_start, lock.l_len) = (off_t(offset), 1)
+        return fcntl(number, F_GETLK, &lock) == 0 && lock.l_type != Int16(F_UNLCK)
+    }
+
     package func unlock() throws(Errno) { try retrying("unlock") { Int(flock(number, LOCK_UN)) } }
 
     /// Lets write-back begin now. A hint only.

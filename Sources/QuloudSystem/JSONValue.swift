@@ -6,6 +6,8 @@ package indirect enum JSONValue: Sendable, Equatable {
     /// Written as null when it is not finite.
     case number(Double)
     case string(String)
+    /// Text that is JSON already.
+    case text(String)
     case array([JSONValue])
     case object([Field])
 
@@ -38,6 +40,7 @@ package indirect enum JSONValue: Sendable, Equatable {
         case .integer(let number): result += String(number)
         case .number(let number): result += number.isFinite ? String(number) : "null"
         case .string(let text): Self.writeString(text, to: &result)
+        case .text(let text): result += text
         case .array(let elements):
             result += "["
             for (index, element) in elements.enumerated() {

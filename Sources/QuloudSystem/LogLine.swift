@@ -2,31 +2,37 @@ import Glibc
 
 /// One event, as text or as JSON.
 struct LogLine {
-    let level: Logger.Level
-    let message: String
-    let fields: [JSONValue.Field]
+    let entry: Logger.Entry
 
     /// The line with its line break.
     func text(_ style: Logger.Style, now: timespec? = nil) -> String {
         switch style {
         case .text(let time):
             var line = time ? Self.time(now ?? Self.now()) + " " : ""
-            line += level.rawValue.uppercased().padded(to: 7) + " " + message
-            for field in fields {
+            line += "\(entry.level.rawValue.uppercased().padded(to: 7)) \(entry.event) \(Self.plain(entry.message))"
+            for field in entry.fields {
                 line += " \(Self.word(.string(field.name)))=\(Self.word(field.value))"
             }
             return line + "\n"
         case .json:
             let head: [JSONValue.Field] = [
-                .init("time", .string(Self.time(now ?? Self.now()))), .init("level", .string(level.rawValue)),
-                .init("message", .string(message)),
+                .init("time", .string(Self.time(now ?? Self.now()))), .init("level", .string(entry.level.rawValue)),
+                .init("event", .string(entry.event)), .init("message", .string(entry.message)),
             ]
             // A name that the head uses would make the object ambiguous.
-            let rest = fields.map { field in
+            let rest = entry.fields.map { field in
                 head.contains { $0.name == field.name } ? JSONValue.Field("_" + field.name, field.value) : field
             }
             return JSONValue.object(head + rest).text + "\n"
         }
+    }
+
+    /// On one line, whatever it holds.
+    private static func plain(_ message: String) -> String {
+        guard message.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) else {
+            return message
+        }
+        return String(JSONValue.string(message).text.dropFirst().dropLast())
     }
 
     /// A value as one word; in double quotes where it is not plainly one.

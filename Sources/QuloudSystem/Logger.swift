@@ -1,6 +1,7 @@
-/// Writes one line per event to standard error. A value that is passed around; there is no global one.
+/// Writes one line per event to standard error, and hands the event on to whoever records it. A value that is passed around; there is no
+/// global one.
 ///
-/// A message is a constant; what changes from event to event is metadata. Never a secret, never content.
+/// The name of an event is a constant; what changes from one to the next is in its sentence and its fields. Never a secret, never content.
 package struct Logger: Sendable {
     /// How much an event matters.
     package enum Level: String, Sendable, CaseIterable, Comparable {
@@ -18,6 +19,16 @@ package struct Logger: Sendable {
             }
         }
 
+        /// As syslog and systemd count: less is worse.
+        var priority: Int {
+            switch self {
+            case .debug: 7
+            case .info: 6
+            case .warning: 4
+            case .error: 3
+            }
+        }
+
         package static func < (left: Level, right: Level) -> Bool { left.rank < right.rank }
     }
 
@@ -27,67 +38,49 @@ package struct Logger: Sendable {
         case json
     }
 
-    /// Names with their values, in the order in which they are written.
-    package typealias Metadata = KeyValuePairs<String, JSONValue>
+    /// What a line tells.
+    package struct Entry: Sendable, Equatable {
+        package let level: Level
+        /// The name of the event.
+        package let event: String
+        package let message: String
+        package let fields: [JSONValue.Field]
+
+        package init(_ level: Level, _ event: String, _ message: String, _ fields: [JSONValue.Field] = []) {
+            (self.level, self.event, self.message, self.fields) = (level, event, message, fields)
+        }
+    }
 
     /// The least important level that is written.
     package let level: Level
     package let style: Style
-    private let metadata: [JSONValue.Field]
+    /// Lines begin with their priority, which the journal of systemd takes off again.
+    package let showsPriority: Bool
     private let write: @Sendable (String) -> Void
+    private var record: (@Sendable (Entry) -> Void)?
 
     /// - Parameter write: Takes one whole line with its line break; standard error when omitted.
     package init(
-        level: Level, style: Style, write: @escaping @Sendable (String) -> Void = { StandardStream.error.write($0) }
+        level: Level, style: Style, showsPriority: Bool = false,
+        write: @escaping @Sendable (String) -> Void = { StandardStream.error.write($0) }
     ) {
-        self.init(level: level, style: style, metadata: [], write: write)
-    }
-
-    private init(
-        level: Level, style: Style, metadata: [JSONValue.Field], write: @escaping @Sendable (String) -> Void
-    ) {
-        self.level = level
-        self.style = style
-        self.metadata = metadata
-        self.write = write
+        (self.level, self.style, self.showsPriority, self.write) = (level, style, showsPriority, write)
     }
 
     /// A logger that writes nothing.
     package static let silent = Logger(level: .error, style: .json) { _ in }
 
-    /// A logger that adds `metadata` to each of its lines.
-    package func with(_ metadata: Metadata) -> Logger {
-        Logger(level: level, style: style, metadata: self.metadata + Self.fields(metadata), write: write)
+    /// A logger that hands every event to `record` as well, whatever its level.
+    package func recording(_ record: @escaping @Sendable (Entry) -> Void) -> Logger {
+        var logger = self
+        logger.record = record
+        return logger
     }
 
-    /// What helps to find a fault.
-    package func debug(_ message: StaticString, _ metadata: @autoclosure () -> Metadata = [:]) {
-        log(.debug, message, metadata)
-    }
-
-    /// What an operator may want to know later.
-    package func info(_ message: StaticString, _ metadata: @autoclosure () -> Metadata = [:]) {
-        log(.info, message, metadata)
-    }
-
-    /// Something is not as it should be; the node goes on.
-    package func warning(_ message: StaticString, _ metadata: @autoclosure () -> Metadata = [:]) {
-        log(.warning, message, metadata)
-    }
-
-    /// Something failed that somebody has to look at.
-    package func error(_ message: StaticString, _ metadata: @autoclosure () -> Metadata = [:]) {
-        log(.error, message, metadata)
-    }
-
-    private func log(_ level: Level, _ message: StaticString, _ metadata: () -> Metadata) {
-        guard level >= self.level else { return }
-        let fields = self.metadata + Self.fields(metadata())
-        let line = LogLine(level: level, message: message.description, fields: fields)
-        write(line.text(style))
-    }
-
-    private static func fields(_ metadata: Metadata) -> [JSONValue.Field] {
-        metadata.map { JSONValue.Field($0.key, $0.value) }
+    package func log(_ entry: Entry) {
+        record?(entry)
+        guard entry.level >= level else { return }
+        let line = LogLine(entry: entry).text(style)
+        write(showsPriority ? "<\(entry.level.priority)>\(line)" : line)
     }
 }

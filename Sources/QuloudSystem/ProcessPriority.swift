@@ -12,6 +12,10 @@ package enum ProcessPriority {
         case idle = 0x6000
     }
 
+    /// libdispatch sets the priority of its threads back, and where it may not, writes a line to the system's log for each of them. To be
+    /// called before there are other threads.
+    package static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }
+
     /// What the system does not permit stays as it is.
     package static func set(nice: Int, disk: Disk) {
         guard let threads = opendir("/proc/self/task") else { return }

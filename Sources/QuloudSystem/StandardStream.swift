@@ -39,4 +39,11 @@ package enum StandardStream: CInt, Sendable {
 
     /// Whether a person looks at it.
     package var isTerminal: Bool { isatty(rawValue) == 1 }
+
+    /// Whether it goes to the journal of systemd: a service is told device and inode of that, and what it starts inherits the variable.
+    package func isJournal(_ environment: [String: String]) -> Bool {
+        var status = stat()
+        guard let journal = environment["JOURNAL_STREAM"], fstat(rawValue, &status) == 0 else { return false }
+        return journal == "\(status.st_dev):\(status.st_ino)"
+    }
 }

@@ -21,12 +21,19 @@ package enum TerminalError: Error, Sendable, Equatable, CustomStringConvertible 
 
 /// The controlling terminal. Its questions block: they belong on a thread that may wait.
 package enum Terminal {
-    /// Columns of the terminal behind `stream`, or nil when it is none.
-    package static func width(of stream: StandardStream) -> Int? {
+    /// Columns and lines of the terminal behind `stream`, or nil when it is none.
+    package static func size(of stream: StandardStream) -> (columns: Int, lines: Int)? {
         guard stream.isTerminal else { return nil }
         var size = winsize()
-        guard ioctl(stream.rawValue, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return 80 }
-        return Int(size.ws_col)
+        guard ioctl(stream.rawValue, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 0 else {
+            return (80, 24)
+        }
+        return (Int(size.ws_col), Int(size.ws_row))
+    }
+
+    /// Columns of the terminal behind `stream`, or nil when it is none.
+    package static func width(of stream: StandardStream) -> Int? {
+        size(of: stream)?.columns
     }
 
     /// Asks for a line that is shown while it is typed.

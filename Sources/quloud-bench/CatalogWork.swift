@@ -181,7 +181,7 @@ struct CatalogWork {
             try await stopwatch.measure(part: "forgetting a snapshot (catalog)") {
                 let isNewest = try await catalog.advance(
                     to: HeadRecord(sequence: UInt64(number), bytes: [UInt8(number)]), after: last,
-                    adding: [Synthetic.snapshot(number)], forgetting: Set(forgotten), ring: nil, at: Synthetic.now)
+                    adding: [Synthetic.snapshot(number)], forgetting: Set(forgotten), at: Synthetic.now)
                 return isNewest ? 1 : 0
             }
         }

@@ -6,7 +6,7 @@ import QuloudSystem
 
 /// How fast one core proves that it has chunks, checks such proofs, and makes pieces: bytes of sealed chunks in a second.
 struct CodingWork {
-    /// A file that is written, and read from the page cache.
+    /// A file that is written, and read.
     let path: String
     private static let (count, size, rounds) = (64, 720_000, 9)
 
@@ -29,17 +29,26 @@ struct CodingWork {
         for chunk in chunks { _ = write(file, chunk, chunk.count) }
         var buffer = [UInt8](repeating: 0, count: chunks[0].count)
         func read(_ number: Int) { _ = pread(file, &buffer, buffer.count, off_t(number * buffer.count)) }
+        func forget() {
+            fdatasync(file)
+            posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED)
+        }
+        func prove(_ number: Int) {
+            read(number)
+            var sums = ProofSums()
+            _ = buffer.withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
+        }
 
         let counts = PieceCounts(needed: 4, total: 8)
         let cutter = counts.map { PieceCutter($0, contentKey: contentKey, size: chunks[0].count) }
         let part = ProofSums.Part(id: ChunkID(seed), mask: secret, sealedSize: chunks[0].count)
         return .object([
             rate("read") { read($0) },
-            rate("read and prove") { number in
-                read(number)
-                var sums = ProofSums()
-                _ = buffer.withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
-            },
+            rate("read and prove", prove),
+            rate("read from the disk", before: forget) { read($0) },
+            rate("read from the disk and prove", before: forget, prove),
+            rate("hash in one part") { _ = SHA256.hash(chunks[$0]) },
+            rate("hash in sixteen parts") { _ = SHA256.tree(chunks[$0]) },
             rate("tag") { number in _ = chunks[number].withUnsafeBytes { proofs.tags(of: $0, contentKey: contentKey) }
             },
             rate("check") { _ in _ = part.masks(plus: 0, seed: seed, node: node) },
@@ -48,14 +57,16 @@ struct CodingWork {
             rate("cut into 4 of 8, with masks, tags and ids") { number in
                 _ = cutter?.cut(chunks[number], into: Array(0..<8), proofs: proofs)
             },
+            try StockTraffic().bytes(kept: 1e9), try StockTraffic().bytes(kept: 1e12),
         ])
     }
 
     /// The median of some rounds over all chunks, in GB/s.
-    private func rate(_ work: String, _ body: (Int) -> Void) -> JSONValue.Field {
+    private func rate(_ work: String, before: () -> Void = {}, _ body: (Int) -> Void) -> JSONValue.Field {
         let clock = ContinuousClock()
         let times = (0..<Self.rounds).map { _ in
-            clock.measure { for number in 0..<Self.count { body(number) } } / .seconds(1)
+            before()
+            return clock.measure { for number in 0..<Self.count { body(number) } } / .seconds(1)
         }
         let bytes = Double(Self.count * Self.size)
         return .init(work, .number(bytes / times.sorted()[Self.rounds / 2] / 1e9))

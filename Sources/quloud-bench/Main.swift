@@ -21,7 +21,7 @@ struct Main {
                 """
                 Usage: quloud-bench FOLDER CHUNKS              (an empty folder, 1000 chunks or more)
                        quloud-bench --snapshots FOLDER FILES   (looks into 50 snapshots of so many files)
-                       quloud-bench --coding FOLDER            (proofs and pieces on one core, GB/s)
+                       quloud-bench --coding FOLDER            (proofs and pieces on one core, GB/s, and bytes to prove all)
 
                 """)
             exit(2)

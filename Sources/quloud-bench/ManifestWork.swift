@@ -122,7 +122,7 @@ struct ManifestWork {
     }
 
     private func keep(_ plaintext: [UInt8], _ sealer: ChunkSealer, _ context: OwnerContext) async throws -> ChunkRef {
-        let fingerprint = context.keys.own.fingerprint(of: SHA256.hash(plaintext))
+        let fingerprint = context.keys.own.fingerprint(of: SHA256.tree(plaintext))
         let sealed = try sealer.seal(plaintext, fingerprint: fingerprint)
         try await context.catalog.prepare([
             PreparedChunk(

@@ -7,6 +7,9 @@ struct Request {
                                 [--until INVARIANT]
                scripts/simulate [--debug] --haul GIB
                scripts/simulate [--debug] --year [DAYS]
+               scripts/simulate [--debug] --cheats [SEEDS]
+               scripts/simulate [--debug] --crashes [EVERY [FIRST]]
+               scripts/simulate [--debug] --durability [NODES [PERCENT [YEARS]]]
 
           --debug         runs a debug build; the first option, if given
           --seconds S     goes on for so long (60)
@@ -16,6 +19,9 @@ struct Request {
           --jobs J        processes at the same time (one for each core)
           --haul GIB      sends so many gibibytes over 1 Mbit/s with 300 ms there and back, in simulated time, with cuts
           --year DAYS     lets a household back up for so many days (365), and shows month by month what that takes
+          --cheats SEEDS  lets a holder cheat in every way that is known, under so many seeds (100), and counts how often audits catch it
+          --crashes       ends an owner at every write, or every so many from the first on, while chunks in pieces are placed, healed and forgotten, and starts it again
+          --durability    loses and replaces friends' nodes, so many percent in a month (9 nodes, 5 %), and counts how often chunks go with them
           --until NAME    ends with the first seed in which the invariant of that name does not hold
 
         Exit status 1 when an invariant does not hold.

@@ -1,7 +1,5 @@
-import Glibc
 import QuloudSimulation
 import QuloudSystem
-import QuloudTestKit
 
 /// Lets a household live for a year, and shows what that took, month by month.
 enum YearReport {
@@ -11,11 +9,7 @@ enum YearReport {
             StandardStream.error.write(Request.usage)
             return 2
         }
-        var template = Array("/tmp/quloud-year-XXXXXX".utf8CString)
-        guard mkdtemp(&template) != nil else { return 1 }
-        let folder = template.dropLast().map(UInt8.init(bitPattern:))
-        defer { removeTree(folder) }
-        let outcome = Year(days: days, in: String(decoding: folder, as: UTF8.self)).run()
+        guard let outcome = ScratchFolder.with({ Year(days: days, in: $0).run() }) else { return 1 }
         say("month  snapshots  chunks  wanted MB  held MB  catalog MB  sent MB  received MB  processor s")
         for (number, month) in outcome.months.enumerated() {
             let columns: [(String, Int)] = [

@@ -9,12 +9,16 @@ struct Main {
         Allocator.reusesFreedMemory()
         QuloudNode.harden()
         Signals.ignoreBrokenPipes()
+        ProcessPriority.silenceDispatch()
+        if let status = DatabaseChild.run() { exit(status) }
         // Not those of Swift, which mends what is not UTF-8.
         let words = ProcessArguments.all().dropFirst().map { RawText(bytes: $0) }
         switch CommandLineParser.parse(words) {
         case .success(let invocation):
             do {
-                try await invocation.command.run(Session(invocation.options))
+                let session = Session(invocation.options)
+                if invocation.command.worksAsNode { try session.becomeUserOfNode() }
+                try await invocation.command.run(session)
                 exit(0)
             } catch {
                 end(error, invocation.options)

@@ -31,6 +31,12 @@ struct Output: Sendable {
         output(line.hasSuffix("\n") ? line : line + "\n")
     }
 
+    /// Reports of one kind: a line of JSON for each, or a text for all.
+    func list(_ reports: [some Encodable], text: @autoclosure () -> String) {
+        guard options.json else { return self.text(text()) }
+        for report in reports { result(report, text: "") }
+    }
+
     /// Text for people; nothing with `--json`.
     func text(_ text: String) {
         if !options.json, !text.isEmpty { output(text.hasSuffix("\n") ? text : text + "\n") }

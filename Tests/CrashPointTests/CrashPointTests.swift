@@ -21,7 +21,13 @@ import Testing
 
     @Test func index() async throws { try await check(CrashPoints(IndexSubject(), budget: 40)) }
 
+    @Test func witness() async throws { try await check(CrashPoints(try WitnessSubject(), budget: 40)) }
+
     @Test func catalog() async throws { try await check(CrashPoints(CatalogSubject(), budget: 25)) }
+
+    @Test func logs() async throws { try await check(CrashPoints(LogSubject(), budget: 25)) }
+
+    @Test func pieces() async throws { try await check(CrashPoints(PiecesSubject(), budget: 25)) }
 
     @Test func restore() async throws { try await check(CrashPoints(RestoreSubject(), budget: 50)) }
 

@@ -7,6 +7,7 @@ import QuloudTestKit
 import Testing
 
 /// Three servers that are one broker, one of which is killed while the owner works: it takes seconds, and nobody sees an error.
+/// It is always the same one: a server that came back a moment ago does not count as there.
 @Suite struct BrokersTests {
     @Test(.timeLimit(.minutes(8)), arguments: NATSServers.all)
     func oneOfThreeIsKilledUnderLoad(_ server: String) async throws {
@@ -23,43 +24,42 @@ import Testing
             users += try await node.run("members", "export", "--json").object(MemberExport.self).users
             nodes.append(node)
         }
-        let brokers = try await NATSServerProcess.cluster(
+        let brokers = try await NATSCluster.start(
             server,
             extra: "accounts { QULOUD { jetstream: enabled, users: [\n\(users)\n{ user: test, password: test }] } }")
-        var urls: [String] = []
-        for broker in brokers { urls.append(await broker.url) }
+        let urls = await brokers.urls
         settings["QULOUD_FABRIC_BROKER"] = urls.joined(separator: ",")
         for (index, node) in nodes.enumerated() {
             nodes[index] = node.with(
                 settings.merging(["QULOUD_FABRIC_NKEY_SEED_FILE": node.data + "/login.nk"]) { $1 })
         }
         for node in nodes { try await node.start() }
-        try await waitForCopies(at: urls)
+        let broker = brokers.servers[try await leader(at: urls)]
         let owner = nodes[0]
         let documents = try Documents(at: folder.path + "/documents", megabytes: 40)
-        try await owner.run("backup", documents.path, losing: brokers[0], after: .seconds(1))
-        try await owner.run("audit", "--all", losing: brokers[1], after: .milliseconds(100))
+        try await owner.run("backup", documents.path, losing: broker, after: .seconds(1))
+        try await owner.run("audit", "--all", losing: broker, after: .milliseconds(100))
         for blob in nodes[1].blobs { unlink(blob) }
         #expect(try await owner.run("audit", "--all").exit == .code(4))
-        try await owner.run("heal", losing: brokers[2], after: .milliseconds(200))
+        try await owner.run("heal", losing: broker, after: .milliseconds(200))
         try await owner.run(
-            "restore", "latest", "--to", folder.path + "/out", losing: brokers[0], after: .milliseconds(200))
+            "restore", "latest", "--to", folder.path + "/out", losing: broker, after: .milliseconds(200))
         #expect(try description(of: folder.path + "/out" + documents.path) == description(of: documents.path))
         for node in nodes { await node.stop() }
-        for broker in brokers { await broker.stop() }
+        await brokers.stop()
     }
 
-    /// Brokers that start together may know too little of each other when the streams are made: copies come a little later.
-    private func waitForCopies(at urls: [String]) async throws {
+    /// Which server the chunks go to. Every stream has a copy at each.
+    private func leader(at urls: [String]) async throws -> Int {
         let login = NATSSettings.Credentials.userPassword(user: "test", password: "test")
         let connection = try await NATSConnection.connect(NATSSettings(urls: urls, credentials: login))
         let jetStream = JetStream(connection, timeout: .seconds(10))
-        for stream in ["QULOUD_DATA", "QULOUD_TICKETS", "QULOUD_ACKS"] {
-            try await eventually("\(stream) has a copy at each broker", within: .seconds(120)) {
-                (try? await jetStream.streamInfo(stream))?.config.replicas == 3
-            }
+        for stream in ["QULOUD_TICKETS", "QULOUD_ACKS", "QULOUD_DATA"] {
+            #expect(try await jetStream.streamInfo(stream).config.replicas == 3)
         }
+        let leader = try #require(try await jetStream.streamInfo("QULOUD_DATA").cluster?.leader)
         await connection.close()
+        return try #require(Int(leader.suffix(1)))
     }
 }
 

@@ -117,4 +117,27 @@ import Testing
             if line == nil { #expect(refused.text.contains("on a terminal only"), "\(refused)") }
         }
     }
+
+    /// From the pages that are printed back to the words.
+    @Test(.timeLimit(.minutes(5)), .enabled(if: access("/usr/bin/python3", X_OK) == 0))
+    func twoOfThreePagesGiveTheWords() async throws {
+        let folder = try TestFolder()
+        let node = Node("node", in: folder, Self.settings)
+        let words = try await node.make()
+        let pages = folder.path + "/pages.html"
+        let split = try await run(node, ["key", "split", "--need", "2", "--of", "3", "--paper", pages], typing: "show")
+        #expect(split.exit == .code(0), "\(split)")
+        let parts = try String(contentsOfFile: pages, encoding: .utf8).components(separatedBy: "<section>").dropFirst()
+        for (index, page) in parts.enumerated() {
+            let listed = page.components(separatedBy: "<li>").dropFirst().map { $0.prefix { $0 != "<" } }
+            try folder.write("part-\(index + 1)", listed.joined(separator: " "))
+        }
+        let few = try await node.run("key", "join", folder.path + "/part-3", "--to", folder.path + "/words")
+        #expect(few.exit == .code(1) && few.text.contains("1 part is missing"), "\(few)")
+        let join = try await node.run(
+            "key", "join", folder.path + "/part-3", folder.path + "/part-1", "--to", folder.path + "/words")
+        #expect(join.exit == .code(0), "\(join)")
+        #expect(
+            try String(contentsOfFile: folder.path + "/words", encoding: .utf8) == words.joined(separator: " ") + "\n")
+    }
 }

@@ -80,7 +80,7 @@ import Testing
             #expect(try await hub.run("friends", "remove", "nobody").text.contains("taken back"))
             // Whoever has friends does not go away by mistake.
             let away = try await hub.run("join", "127.0.0.1:4222", "7-river-ladder")
-            #expect(away.exit == .code(2) && away.text.contains("garden use"), "\(away)")
+            #expect(away.exit == .code(2) && away.text.contains("runs the broker for garden"), "\(away)")
             // It is let go: its login ends, what it had counts no longer, and the others go on.
             let removed = try await hub.run("friends", "remove", "garden")
             #expect(removed.exit == .code(0) && removed.text.contains("of yours"), "\(removed)")
@@ -244,6 +244,9 @@ import Testing
             let (our, their) = (await ours.outcome(), await theirs.outcome())
             #expect(our.exit == .code(0), "\(our)")
             #expect(their.exit == .code(20) && their.text.contains("does not let this node in"), "\(their)")
+            // What only the garden had by then is placed anew: by itself in a moment, and now for those who do not want to wait.
+            let heal = try await hub.run("heal")
+            #expect(heal.exit == .code(0), "\(heal)")
             let restored = try await hub.run("restore", "latest", "--to", hub.folder + "/out")
             #expect(restored.exit == .code(0), "\(restored)")
             for friend in friends { await friend.stop() }

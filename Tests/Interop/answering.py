@@ -10,6 +10,7 @@ from snapshots import Head
 from sodium import Refused, signed, times
 from sums import Sums
 from wire import Challenge, Context, OwnershipRequest, Reader, Receipt, i64, long, now, short, text, u8, u16, u64
+from witness import Asked, Witness
 
 DONE, REFUSED, DAMAGED, GUARDED = range(4)            # answers of section 12
 CODES = {"damaged": 2, "missing": 4}                  # of what was held once, in sections 9 and 14
@@ -18,10 +19,11 @@ CODES = {"damaged": 2, "missing": 4}                  # of what was held once, i
 class Answers:
     def __init__(self, fabric, shelf, label, capacity):
         self.fabric, self.node, self.shelf, self.heads = fabric, fabric.node, shelf, Heads(shelf)
+        self.witnessed = Witness(shelf.folder)
         self.label, self.capacity, self.nonces = label.encode(), capacity, {}
         self.incarnation, self.since, self.began = os.urandom(32), 0, time.monotonic()
         self.by_name = {"retrieve": self.retrieve, "prove": self.prove, "renew": self.renew, "release": self.release,
-                        "commit": self.commit, "keep": self.keep, "presence": self.presence,
+                        "commit": self.commit, "keep": self.keep, "witness": self.witness, "presence": self.presence,
                         "locate": self.locate, "announce": self.announce, "head": self.keep}
 
     def give(self, question):
@@ -55,15 +57,19 @@ class Answers:
     def _claimed(self, request, question, right):
         """For each chunk the holding that its proof holds for, or none. `right` is the name of the point."""
         self._check(request.context, question)
-        found = [next((held for held in self.shelf.of(chunk) if request.holds(index, getattr(held, right))), None)
+        found = [next((held for held in self.shelf.of(chunk)
+                       if request.holds(index, getattr(held, right)) and not held.is_over()), None)
                  for index, chunk in enumerate(request.chunks)]
-        # A nonce belongs to these holdings: whoever overhears it cannot use it up for others.
-        used = {(request.context.nonce, held.name) for held in found if held}
+        self._use_up(request.context, {held.name for held in found if held})
+        return found
+
+    def _use_up(self, context, names):
+        """A nonce belongs to these holdings: whoever overhears it cannot use it up for others."""
+        used = {(context.nonce, name) for name in names}
         self.nonces = {key: end for key, end in self.nonces.items() if end > now()}
         if used & self.nonces.keys():
             raise Refused("asked before")
-        self.nonces |= dict.fromkeys(used, request.context.expires + 120_000)
-        return found
+        self.nonces |= dict.fromkeys(used, context.expires + 120_000)
 
     # Fetching and locating (section 11)
 
@@ -91,12 +97,15 @@ class Answers:
         return self._change(message, self._claimed(request, question, "owning"), change)
 
     def release(self, message, question):
-        request = OwnershipRequest(message, wire.RELEASE)
+        at_once = message[3:4] == u8(wire.DISCARD)
+        request = OwnershipRequest(message, wire.DISCARD if at_once else wire.RELEASE)
 
         def change(held):
+            if at_once and held.bare:
+                return self.shelf.discard(held, days=0)
             if held.guard > now():
                 return held.guard
-            self.shelf.discard(held)
+            return self.shelf.discard(held)
         return self._change(message, self._claimed(request, question, "owning"), change)
 
     def commit(self, message, question):
@@ -135,6 +144,15 @@ class Answers:
         self._check(Context.read(Reader(message, wire.PRESENCE_REQUEST)), question, clocks=False)
         since = u8(self.since > 0) + i64(self.since)
         return wire.write_answer(self.node, wire.PRESENCE, message, self.incarnation, since)
+
+    # Witnessing (section 17)
+
+    def witness(self, message, question):
+        asked = Asked.read(message)
+        self._check(asked.context, question)
+        self._use_up(asked.context, {asked.owner})
+        key, latest, refused = self.witnessed.answer(self.node.id, asked)
+        return wire.write_answer(self.node, wire.WITNESSED, message, i64(now()), key, long(latest), long(refused))
 
     # Proof of storage (section 14)
 

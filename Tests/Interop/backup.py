@@ -5,13 +5,14 @@ import socket
 import stat
 
 import wire
+from custody import CustodyLog, snapshot_made
 from fabric import token
 from owner import Placing
 from recovery import History
 from sealing import cut, ends_bundle, gear_table
 from snapshots import (DIRECTORY, FILE, MORE, SYMLINK, Attributes, Record, Secrets, Segment, Snapshot, write_head,
                        write_list, write_root)
-from sodium import Refused, sha256
+from sodium import Refused, tree_hash
 from wire import LARGEST_PLAINTEXT, NOTHING, long, now
 
 SMALL = 131_072      # files up to this size are bundled
@@ -86,7 +87,7 @@ class Backup:
         if self.bundle:
             reference, offset = self.run.add(self.epoch, b"".join(data for _, data in self.bundle)), 0
             for path, data in self.bundle:
-                self.segments[path] = [Segment(0, len(data), reference, offset, sha256(data))]
+                self.segments[path] = [Segment(0, len(data), reference, offset, tree_hash(data))]
                 offset += len(data)
         self.bundle = []
 
@@ -122,7 +123,9 @@ class Backup:
     def _sign(self, snapshot):
         """Every chunk has its receipts before the head is signed that leads to them."""
         snapshots = [*self.history.in_order(), snapshot]
-        content = write_list(self.owner, snapshots, self.history.marks, self.secrets.values())
+        custody = self.history.custody or CustodyLog()
+        custody.append(snapshot_made(snapshot, now()), lambda content: self.run.add(self.owner.own_epoch, content))
+        content = write_list(self.owner, snapshots, self.history.marks, self.secrets.values(), custody)
         chunks = [self.run.add(self.owner.own_epoch, content[start:start + LARGEST_PLAINTEXT])
                   for start in range(0, len(content), LARGEST_PLAINTEXT)]
         self.run.wait()
@@ -165,7 +168,7 @@ def _segments(runs, begin, piece, reference):
         first, last = max(begin, before), min(begin + len(piece), before + length)
         if first < last:
             content = piece[first - begin:last - begin]
-            yield Segment(start + first - before, last - first, reference, first - begin, sha256(content))
+            yield Segment(start + first - before, last - first, reference, first - begin, tree_hash(content))
         before += length
 
 

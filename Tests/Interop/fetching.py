@@ -6,7 +6,7 @@ import wire
 from keys import Mailbox
 from nats import Broken
 from sealing import open_chunk
-from sodium import Refused, sha256, times
+from sodium import Refused, tree_hash, times
 
 
 class Fetcher:
@@ -15,8 +15,11 @@ class Fetcher:
         self.epochs = {owner.own_epoch.id: owner.own_epoch}
         self.places, self.recent = {}, OrderedDict()
         self.pieces = {}        # of the chunks that lie in pieces
+        self.given = {}         # the right to fetch single chunks of others
 
     def _right(self, reference):
+        if reference.chunk in self.given:
+            return reference.chunk, self.given[reference.chunk]
         if reference.epoch not in self.epochs:
             raise Refused("a chunk of an epoch whose keys are not in the ring")
         return reference.chunk, self.epochs[reference.epoch].fetching(reference.chunk)
@@ -71,11 +74,11 @@ class Fetcher:
             return wire.ownership_request(wire.RETRIEVE, context, b"", [self._right(reference)])
 
         def read(request, answer):
-            if sha256(answer) != reference.chunk:
+            if tree_hash(answer) != reference.chunk:
                 wire.read_answer(answer, wire.OUTCOME, request, node)
             return answer
         answer = self.fabric.ask(node, "retrieve", write, read)
-        if sha256(answer) != reference.chunk:
+        if tree_hash(answer) != reference.chunk:
             raise Refused(f"the node has no such chunk for us (code {answer[46]})")
         return answer
 

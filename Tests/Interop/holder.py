@@ -8,7 +8,7 @@ import wire
 from answering import Answers
 from fabric import token
 from shelf import Holding, Shelf
-from sodium import Refused, sha256
+from sodium import Refused, tree_hash
 from wire import StoreRequest, now
 
 TICKETS, LANES = "QULOUD_TICKETS", [f"lane-{slot}" for slot in range(8)]
@@ -102,9 +102,9 @@ class Holder:
         if not room:
             return False
         sealed = self._fetch(f"quloud.v2.data.{owner}.{ticket.mailbox.hex()}.{ticket.chunk.hex()}")
-        if len(sealed) == ticket.size and sha256(sealed) == ticket.chunk:
+        if len(sealed) == ticket.size and tree_hash(sealed) == ticket.chunk:
             held = Holding(ticket.chunk, ticket.fetching, ticket.owning, ticket.mailbox, ticket.size, ticket.slot,
-                           ticket.group, stored=now())
+                           ticket.group, stored=now(), bare=int(not ticket.guard))
             with self.shelf.lock:
                 self.shelf.add(held, sealed)
             self._vouch(held, ticket, owner)

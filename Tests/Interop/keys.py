@@ -72,18 +72,19 @@ class Words:
         return words
 
     def encode(self, root):
-        number = int.from_bytes(root + hashlib.sha256(root).digest()[:1], "big")
-        return [self.list[number >> 11 * place & 2047] for place in reversed(range(24))]
+        """24 words of 32 bytes, 12 of 16."""
+        checked = int.from_bytes(root + hashlib.sha256(root).digest()[:1], "big") >> 8 - len(root) // 4
+        return [self.list[checked >> 11 * place & 2047] for place in reversed(range(len(root) * 3 // 4))]
 
-    def decode(self, words):
+    def decode(self, words, count=24):
         try:
             places = [self.list.index(word) for word in words]
         except ValueError:
             raise Refused("a recovery word is not in the list") from None
         number = sum(place << 11 * index for index, place in enumerate(reversed(places)))
-        root = (number >> 8).to_bytes(32, "big") if len(words) == 24 else b""
-        if not root or hashlib.sha256(root).digest()[0] != number & 255:
-            raise Refused("these are not 24 words that belong together")
+        root = (number >> count // 3).to_bytes(count * 4 // 3, "big") if len(words) == count else b""
+        if not root or self.encode(root) != words:
+            raise Refused(f"these are not {count} words that belong together")
         return root
 
 

@@ -6,6 +6,7 @@ import sys
 import joining
 import owner
 import recovery
+import sharing
 import vectors
 from backup import Backup, vault_secrets
 from fabric import Fabric, State
@@ -48,6 +49,12 @@ def recover(arguments):
     print(f"restored snapshot {snapshot.number} of {snapshot.host}: {snapshot.files} files, {snapshot.size} bytes")
 
 
+def read(arguments):
+    """The words come from standard input."""
+    shared = sharing.read_share(Fabric(State(arguments.state)), sys.stdin.read().split(), arguments.folder)
+    print(f"read {shared.files} files, {shared.size} bytes")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
@@ -66,6 +73,7 @@ def main():
     command(backup, "back up a folder, and show the words that bring it back", ("folder", "to back up")) \
         .add_argument("--copies", type=int, default=1)
     command(recover, "bring back an owner's files from 24 words on standard input", ("folder", "that is made for them"))
+    command(read, "bring what an owner shares, from 12 words on standard input", ("folder", "that is made for it"))
     one = commands.add_parser("vectors", help="check the protocol's test vectors")
     one.set_defaults(run=lambda arguments: vectors.check())
     for one in commands.choices.values():

@@ -152,17 +152,25 @@ class Connection:
 
     # JetStream
 
+    def _ask_store(self, subject, data):
+        """What JetStream answers. While it takes up new logins, the server forgets for a moment that it has a store:
+        then it says so, or nobody answers."""
+        patience = time.monotonic() + 20
+        while True:
+            answer = self.request(subject, data)
+            told = json.loads(answer.data) if answer.data else {"error": {"description": f"nobody answers: {answer.headers}"}}
+            if "error" not in told:
+                return told
+            if told["error"].get("err_code", 10039) not in (10035, 10039) or time.monotonic() > patience:
+                raise Broken(f"{subject}: {told['error'].get('description')}")
+            time.sleep(0.2)
+
     def api(self, what, **body):
-        answer = json.loads(self.request("$JS.API." + what, json.dumps(body).encode() if body else b"").data)
-        if "error" in answer:
-            raise Broken(f"{what}: {answer['error'].get('description')}")
-        return answer
+        return self._ask_store("$JS.API." + what, json.dumps(body).encode() if body else b"")
 
     def publish_durably(self, subject, data):
         """Returns when the stream has it."""
-        answer = self.request(subject, data)
-        if not answer.data or "error" in (parsed := json.loads(answer.data)):
-            raise Broken(f"not published: {answer.headers or parsed['error']}")
+        self._ask_store(subject, data)
 
     def consumer(self, stream, name, filter, **settings):
         """Makes a consumer of section 8; the same settings again change nothing. One with others is used as it is."""

@@ -14,7 +14,7 @@ class History:
     def __init__(self, fabric, owner):
         self.fetcher, self.owner = Fetcher(fabric, owner), owner
         self.heads = self._find_heads()
-        self.marks, self.snapshots, self.secrets = set(), {}, {}
+        self.marks, self.snapshots, self.secrets, self.custody = set(), {}, {}, None
         for head in self.heads:
             if head.mark not in self.marks:      # else a list that was read knows of it
                 self._read_list(head)
@@ -44,6 +44,7 @@ class History:
             print(f"the list of head {head.sequence} cannot be had: {reason}")
             return
         self.marks |= found.marks
+        self.custody = self.custody or found.custody      # that of the newest head
         self.snapshots = {snapshot.id: snapshot for snapshot in found.snapshots} | self.snapshots
         self.secrets |= {secrets.epoch: secrets for secrets in found.secrets(self.owner)}
         self.fetcher.epochs |= {number: secrets.keys() for number, secrets in self.secrets.items()}
@@ -57,7 +58,7 @@ class History:
         return ordered
 
     def records(self, snapshot):
-        parts = read_root(self.fetcher.read(snapshot.manifest))
+        parts, _ = read_root(self.fetcher.read(snapshot.manifest))
         self.fetcher.locate([reference for part in parts for reference in part])
         pieces = self.fetcher.pieces
         return [record for part in parts for record in read_records(b"".join(map(self.fetcher.read, part)), pieces)]

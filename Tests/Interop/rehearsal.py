@@ -4,6 +4,7 @@
 Usage: rehearsal.py PATH-OF-QULOUD
 """
 
+import json
 import re
 import socket
 import sys
@@ -92,11 +93,15 @@ def play(fabric):
     check(all_valid in told and "with a copy" not in told, "with its files gone, the owner checked both and fetched nothing")
     (fabric.folder / "aside").rename(files)
 
+    shared = json.loads(fabric.swift("hub", "share", "latest", str(files), "--json"))["words"]
+
     fabric.stop("bee")
     fabric.swift("hub", "restore", "latest", "--to", "restored")
     check(is_in(fabric.folder / "restored"), "with the Swift holder gone, the Swift owner restored from Python")
     fabric.python("recover", "recovered", given=words)
     check(is_in(fabric.folder / "recovered"), "Python recovered the Swift owner's files from 24 words")
+    fabric.python("read", "shared", given=" ".join(shared))
+    check(same(files, fabric.folder / "shared" / files.name), "Python read what was shared with 12 words")
     check(is_in(fabric.recover_swift("twin", words)), "so did a new Swift node, from what Python holds")
 
     for line in fabric.python("store", str(files / "large")).splitlines():

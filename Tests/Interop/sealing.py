@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from sodium import Refused, b2, compress, derive, expand, hmac, seal, sha256, unseal
+from sodium import Refused, b2, compress, derive, expand, tree_hash, hmac, seal, unseal
 from sums import split
 from wire import LARGEST_CHUNK, LARGEST_PLAINTEXT, Reader, u8, u32, u64
 
@@ -74,20 +74,20 @@ class Reference(NamedTuple):
 
 def seal_chunk(epoch, plaintext, level=3):
     """The reference, and the sealed bytes."""
-    codec, body, identity = 0, plaintext, hmac(epoch.fingerprint, sha256(plaintext))
+    codec, body, identity = 0, plaintext, hmac(epoch.fingerprint, tree_hash(plaintext))
     frame = compress(plaintext, level) if level else plaintext
     if len(frame) < len(plaintext):
-        codec, body, identity = 1, frame, sha256(frame)
+        codec, body, identity = 1, frame, tree_hash(frame)
     payload = u8(codec) + u32(len(body)) + body
     payload += bytes(padded(len(payload)) - len(payload))
     key = derive(epoch.sealing, "content", u8(codec) + u32(len(payload)) + u32(len(plaintext)) + identity)
     sealed = HEADER + seal(key, bytes(24), payload, HEADER)
     sealed += epoch.proofs.tags(sealed, key)
-    return Reference(sha256(sealed), epoch.id, key, len(plaintext)), sealed
+    return Reference(tree_hash(sealed), epoch.id, key, len(plaintext)), sealed
 
 
 def open_chunk(reference, sealed):
-    if sha256(sealed) != reference.chunk or len(sealed) > LARGEST_CHUNK or sealed[:8] != HEADER:
+    if tree_hash(sealed) != reference.chunk or len(sealed) > LARGEST_CHUNK or sealed[:8] != HEADER:
         raise Refused("these are not the bytes of the chunk")
     payload = Reader(unseal(reference.key, bytes(24), split(sealed)[0][8:], HEADER))
     codec, body = payload.u8(), payload.long()

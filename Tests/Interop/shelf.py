@@ -6,7 +6,7 @@ import os
 import threading
 from pathlib import Path
 
-from sodium import sha256
+from sodium import tree_hash
 from wire import Standing, now
 
 DAY = 86_400_000
@@ -28,10 +28,15 @@ class Holding:
     guard: int = 0
     deleted: int = 0     # when it goes for good, if it lies in the trash
     broken: str = ""     # "damaged" or "missing"
+    bare: int = 0        # stored without a guard
 
     @property
     def name(self):
         return f"{self.chunk.hex()}-{self.owning.hex()[:16]}"
+
+    def is_over(self):
+        """Its time in the trash has ended."""
+        return 0 < self.deleted <= now()
 
     def standing(self):
         return Standing(self.lease, self.deleted)
@@ -95,14 +100,14 @@ class Shelf:
         """The sealed chunk, checked; none if it is broken."""
         try:
             sealed = (self.folder / (holding.name + ".sealed")).read_bytes()
-            holding.broken = "" if sha256(sealed) == holding.chunk else "damaged"
+            holding.broken = "" if tree_hash(sealed) == holding.chunk else "damaged"
         except FileNotFoundError:
             holding.broken = "missing"
         return None if holding.broken else sealed
 
-    def discard(self, holding):
+    def discard(self, holding, days=7):
         """To the trash, where it lies for a week."""
-        holding.deleted = holding.deleted or now() + 7 * DAY
+        holding.deleted = min(holding.deleted or now() + 7 * DAY, now() + days * DAY)
         self.record(holding)
 
     def sweep(self):

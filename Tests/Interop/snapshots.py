@@ -2,10 +2,11 @@
 
 from typing import NamedTuple
 
+from custody import CustodyLog
 from keys import Epoch
 from pieces import Pieces
 from sealing import Reference
-from sodium import Refused, seal_with_nonce, sha256, signed, unseal_with_nonce
+from sodium import Refused, read_scalar, seal_with_nonce, sha256, signed, unseal_with_nonce
 from wire import Reader, i64, long, short, text, u8, u16, u32, u64
 
 
@@ -129,6 +130,7 @@ class SnapshotList:
         self.snapshots = [Snapshot.read(reader) for _ in range(reader.u32())]
         self.marks = {(reader.u64(), reader.b32()) for _ in range(reader.u32())}
         self.ring = reader.long()
+        self.custody = CustodyLog(reader.long(), reader.long())
         reader.end()
 
     def secrets(self, owner):
@@ -139,14 +141,15 @@ class SnapshotList:
         return secrets
 
 
-def write_list(owner, snapshots, marks, secrets):
+def write_list(owner, snapshots, marks, secrets, custody):
     ring = u8(1) + u16(len(secrets)) + b"".join(one.bytes() for one in sorted(secrets))
-    return write_plain_list(snapshots, marks, seal_with_nonce(owner.ring_sealing, ring, owner.head.public))
+    return write_plain_list(snapshots, marks, seal_with_nonce(owner.ring_sealing, ring, owner.head.public), custody)
 
 
-def write_plain_list(snapshots, marks, ring):
+def write_plain_list(snapshots, marks, ring, custody):
     return (u8(1) + u32(len(snapshots)) + b"".join(snapshot.bytes() for snapshot in snapshots) +
-            u32(len(marks)) + b"".join(u64(sequence) + digest for sequence, digest in sorted(marks)) + long(ring))
+            u32(len(marks)) + b"".join(u64(sequence) + digest for sequence, digest in sorted(marks)) + long(ring) +
+            custody.bytes())
 
 
 # Manifests (section 16)
@@ -211,22 +214,24 @@ DIRECTORY, FILE, MORE, SYMLINK, HARD_LINK, SPECIAL = range(1, 7)
 
 
 def read_root(data):
-    """The parts of a manifest, each a list of references."""
+    """The parts of a manifest, each a list of references, and the databases that it names: path, size, SHA-256."""
     reader = Reader(data)
     if reader.take(5) != b"QLMF\x01":
         raise Refused("not a manifest")
     parts = [[Reference.read(reader) for _ in range(reader.u8())] for _ in range(reader.u32())]
+    databases = [(reader.long(), reader.i64(), reader.b32()) for _ in range(reader.u32())]
     reader.end()
-    return parts
+    return parts, databases
 
 
-def write_root(parts):
+def write_root(parts, databases=()):
     written = [u8(len(part)) + b"".join(reference.bytes() for reference in part) for part in parts]
-    return b"QLMF\1" + u32(len(parts)) + b"".join(written)
+    named = [long(path) + i64(size) + digest for path, size, digest in databases]
+    return b"QLMF\1" + u32(len(parts)) + b"".join(written) + u32(len(named)) + b"".join(named)
 
 
-def read_records(part, pieces=None):
-    """Chunks that lie in pieces come into `pieces`."""
+def read_records(part, pieces=None, given=None):
+    """Chunks that lie in pieces come into `pieces`, and the keys of those that somebody shares into `given`."""
     reader = Reader(part)
     while reader.more():
         record = reader.long()
@@ -234,6 +239,12 @@ def read_records(part, pieces=None):
             found = Pieces.read(Reader(record[1:]))
             if pieces is not None:
                 pieces[found.chunk] = found
+        elif record[:1] == b"\x08":
+            keys = Reader(record[1:])
+            while keys.more():
+                chunk, key = keys.b32(), read_scalar(keys.b32())
+                if given is not None:
+                    given[chunk] = key
         else:
             yield _read_record(Reader(record))
 

@@ -35,6 +35,11 @@ def sha256(data):
     return hashlib.sha256(data).digest()
 
 
+def tree_hash(data):
+    size = len(data) // 1024 * 64
+    return sha256(b"".join(sha256(data[part * size:(part + 1) * size]) for part in range(16)) + data[16 * size:])
+
+
 def hmac(key, message):
     return _hmac.digest(key, message, "sha256")
 

@@ -23,6 +23,16 @@ class ProofKeys:
         return b"".join(u64((hidden + sum(factor * value for factor, value in zip(self.factors, block))) % P)
                         for hidden, block in zip(masks, _blocks(body)))
 
+    def accept(self, proof, chunks, seed, node):
+        """Whether 1,170 sums and their total are those of all chunks, each given as id, content key and sealed size."""
+        *sums, total = (int.from_bytes(proof[at:at + 8], "big") for at in range(0, len(proof), 8))
+        expected = sum(factor * value for factor, value in zip(self.factors, sums, strict=True))
+        for chunk, content_key, size in chunks:
+            count = -(-size // (BLOCK + 8))
+            masks = numbers(count, derive(self.masks, "proof-mask", content_key))
+            expected += sum(hidden * weight for hidden, weight in zip(masks, numbers(count, seed, node + chunk)))
+        return expected % P == total
+
 
 def split(sealed):
     """What the tags are of, and the tags."""

@@ -3,14 +3,20 @@
 import hashlib
 from pathlib import Path
 
+import keyparts
+import sharing
+import trustees
 import wire
+from custody import CustodyLog
 from keys import Mailbox, Node, Owner
 from pieces import Pieces
 from sealing import Reference, cut, gear_table, open_chunk, padded, seal_chunk
 from snapshots import (Head, SnapshotList, read_head_content, read_records, read_root, write_head_content,
                        write_plain_list, write_root)
-from sodium import hmac, mask, scalar_bytes, sha256, times, unseal_with_nonce
+from sodium import Signer, derive, tree_hash, hmac, mask, scalar_bytes, sha256, times, unseal_with_nonce
+from sums import Sums, numbers, split
 from wire import Context, Receipt, Standing, StoreRequest, i64, long, u8, u16, u32
+from witness import Asked, Checkpoint, ask, cosigned, extends
 
 FOLDER = Path(__file__).parents[1] / "QuloudCoreTests/Vectors"
 ISSUED, RANDOM = 1_800_000_000_000, b"\x5a" * 32
@@ -48,7 +54,7 @@ def owner_keys(v):
     v.equal("chunking_key", keys.chunking)
     for number in 0, 1, 72623859790382856:
         v.equal(f"mailbox_{number}", Mailbox(owner, number).id)
-    v.equal("fingerprint", hmac(keys.fingerprint, sha256(v["plaintext"])))
+    v.equal("fingerprint", hmac(keys.fingerprint, tree_hash(v["plaintext"])))
     for name, scalar in ("retrieval", keys.fetching(v["chunk"])), ("ownership", keys.owning(v["chunk"])):
         v.equal(name + "_scalar", scalar_bytes(scalar))
         v.equal(name + "_point", times(scalar))
@@ -83,12 +89,32 @@ def pieces(v):
     """Each piece hides what it should, and any two bring the chunk back."""
     found = Pieces.read(wire.Reader(v["list"][5:]))
     made = [v[f"piece_{number}"] for number in range(3)]
-    v.true("ids", found.ids == tuple(map(sha256, made)) and found.chunk == sha256(v["sealed"]))
+    v.true("ids", found.ids == tuple(map(tree_hash, made)) and found.chunk == tree_hash(v["sealed"]))
     for number, part in enumerate(found.parts(v["sealed"])):
         hidden = mask(found.key(v["content_key"], number), part)
         v.equal(f"piece_{number}", hidden + keys.proofs.tags(hidden, found.key(v["content_key"], number)))
         others = {other: piece for other, piece in enumerate(made) if other != number}
         v.true("the chunk is another one", found.join(v["content_key"], others) == v["sealed"])
+
+
+def sums(v):
+    """Works them out as a holder does, and checks them as an owner without the data does."""
+    made, chunks = Sums(v["seed"], node.id), []
+    for size in 20000, 3000:
+        reference, sealed = seal_chunk(keys, bytes(place % 251 for place in range(size)), level=0)
+        body, tags = split(sealed)
+        v.equal(f"chunk_{size}", reference.chunk)
+        v.equal(f"tags_{size}", sealed[len(body):])
+        v.equal(f"weights_{size}", " ".join(map(str, numbers(len(tags), v["seed"], node.id + reference.chunk))))
+        made.add(reference.chunk, sealed)
+        chunks.append((reference.chunk, reference.key, len(sealed)))
+    proof = made.bytes()
+    v.equal("first_sum", int.from_bytes(proof[:8], "big"))
+    v.equal("total", int.from_bytes(proof[-8:], "big"))
+    v.true("another response", v["stock_response"][:-64].endswith(node.id + i64(ISSUED) + u8(2) + proof))
+    v.true("right sums are refused", keys.proofs.accept(proof, chunks, v["seed"], node.id))
+    v.true("sums count for other chunks", not keys.proofs.accept(proof, chunks[:1], v["seed"], node.id))
+    v.true("sums count for another node", not keys.proofs.accept(proof, chunks, v["seed"], bytes(32)))
 
 
 def opening(v):
@@ -166,7 +192,26 @@ def answers(v):
     answer("outcome", wire.OUTCOME, clock, u16(4), bytes(range(4)))
     answer("headHeld", wire.HEAD_HELD, clock, long(v["catalog_head"]), u8(0))
     answer("presence", wire.PRESENCE, v["presence"][36:68], u8(1), clock)
+    witnesses(v)
     v.true("the head is not the owner's", Head.read(v["catalog_head"]).key == owner.head.public)
+
+
+def witnesses(v):
+    """A checkpoint over five entries, which extends one over three."""
+    logs = [CustodyLog(), CustodyLog()]
+    for entry in range(5):
+        for log in logs[entry >= 3:]:
+            log.append(bytes([entry]), None)
+    asked = Asked.read(v["witness_request"])
+    new = Checkpoint.read(asked.note, owner.head.public)
+    v.true("the checkpoint has another root", (new.size, new.root) == (5, logs[1].root))
+    v.true("the proof does not hold", extends(new._replace(size=3, root=logs[0].root), new, asked.proof))
+    v.true("another proof holds", not extends(new._replace(size=4, root=logs[0].root), new, asked.proof))
+    v.equal("witness_request", ask(asked.context, owner.head, new.note, 3, asked.proof))
+    signer = Signer(derive(derive(bytes(range(32, 64)), "witnessing"), "witness-name", sha256(b"\3")))
+    latest = cosigned(new, node.id, signer, ISSUED // 1000)
+    v.equal("witness_response",
+            wire.write_answer(node, wire.WITNESSED, b"\1", i64(ISSUED), signer.public, long(latest), long(new.note)))
 
 
 def manifests(v):
@@ -174,14 +219,25 @@ def manifests(v):
     for name in v.values:
         if name.startswith("record_"):
             v.equal(name, b"".join(record.bytes() for record in read_records(v[name])))
-    v.equal("root", write_root(read_root(v["root"])))
+    v.equal("root", write_root(*read_root(v["root"])))
     v.equal("head_content", write_head_content(*read_head_content(v["head_content"])))
     found = SnapshotList(v["snapshot_list"])
-    v.equal("snapshot_list", write_plain_list(found.snapshots, found.marks, found.ring))
+    v.equal("snapshot_list", write_plain_list(found.snapshots, found.marks, found.ring, found.custody))
+
+
+def custody(v):
+    log, number = CustodyLog(), 0
+    while f"entry_{number}" in v.values:
+        log.append(v[f"entry_{number}"], None)
+        number += 1
+    v.equal("root", log.root)
+    v.equal("log", log.log())
 
 
 FILES = {"owner-keys": owner_keys, "node-keys": node_keys, "cutting": cutting, "sealed-chunks": sealed_chunks, "pieces": pieces,
-         "opening": opening, "storage-proof": storage_proof, "messages": messages, "manifests": manifests}
+         "opening": opening, "storage-proof": storage_proof, "messages": messages, "manifests": manifests,
+         "key-parts": keyparts.check, "custody": custody,
+         "sharing": sharing.check, "trustees": trustees.check, "sums": sums}
 
 
 def check():

@@ -12,6 +12,7 @@ STORE_REQUEST, STORE_ACKS, STORE_COMMIT, RETRIEVE, LOCATE, RENEW, RELEASE, PROVE
     HEAD_PUT, HEAD_GET, STANDING, OUTCOME, HEAD_HELD, PRESENCE_REQUEST, PRESENCE, \
     JOIN_HELLO, JOIN_SHARE, JOIN_CARD, JOIN_WELCOME, JOIN_REFUSAL, ROSTER, \
     FAREWELL, ASK_SUMS, SUMS = range(1, 28)
+ASK_WITNESS, WITNESSED, DISCARD = 30, 31, 32
 
 ANYBODY = NOTHING = bytes(32)
 LARGEST_CHUNK, LARGEST_PLAINTEXT, LARGEST_MESSAGE = 983_040, 917_504, 524_288
@@ -186,7 +187,7 @@ def head_put_signs(context, head, replaced, chunks):
 # Answers that their node signs, under these names (sections 9, 13 and 17)
 
 _NAMES = {PROOFS: "proof_of_storage_response", SUMS: "sums_response", STANDING: "standing_response", OUTCOME: "outcome", ANNOUNCE: "announce",
-          HEAD_HELD: "head_held", PRESENCE: "presence"}
+          HEAD_HELD: "head_held", PRESENCE: "presence", WITNESSED: "witness_response"}
 
 
 def _to_sign(kind, request, fields):

@@ -83,7 +83,9 @@ import Testing
         ("snapshots --forgotten", SnapshotsCommand(areForgotten: true)),
         ("key show", KeyShowCommand()),
         ("key show --qr --paper p.html", KeyShowCommand(showsCode: true, paper: "p.html")),
-        ("key list", KeyListCommand()),
+        ("key split --need 2 --of 3 --paper p.html", KeySplitCommand(needed: 2, total: 3, paper: "p.html")),
+        ("key join a b --to c", KeyJoinCommand(files: ["a", "b"], target: "c")),
+        ("key list", VaultListCommand()),
         ("key rotate", KeyRotateCommand(vault: "default")),
         ("key rotate photos --reseal", KeyRotateCommand(vault: "photos", reseals: true)),
         ("key rotate --root", KeyRootCommand()),
@@ -199,7 +201,7 @@ import Testing
 
     @Test func settingsOfInitBecomeOverrides() throws {
         let command = try #require(try command("init --quorum 2 --no-holder --data-dir d") as? InitCommand)
-        let paths = ConfigurationPaths(home: "/h", workingDirectory: "/w", isRoot: false)
+        let paths = ConfigurationPaths(home: "/h", workingDirectory: "/w", isOfMachine: false)
         let configuration = try Configuration.resolve(overrides: command.overrides, paths: paths)
         #expect(configuration.owner.quorum == 2)
         #expect(!configuration.holder.enabled)

@@ -11,7 +11,7 @@ import Testing
         _ options: GlobalOptions = GlobalOptions(), isRoot: Bool = false, environment: [String: String] = [:]
     ) -> Session {
         // Folders that do not exist.
-        let paths = ConfigurationPaths(home: "/nowhere/home", workingDirectory: "/nowhere/here", isRoot: isRoot)
+        let paths = ConfigurationPaths(home: "/nowhere/home", workingDirectory: "/nowhere/here", isOfMachine: isRoot)
         return Session(
             Output(options) { _ in
             } error: { _ in
@@ -56,7 +56,7 @@ import Testing
 
     @Test func aNewOwnerSeesWordsAndWhatToDoNext() {
         let node = NewNode(configuration: "/c", dataDirectory: "/d", words: ["zoo", "able"])
-        let text = node.text(flag: " --config /c")
+        let text = node.text(flag: " --config /c", start: "quloud node --config /c")
         #expect(text.hasPrefix("configuration   /c\ndata directory  /d\n\nYour 24 recovery words:\n\n   1. zoo   "))
         #expect(text.contains("without them nobody can"))
         #expect(
@@ -70,6 +70,7 @@ import Testing
                 """))
         let holder = NewNode(configuration: "/c", dataDirectory: "/d", words: nil)
         #expect(
-            holder.text(flag: "") == "configuration   /c\ndata directory  /d\n\nNext:\n  quloud node  run the node\n")
+            holder.text(flag: "", start: "quloud node")
+                == "configuration   /c\ndata directory  /d\n\nNext:\n  quloud node  run the node\n")
     }
 }

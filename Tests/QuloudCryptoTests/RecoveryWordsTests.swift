@@ -107,8 +107,8 @@ import Testing
     }
 
     @Test func wrongCountsAndChecksumsAreNamed() throws {
-        #expect(throws: RecoveryWordsError.wrongCount(0)) { try RecoveryWords.decode([]) }
-        #expect(throws: RecoveryWordsError.wrongCount(23)) {
+        #expect(throws: RecoveryWordsError.wrongCount(0, expected: 24)) { try RecoveryWords.decode([]) }
+        #expect(throws: RecoveryWordsError.wrongCount(23, expected: 24)) {
             try RecoveryWords.decode([String](repeating: "zoo", count: 23))
         }
         var words = try RecoveryWords.encode(secret(Self.vectors[5].0))
@@ -121,6 +121,24 @@ import Testing
     }
 
     @Test func secretsOfOtherLengthsHaveNoWords() {
-        #expect(throws: CryptoError.malformedKey) { try RecoveryWords.encode(SecretBytes(random: 16)) }
+        #expect(throws: CryptoError.malformedKey) { try RecoveryWords.encode(SecretBytes(random: 20)) }
+    }
+
+    /// BIP-39's own vectors, https://github.com/trezor/python-mnemonic/blob/master/vectors.json.
+    @Test(
+        arguments: [
+            (0, String(repeating: "abandon ", count: 11) + "about"),
+            (0x7f, "legal winner thank year wave sausage worth useful legal winner thank yellow"),
+            (0xff, String(repeating: "zoo ", count: 11) + "wrong"),
+        ] as [(UInt8, String)])
+    func sixteenBytesAreTwelveWords(byte: UInt8, text: String) throws {
+        let words = text.split(separator: " ").map(String.init)
+        let secret = SecretBytes(copying: [UInt8](repeating: byte, count: 16))
+        #expect(try RecoveryWords.encode(secret) == words)
+        #expect(try RecoveryWords.decode(words, count: 12).constantTimeEquals(secret))
+        #expect(throws: RecoveryWordsError.wrongCount(12, expected: 24)) { try RecoveryWords.decode(words) }
+        var swapped = words
+        swapped[11] = "zebra"
+        #expect(throws: RecoveryWordsError.wrongChecksum) { try RecoveryWords.decode(swapped, count: 12) }
     }
 }

@@ -1,5 +1,6 @@
-import QuloudCrypto
 import Testing
+
+@testable import QuloudCrypto
 
 /// FIPS 180-4's examples.
 @Suite struct SHA256Tests {
@@ -32,5 +33,22 @@ import Testing
         hasher.update("ab")
         hasher.update([UInt8(ascii: "c")][...])
         #expect(hasher.finalize() == whole)
+    }
+}
+
+/// The hash of sixteen parts, whoever works it out.
+@Suite struct TreeHashTests {
+    @Test func isTheHashOfTheHashesOfItsPartsAndOfTheRest() {
+        let bytes = (0..<22_000).flatMap { SHA256.hash(Array(String($0).utf8)).bytes }
+        for count in Array(0...70) + Array(stride(from: 1023, to: 9000, by: 205)) + [1024, 1025, 4096, 700_001] {
+            let (some, size) = (Array(bytes[..<count]), count / 1024 * 64)
+            let parts = (0..<16).flatMap { SHA256.hash(Array(some.dropFirst($0 * size).prefix(size))).bytes }
+            let expected = SHA256.hash(parts + some.dropFirst(16 * size))
+            #expect(SHA256.tree(some) == expected, "\(count) bytes")
+            for first in 0...SHA256.ways.upperBound {
+                let ways = first..<SHA256.ways.upperBound
+                #expect(some.withUnsafeBytes { SHA256.tree($0, by: ways) } == expected, "\(count) bytes, way \(first)")
+            }
+        }
     }
 }

@@ -46,7 +46,7 @@ import Testing
             try Self.makeSource(source)
             let backup = try await fleet.perform(
                 BackupRequest(paths: [RawText(source)]), owner,
-                emit: { Fleet.logger.debug("event", ["e": .string("\($0)")]) })
+                emit: { Fleet.logger.log(.init(.debug, "test", "\($0)")) })
             #expect(backup.isProtected)
             #expect(backup.fewestReplicas == 3)
             #expect(backup.problems == 0)

@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudSystem
+import QuloudTestKit
 import Synchronization
 import Testing
 
@@ -110,5 +111,27 @@ private final class Barrier: @unchecked Sendable {
     deinit {
         pthread_barrier_destroy(barrier)
         barrier.deallocate()
+    }
+}
+
+@Suite struct ServiceManagerTests {
+    @Test func isToldThatTheServiceCanBeAsked() throws {
+        let folder = try QuloudTestKit.TestFolder()
+        let manager = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+        defer { close(manager) }
+        var address = sockaddr_un()
+        address.sun_family = sa_family_t(AF_UNIX)
+        withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: (folder.path + "/manager").utf8) }
+        let bound = withUnsafePointer(to: &address) { pointer in
+            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                bind(manager, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
+            }
+        }
+        try #require(bound == 0)
+        ServiceManager.tellReady(to: folder.path + "/manager")
+        var buffer = [UInt8](repeating: 0, count: 64)
+        let count = recv(manager, &buffer, buffer.count, Int32(MSG_DONTWAIT))
+        #expect(buffer.prefix(max(count, 0)).elementsEqual("READY=1".utf8))
+        ServiceManager.tellReady(to: nil)
     }
 }

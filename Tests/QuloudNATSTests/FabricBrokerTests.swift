@@ -20,7 +20,7 @@ struct FabricBrokerTests {
 
     private static func chunk(_ size: Int = 1000) -> (bytes: [UInt8], id: ChunkID) {
         let bytes = entropy.bytes(size)
-        return (bytes, ChunkID(SHA256.hash(bytes)))
+        return (bytes, SealedChunk.id(of: bytes))
     }
 
     @Test(arguments: NATSServers.all)

@@ -13,7 +13,7 @@ struct SlowLinkTests {
 
     private static func chunk() -> (bytes: [UInt8], id: ChunkID) {
         let bytes = entropy.bytes(chunkSize)
-        return (bytes, ChunkID(SHA256.hash(bytes)))
+        return (bytes, SealedChunk.id(of: bytes))
     }
 
     /// A server, the line to it, and an owner and a holder behind the line.

@@ -39,7 +39,7 @@ struct UnableBrokerTests {
         for _ in 0..<8 where found == nil {
             let bytes = entropy.bytes(700_000)
             do throws(FabricError) {
-                try await owner.publish(bytes, as: ChunkID(SHA256.hash(bytes)), in: .numbered(1))
+                try await owner.publish(bytes, as: SealedChunk.id(of: bytes), in: .numbered(1))
             } catch {
                 found = error
             }

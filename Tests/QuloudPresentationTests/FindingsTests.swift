@@ -35,6 +35,45 @@ import Testing
             report { $0.chunksUnplaced = 17 }.verdict.hasPrefix("all 1,217 chunks are on 3 holders; 17 more on none"))
     }
 
+    @Test func aForkThatAWitnessShowedNeedsAttention() {
+        let fork = OwnerStatus.Fork(node: Samples.id, foundAt: 0, own: "one", other: "another")
+        let (severity, verdict) = worst { $0.witnessing.forks = [fork] }
+        #expect(severity == .attention && verdict.contains("another machine uses the same words"))
+    }
+
+    @Test func aBackupThatMissedSomethingNeedsAttention() {
+        let set = SetReport(name: "state", snapshots: 1, isRunning: false, missed: 1)
+        #expect(
+            worst { $0.sets = [set] } == (.attention, "the last backup of state had trouble with 1 file or database"))
+    }
+
+    /// It may take days, and is no reason to wake anybody.
+    @Test func aFirstBackupIsNoAlarm() {
+        let work = WorkReport(number: 1, kind: .backup, set: "documents", startedAt: 0)
+        for chunks in [0, 6] {
+            let report = report {
+                ($0.snapshots, $0.chunks, $0.work) = (0, chunks, [work])
+            }
+            #expect(report.findings.map(\.severity) == [.note])
+            #expect(report.verdict == "nothing can be restored yet: a backup is under way")
+            #expect(report.headline(time) == "The first backup is under way.")
+        }
+    }
+
+    @Test func aSetThatNeverWorkedHasNoGoodBackup() {
+        let set = SetReport(
+            name: "mail", schedule: "daily 02:30", snapshots: 0, isRunning: false, problem: "it is gone")
+        let hint = report { $0.sets = [set] }.findings.first?.hint
+        #expect(hint == "quloud backup mail tries again at once; there is no good one yet")
+    }
+
+    @Test func aBrokerThatIsAwayIsOneThing() {
+        var machine = MachineStatus()
+        machine.isBrokerAway = true
+        let report = report(machine) { $0.brokerProblem = "the broker is away, waiting" }
+        #expect(report.findings.map(\.name) == [.brokerAway])
+    }
+
     @Test func theWorstLeads() {
         let all = report(isRunning: false) {
             $0.unproved = 12

@@ -69,6 +69,12 @@ import Testing
 
                 """)
         #expect(with(Samples.audit) { $0.challenged = 0 }.text == "no replica to challenge")
+        let slow = with(Samples.audit) { $0.slow = [.init(node: Samples.other, label: "nas", share: 0.0123)] }
+        #expect(
+            slow.text.hasSuffix(
+                "node 8b1f00112233 (nas) takes days for all that it keeps, and came to 1.2 % of it; the running node goes on with that\n"
+            ))
+        #expect(slow.loss?.kind == .partly && Samples.audit.loss == nil)
     }
 
     @Test func healingNamesWhatIsGone() {

@@ -64,6 +64,28 @@ import Testing
                 """)
     }
 
+    /// An audit of a terabyte takes hours, and says how far it is.
+    @Test func auditsTellHowFarTheyAreAndWhatTheyCover() {
+        let owner = with(Samples.owner) {
+            $0.holders[0].proving = .init(share: 0.3456, secondsLeft: 7800)
+            $0.holders[1].proving = .init(share: 0, secondsLeft: nil)
+            $0.holders[1].name = "anna"
+            $0.coverage = .init(withinSeconds: 30 * 86_400, sampledPerDay: 0, detection: 0)
+        }
+        let lines = owner.facts(time).text.split(separator: "\n")
+        #expect(
+            lines[5]
+                == "audit now   8b1f00112233 is at 34.5 % of what it keeps, about 2 h 10 min left; anna is at 0.0 % of what it keeps"
+        )
+        #expect(lines.last == "covered     every copy within 30 d")
+        let sampled = with(owner) { $0.coverage?.sampledPerDay = 1380 }
+        let more = with(sampled) { $0.coverage?.detection = 0.9902 }.facts(time).text
+        #expect(
+            more.hasSuffix(
+                "every copy within 30 d, and 1,380 drawn at random each day: they catch a holder that lost 1 % in 99.0 % of cases\n"
+            ))
+    }
+
     @Test func auditsThatNeverWereOrAreDueAreSaidToBe() {
         let owner = with(Samples.owner) {
             $0.lastAudit = nil

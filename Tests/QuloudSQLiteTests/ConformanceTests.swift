@@ -20,6 +20,25 @@ import Testing
         }
     }
 
+    @Test(arguments: WitnessStoreConformance.allCases)
+    func witnessStoreConforms(to rule: WitnessStoreConformance) async throws {
+        try await withTemporaryFolder { folder in
+            let path = folder + "/index.sqlite"
+            try await rule.check {
+                let index = try await SQLiteChunkIndex.open(at: path)
+                return PortUnderTest(index) {
+                    try await index.close()
+                    return try await SQLiteChunkIndex.open(at: path)
+                }
+            }
+        }
+    }
+
+    @Test(arguments: WitnessCatalogConformance.allCases)
+    func witnessesConform(to rule: WitnessCatalogConformance) async throws {
+        try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
+    }
+
     @Test(arguments: ChunkCatalogConformance.allCases)
     func chunksConform(to rule: ChunkCatalogConformance) async throws {
         try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
@@ -32,6 +51,11 @@ import Testing
 
     @Test(arguments: ReleaseCatalogConformance.allCases)
     func releasesConform(to rule: ReleaseCatalogConformance) async throws {
+        try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
+    }
+
+    @Test(arguments: CustodyCatalogConformance.allCases)
+    func custodyLogsConform(to rule: CustodyCatalogConformance) async throws {
         try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
     }
 
@@ -48,6 +72,20 @@ import Testing
     @Test(arguments: FileCacheConformance.allCases)
     func fileCacheConforms(to rule: FileCacheConformance) async throws {
         try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
+    }
+
+    @Test(arguments: LogSpoolConformance.allCases)
+    func logSpoolConforms(to rule: LogSpoolConformance) async throws {
+        try await withTemporaryFolder { folder in
+            let path = folder + "/logs.sqlite"
+            try await rule.check {
+                let spool = try await SQLiteLogSpool.open(at: path)
+                return PortUnderTest(spool) {
+                    try await spool.close()
+                    return try await SQLiteLogSpool.open(at: path)
+                }
+            }
+        }
     }
 
     static func catalog(in folder: String) async throws -> PortUnderTest<any OwnerCatalog> {
@@ -78,6 +116,17 @@ import Testing
         }
     }
 
+    @Test(arguments: WitnessStoreConformance.allCases)
+    func witnessStoreConforms(to rule: WitnessStoreConformance) async throws {
+        try await rule.check {
+            let store = InMemoryWitnessStore()
+            return PortUnderTest(store) { store }
+        }
+    }
+
+    @Test(arguments: WitnessCatalogConformance.allCases)
+    func witnessesConform(to rule: WitnessCatalogConformance) async throws { try await rule.check(Self.catalog) }
+
     @Test(arguments: ChunkCatalogConformance.allCases)
     func chunksConform(to rule: ChunkCatalogConformance) async throws { try await rule.check(Self.catalog) }
 
@@ -85,6 +134,9 @@ import Testing
     func replicasConform(to rule: ReplicaCatalogConformance) async throws { try await rule.check(Self.catalog) }
     @Test(arguments: ReleaseCatalogConformance.allCases)
     func releasesConform(to rule: ReleaseCatalogConformance) async throws { try await rule.check(Self.catalog) }
+
+    @Test(arguments: CustodyCatalogConformance.allCases)
+    func custodyLogsConform(to rule: CustodyCatalogConformance) async throws { try await rule.check(Self.catalog) }
 
     @Test(arguments: StockCatalogConformance.allCases)
     func stocksConform(to rule: StockCatalogConformance) async throws { try await rule.check(Self.catalog) }

@@ -97,8 +97,10 @@ import Testing
             try await measure("page of a node") {
                 _ = try await catalog.replicas(after: position, on: .numbered(3), limit: 10)
             }
-            // The first of them falls among the chunks that lost all their replicas.
-            try await measure("drawing") { _ = try await catalog.replicas(at: [0, 0.2, 0.5, 0.999]) }
+            // So many that chance evens out.
+            try await measure("drawing") {
+                _ = try await catalog.replicas(at: (0..<400).map { (Double($0) + 0.5) / 400 })
+            }
             try await measure("summary") { _ = try await catalog.summary() }
             try await measure("next audit") { _ = try await catalog.nextAuditDue() }
             try await measure("cached") { _ = try await catalog.cached(in: Array("/srv/7".utf8)) }

@@ -30,6 +30,20 @@ import Testing
     }
 
     @Test(arguments: [
+        ("yesterday 14:00", 2, 14, 1), ("yesterday", 3, 0, 0), ("14:30", 3, 14, 31), ("today", 4, 0, 0),
+        ("2026-11-01T09:30", 1, 9, 31), ("2026-11-01", 2, 0, 0),
+    ])
+    func momentsAreSaidAsBesideAClock(text: String, day: Int, hour: Int, minute: Int) {
+        let now = Timestamp(seconds: LocalTime.seconds(year: 2026, month: 11, day: 3, hour: 20, minute: 0))
+        let end = LocalTime.seconds(year: 2026, month: 11, day: day, hour: hour, minute: minute)
+        #expect(WallTime.span(text, now: now)?.upperBound == Timestamp(seconds: end))
+    }
+
+    @Test(arguments: ["", "soon", "yesterday noon", "25:00", "2027-02-30"]) func whatIsNoMomentIsNone(text: String) {
+        #expect(WallTime.span(text, now: Timestamp(seconds: 1_790_000_000)) == nil)
+    }
+
+    @Test(arguments: [
         "photos@2026-10-31", "films@latest", "photos@yesterday", "mail@2026-11-02T09:29", "photos@2026-13-01",
     ])
     func whatIsNotThereIsSaid(text: String) {

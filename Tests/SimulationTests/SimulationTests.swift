@@ -13,8 +13,14 @@ import Testing
         try await CapturedRun.run(Self.path, arguments, outputMax: 1 << 20)
     }
 
+    #if DEBUG
+        /// Each takes much longer than in the release build, which runs the same ones and more.
+        private static let usual = "50"
+    #else
+        private static let usual = "200"
+    #endif
     /// Fewer where a sanitizer slows everything down.
-    private static let seeds = ProcessInfo.processInfo.environment["QULOUD_SIMULATED_SEEDS"] ?? "200"
+    private static let seeds = ProcessInfo.processInfo.environment["QULOUD_SIMULATED_SEEDS"] ?? usual
 
     @Test func everyInvariantHoldsOverManySeeds() async throws {
         let run = try await simulate("--seeds", Self.seeds)
@@ -32,6 +38,24 @@ import Testing
     @Test func twoMonthsOfAHouseholdGoAsPromised() async throws {
         let run = try await simulate("--year", "60")
         #expect(run.exit == .code(0) && run.output.contains("every promise held"), "\(run.output)")
+    }
+
+    /// Every way that is known, a few times each; over many seeds: `scripts/simulate --cheats`.
+    @Test func whoCheatsIsCaughtAsOftenAsIsClaimed() async throws {
+        let run = try await simulate("--cheats", "1")
+        #expect(run.exit == .code(0) && run.output.contains("every chance is as claimed"), "\(run.output)")
+    }
+
+    /// At some writes; at all of them: `scripts/simulate --crashes`.
+    @Test func chunksInPiecesSurviveAPowerCut() async throws {
+        let run = try await simulate("--crashes", "20")
+        #expect(run.exit == .code(0) && run.output.contains("everything came back"), "\(run.output)")
+    }
+
+    /// Nodes that are lost one by one take as much with them as the formula says.
+    @Test func thePlanSaysWhatIsCounted() async throws {
+        let run = try await simulate("--durability", "9", "10", "100")
+        #expect(run.exit == .code(0) && run.output.contains("quloud plan says what was counted"), "\(run.output)")
     }
 
     /// On disks of files, too, and whatever the process ran before.

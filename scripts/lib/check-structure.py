@@ -14,7 +14,7 @@ import sys
 SYSTEM = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 ADAPTER = SYSTEM | {"QuloudCore", "QuloudSystem", "QuloudCrypto"}
 ALLOWED = {
-    "QuloudCrypto": {"CSodium", "CCrypto", "Glibc", "Synchronization"},
+    "QuloudCrypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
     "QuloudZstd": {"CZstd", "Glibc", "Synchronization"},
     "QuloudErasure": {"CISAL"},
     "QuloudSystem": SYSTEM | {"CSystem"},
@@ -22,13 +22,16 @@ ALLOWED = {
     "QuloudSQLite": ADAPTER | {"CSQLite"},
     "QuloudFiles": ADAPTER,
     "QuloudNATS": ADAPTER | {"CNATS"},
-    "QuloudArchive": {"CArchive", "Glibc", "QuloudSystem"},
+    "QuloudArchive": {"CArchive", "Glibc", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudMount": {"CFuse", "Dispatch", "Glibc", "Synchronization", "QuloudSystem"},
     "QuloudDiscovery": {"CAvahi", "Dispatch", "Glibc", "Synchronization"},
+    "QuloudHTTP": {"CCurl", "QuloudSystem", "Synchronization"},
     # For Data, which JSON carries as text.
     "QuloudServices": {"FoundationEssentials", "Synchronization", "QuloudCore", "QuloudSystem"},
     "QuloudPresentation": {"CQREncode", "Glibc", "FoundationEssentials", "QuloudServices", "QuloudCore", "QuloudSystem"},
-    "QuloudDaemon": ADAPTER | {"QuloudServices", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery", "CTOML"},
+    "QuloudPage": ADAPTER | {"CMicroHTTPD", "QuloudServices", "QuloudPresentation", "QuloudArchive"},
+    "QuloudDaemon": ADAPTER | {
+        "QuloudServices", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery", "QuloudHTTP", "QuloudPage", "QuloudPresentation", "CTOML"},
     "quloud": SYSTEM | {
         "QuloudArchive", "QuloudMount", "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudForeignBytes": ADAPTER | {"QuloudZstd", "QuloudNATS", "QuloudServices", "QuloudDaemon"},

@@ -3,13 +3,15 @@
 # What the build needs, besides Swift itself.
 quloud_build_packages=(
     libsodium-dev libssl-dev libzstd-dev libsqlite3-dev libnats-dev libtomlplusplus-dev libqrencode-dev libarchive-dev libfuse3-dev
-    libavahi-client-dev libisal-dev pkg-config
+    libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev pkg-config
 )
 # What running a broker needs, and the scripts themselves.
 quloud_run_packages=(nats-server python3 fuse3)
 # What fetching a current nats-server needs, what searches the models of the protocol, a file system that knows less than
-# others, and what patterns are compared with.
-quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs git dbus avahi-daemon avahi-utils iproute2)
+# others, what patterns are compared with, and a browser for the page.
+quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium)
+# What making a Debian package and rehearsing it needs.
+quloud_package_packages=(python3 git debhelper dpkg-dev lintian debootstrap)
 
 # The oldest Swift that can build the package.
 quloud_swift_major=6 quloud_swift_minor=2

@@ -6,13 +6,21 @@
 ///
 /// The child gets SIGKILL when the *thread* that called this ends, so call it from a thread that lives as long as the
 /// child should. It leads its own process group, starts with an empty signal mask and default signal handlers, reads
-/// from /dev/null and writes standard output and error to `output_fd`. No other descriptor is passed on.
+/// from `input_fd`, or from /dev/null where that is negative, and writes standard output and error to `output_fd`. No other descriptor is passed on.
 ///
 /// Returns the process id, or a negative errno (also when the program could not be executed).
-int quloud_spawn(const char *path, char *const argv[], char *const envp[], int output_fd);
+int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd);
 
 /// Lets others go first at the processor, as setpriority(2) has it, and at the disk, as ioprio_set(2) has it; 0 leaves either as it is.
 void quloud_yield(int thread, int nice, int disk);
 
 /// An anonymous file in memory, closed at exec. Returns its descriptor, or a negative errno.
 int quloud_memory_file(void);
+
+/// Starts this program again in this process, as the user `name`, with root's rights to read and restore everybody's files.
+/// Returns only when it fails: an errno, and the process is to end then.
+int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name, char *const argv[]);
+/// 1 in a process that the above began.
+int quloud_has_rights_of_root(void);
+/// In a child, before it starts a program of others: that program may read everything, as the node's commands always can, and no more.
+void quloud_leave_rights_of_root(void);

@@ -41,5 +41,6 @@ int quloud_remove_file_xattr(int file, const char *name);
 long quloud_random(void *bytes, size_t count);
 /// One arena for all threads, out of which blocks of up to 32 MiB come, and of whose free end 64 MiB are kept.
 void quloud_keep_freed_memory(void);
+void quloud_give_back_freed_memory(void);
 /// Symbolic name such as ENOSPC, or NULL.
 const char *quloud_error_name(int code);

@@ -27,7 +27,7 @@ extension AcceptChunks {
             }
             while let candidate = next.next() { batch.later.append((candidate.delivery, Self.afterFailure)) }
         }
-        if let failure { context.note(Note(.warning, "chunks not taken: \(failure)")) }
+        if let failure { context.note(Note(.chunksRefused, "chunks not taken: \(failure)")) }
     }
 
     private enum Fetched: Sendable {

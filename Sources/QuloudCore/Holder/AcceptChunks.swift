@@ -123,7 +123,7 @@ package struct AcceptChunks: Sendable {
             try await decide(candidates, at: address, into: &batch)
         } catch {
             // The index or the disk does not answer: the tickets come again, here or elsewhere.
-            context.note(Note(.warning, "cannot take chunks: \(error)"))
+            context.note(Note(.chunksRefused, "cannot take chunks: \(error)"))
             let left = candidates.map { ($0.delivery, Self.afterFailure) }
             return Batch(blobs: batch.blobs, heartbeat: batch.heartbeat, done: dropped, later: left)
         }
@@ -238,7 +238,7 @@ package struct AcceptChunks: Sendable {
             try await keep(batch)
             unsent = await send(batch.receipts)
         } catch {
-            context.note(Note(.warning, "chunks not taken: \(error)"))
+            context.note(Note(.chunksRefused, "chunks not taken: \(error)"))
         }
         await batch.heartbeat.end()
         let again = batch.done.filter { unsent.contains($0.token) && $0.attempt < TicketRule.attemptsMax }
@@ -272,7 +272,7 @@ package struct AcceptChunks: Sendable {
                 try await context.fabric.send(
                     ReceiptEnvelope.seal(own.map(\.receipt), to: postbox.mailbox), to: postbox)
             } catch {
-                context.note(Note(.warning, "receipts not sent: \(error)"))
+                context.note(Note(.receiptsUnsent, "receipts not sent: \(error)"))
                 unsent.formUnion(own.map(\.delivery.token))
             }
         }

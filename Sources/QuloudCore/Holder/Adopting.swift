@@ -75,7 +75,10 @@ extension HolderContext {
                     try await quarantine(name, of: "blob \(name.short)")
                     result.quarantined += 1
                 case .unreadable(let reason):
-                    note(Note(.warning, subject: "blob \(name.short)", "cannot be read and is left alone: \(reason)"))
+                    note(
+                        Note(
+                            .blobUnreadable, subject: "blob \(name.short)",
+                            "cannot be read and is left alone: \(reason)"))
                     result.unreadable += 1
                 case .gone: continue
                 }
@@ -140,7 +143,7 @@ extension HolderContext {
         counters.update { $0.damaged += 1 }
         note(
             Note(
-                .warning, subject: subject,
+                .blobUnknown, subject: subject,
                 "its blob \(name.short) does not open and is unknown to the index; moved to quarantine"))
         try await blobs.quarantine(name)
     }

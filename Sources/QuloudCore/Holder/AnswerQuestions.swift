@@ -1,6 +1,6 @@
 import QuloudCrypto
 
-/// Answers what owners ask of this node: return chunks, prove storage, renew, release, locate, announce, keep heads.
+/// Answers what owners ask of this node: return chunks, prove storage, renew, release, locate, announce, keep heads, bear witness.
 ///
 /// Whoever asks must prove the right to it, for this node, for this answer's address, now, and once. What fails is dropped
 /// in silence and counted; nothing tells a stranger whether a chunk is here.
@@ -54,12 +54,16 @@ package struct AnswerQuestions: Sendable {
                     ? try await TakeStock(context).answer(question, replays: replays)
                     : try await ProveStorage(context).answer(question, replays: replays)
             case .renew: return try await change(question, .renewRequest)
-            case .release: return try await change(question, .releaseRequest)
+            case .release:
+                let isDiscard = (try? WireReader(question.request, expecting: .discardRequest)) != nil
+                return try await change(question, isDiscard ? .discardRequest : .releaseRequest)
             case .commit: return try await change(question, .storeCommit)
             case .locate: return try await locate(question)
             case .announce: return try await announce(question)
             case .head: return try await KeepHeads(context).answer(question)
             case .keep: return try await keepHead(question)
+            case .witness: return try await BearWitness(context).answer(question, replays: replays)
+            case .trust: return try await ActAsTrustee(context).answer(question, replays: replays)
             case .presence:
                 if let presence { return try presence.answer(question) }
                 _ = try OpenRequest.parse(question.request, as: .presenceRequest)
@@ -69,7 +73,7 @@ package struct AnswerQuestions: Sendable {
             context.counters.drop(reason)
             return nil
         } catch {
-            context.note(Note(.warning, "could not answer a \(question.kind.rawValue) request: \(error)"))
+            context.note(Note(.questionFailed, "could not answer a \(question.kind.rawValue) request: \(error)"))
             return nil
         }
     }
@@ -125,7 +129,8 @@ package struct AnswerQuestions: Sendable {
     private func retrieve(_ question: Question) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, .retrieveRequest)
         guard request.chunks.count == 1 else { throw MessageError.oversized }
-        guard let claim = try await claims(request, proofs, by: \.retrievalKey).first ?? nil else {
+        let found = try await claims(request, proofs, by: \.retrievalKey).first ?? nil
+        guard let claim = found, !claim.holding.isOver(at: context.time.now) else {
             context.counters.update { $0.dropped["refused", default: 0] += 1 }
             return outcome([.refused], to: question)
         }
@@ -146,7 +151,9 @@ package struct AnswerQuestions: Sendable {
             throw MessageError.oversized
         }
         let receipts = try await claims(request, proofs, by: \.retrievalKey).compactMap { claim -> SignedReceipt? in
-            guard let claim, claim.holding.state.isWhole else { return nil }
+            guard let claim, claim.holding.state.isWhole, !claim.holding.isOver(at: context.time.now) else {
+                return nil
+            }
             // An owner that forgot who held it may still fetch it out of the trash, and must not count on it.
             return context.receipt(
                 chunk: claim.holding.chunk, terms: claim.terms,
@@ -209,6 +216,13 @@ package struct AnswerQuestions: Sendable {
         case .renew(let lease, let guardFor):
             return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor)) : .isDamaged
         case .release: return letGo(holding, isSurplus: false, askedBack)
+        case .discard:
+            guard context.terms(of: holding)?.guardFor == .zero, holding.state.isWhole else {
+                return letGo(holding, isSurplus: false, askedBack)
+            }
+            var gone = released(holding)
+            gone.trashedUntil = context.time.now
+            return .becomes(gone)
         // A winner keeps its copy as it is. A word that was held back until the chunk was placed here again is not about
         // the new copy.
         case .commit(let winners, let run):

@@ -5,6 +5,10 @@ package struct HolderContext: Sendable {
     package let keys: NodeKeys
     package let index: any ChunkIndex
     package let heads: any HeadStore
+    /// `nil` for a node that is no witness.
+    package let witnessing: (any WitnessStore)?
+    /// `nil` for a node that is no trustee.
+    package let trustee: Trustee?
     package let blobs: any BlobStore
     package let fabric: any HolderFabric
     package let time: any TimeSource
@@ -30,12 +34,14 @@ package struct HolderContext: Sendable {
         time: any TimeSource, entropy: any Entropy, settings: HolderSettings,
         isOwn: @escaping @Sendable (MailboxID) async -> Bool, counters: HolderCounters = HolderCounters(),
         limits: LinkLimits? = nil, departure: Departure = Departure(), grants: Grants = Grants(),
-        absences: Absences = Absences(),
+        absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil, trustee: Trustee? = nil,
         note: @escaping @Sendable (Note) -> Void
     ) {
         self.keys = keys
         self.index = index
         self.heads = heads
+        self.witnessing = witnessing
+        self.trustee = trustee
         self.blobs = blobs
         self.fabric = fabric
         self.time = time

@@ -105,6 +105,6 @@ package final class Presence: Sendable {
             defer { state.isNoted = true }
             return !state.isNoted
         }
-        if isFirst { context.note(Note(.warning, subject: "node \(context.keys.id.short)", text)) }
+        if isFirst { context.note(Note(.nodeTwin, subject: "node \(context.keys.id.short)", text)) }
     }
 }

@@ -126,8 +126,8 @@ extension HolderContext {
 
     func noting(_ change: StoreWatch.Change?) {
         switch change {
-        case .trouble(let text): note(Note(.warning, subject: "store", text))
-        case .over: note(Note(.info, subject: "store", "blobs are read again"))
+        case .trouble(let text): note(Note(.storeTroubled, subject: "store", text))
+        case .over: note(Note(.storeReadable, subject: "store", "blobs are read again"))
         case nil: break
         }
     }
@@ -146,7 +146,7 @@ extension HolderContext {
             return false
         }
         counters.update { $0.takenBack += 1 }
-        note(Note(.info, subject: holding.chunk.short, "its bytes are right after all; taken back"))
+        note(Note(.chunkRight, subject: holding.chunk.short, "its bytes are right after all; taken back"))
         return true
     }
 
@@ -156,7 +156,7 @@ extension HolderContext {
         counters.update { if isMissing { $0.missing += 1 } else { $0.damaged += 1 } }
         note(
             Note(
-                .warning, subject: holding.chunk.short,
+                isMissing ? .chunkMissing : .chunkDamaged, subject: holding.chunk.short,
                 isMissing ? "its blob is gone from the store" : "its blob is damaged; moved to quarantine"))
         var lost = holding
         lost.state = state

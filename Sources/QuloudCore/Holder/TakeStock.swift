@@ -7,7 +7,6 @@ struct TakeStock: Sendable {
     /// Nobody waits longer for an answer.
     private static let readingMax: Duration = .seconds(150)
     private static let pageSize = 32
-    private static let namesMax = 4096
 
     init(_ context: HolderContext) { self.context = context }
 
@@ -16,7 +15,7 @@ struct TakeStock: Sendable {
         try request.context.check(at: context.keys.id, question: question, now: context.time.now)
         guard let member = question.sender else { return nil }
         let turn = HoldingKey(member.value)
-        try replays.admit(request.context, by: [turn], now: context.time.now)
+        try replays.admit(request.context, by: [turn], from: question.sender, now: context.time.now)
         let tag = context.keys.memberTag(member)
         // One after the other: who asks again waits for what was asked before, and hears the same.
         let content = try await context.changes.changing([turn]) { () async throws -> StockResponse.Content in
@@ -29,8 +28,9 @@ struct TakeStock: Sendable {
     private func content(_ request: StockRequest, _ tag: [UInt8]) async throws -> StockResponse.Content {
         if request.wish == .names {
             let (after, before) = (request.after, context.time.now)
-            let page = try await context.index.stock(of: tag, after: after, before: before, limit: Self.namesMax)
-            return .names(page.map(\.chunk), isAll: page.count < Self.namesMax)
+            let page = try await context.index.stock(
+                of: tag, after: after, before: before, limit: StockResponse.namesMax)
+            return .names(page.map(\.chunk), isAll: page.count < StockResponse.namesMax)
         }
         var record = StockRecord(seed: request.seed, after: request.after)
         if request.wish != .begin {

@@ -73,10 +73,7 @@ extension WireWriter {
         put(member.node)
         put(member.login)
         put(member.joined)
-        put(
-            MemberRole.allCases.enumerated().reduce(UInt8(0)) {
-                $0 | (member.roles.contains($1.element) ? 1 << $1.offset : 0)
-            })
+        put(MemberRole.bits(member.roles))
     }
 }
 
@@ -84,7 +81,6 @@ extension Member {
     fileprivate init(from reader: inout WireReader) throws(WireError) {
         let (name, node, login) = (try reader.text(), try reader.id(NodeID.self), try reader.bytes32())
         let (joined, bits) = (try reader.timestamp(), try reader.integer(UInt8.self))
-        let roles = MemberRole.allCases.enumerated().filter { bits & (1 << $0.offset) != 0 }.map(\.element)
-        self.init(name: name, node: node, login: login, joined: joined, roles: Set(roles))
+        self.init(name: name, node: node, login: login, joined: joined, roles: MemberRole.roles(in: bits))
     }
 }

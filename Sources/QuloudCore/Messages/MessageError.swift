@@ -17,6 +17,7 @@ package enum MessageError: String, Error, Sendable, CaseIterable {
     init(_ error: any Error) {
         switch error {
         case let reason as MessageError: self = reason
+        case NoteError.badSignature, NoteError.unsigned: self = .badSignature
         case WireError.newerVersion: self = .newerVersion
         case WireError.outOfRange: self = .oversized
         default: self = .malformed

@@ -29,6 +29,13 @@ package enum MessageKind: UInt8, Sendable {
     case sumsResponse = 27
     case stockRequest = 28
     case stockResponse = 29
+    case witnessRequest = 30
+    case witnessResponse = 31
+    case discardRequest = 32
+    case deedPut = 33
+    case deedHeld = 34
+    case keyRequest = 35
+    case keyAnswer = 36
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

@@ -1,7 +1,7 @@
 import QuloudCrypto
 
 /// Requests that prove, chunk by chunk, the right to what they ask: `retrieve_request` and `locate_request` with the
-/// retrieval scalar, `renew_request`, `release_request`, `store_commit` and `head_put` with the ownership scalar.
+/// retrieval scalar, `renew_request`, `release_request`, `discard_request`, `store_commit` and `head_put` with the ownership scalar.
 ///
 /// Every proof signs the whole request: kind, context, terms and all chunk ids.
 package struct OwnershipRequest: Sendable, Equatable {
@@ -12,6 +12,8 @@ package struct OwnershipRequest: Sendable, Equatable {
         /// The guard begins anew, too.
         case renew(lease: Duration, guardFor: Duration)
         case release
+        /// Gives it to nobody any more, from this moment, if it was stored without a guard; else as `release`.
+        case discard
         /// These nodes hold it; a node that is not among them drops its copy.
         /// Of a run, which its mailbox names: what the node vouched for in another, later one is not meant.
         case commit(winners: [NodeID], of: MailboxID)
@@ -37,6 +39,7 @@ package struct OwnershipRequest: Sendable, Equatable {
         case .locate: .locateRequest
         case .renew: .renewRequest
         case .release: .releaseRequest
+        case .discard: .discardRequest
         case .commit: .storeCommit
         case .keepHead: .headPut
         }
@@ -46,7 +49,7 @@ package struct OwnershipRequest: Sendable, Equatable {
         var writer = WireWriter(kind, capacity: 256 + chunks.count * 96)
         context.write(to: &writer)
         switch terms {
-        case .retrieve, .release: break
+        case .retrieve, .release, .discard: break
         case .locate(let mailbox): writer.put(mailbox)
         case .renew(let lease, let guardFor):
             writer.put(UInt32(clamping: lease.components.seconds))
@@ -111,6 +114,7 @@ package struct OwnershipRequest: Sendable, Equatable {
                 lease: .seconds(Int64(try reader.integer(UInt32.self))),
                 guardFor: .seconds(Int64(try reader.integer(UInt32.self))))
         case .releaseRequest: return .release
+        case .discardRequest: return .discard
         case .storeCommit:
             let run = try reader.id(MailboxID.self)
             let count = Int(try reader.integer(UInt8.self))

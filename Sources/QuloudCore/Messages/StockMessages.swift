@@ -87,6 +87,8 @@ package struct StockResponse: Sendable, Equatable {
         case names([ChunkID], isAll: Bool)
     }
     package static let domain = "quloud/v1/stock_response"
+    /// As many names as there are in each answer but the last.
+    static let namesMax = 4096
 
     package let node: NodeID
     package let time: Timestamp

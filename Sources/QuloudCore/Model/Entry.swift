@@ -2,6 +2,7 @@
 package struct EntryAttributes: Sendable, Equatable {
     /// Permission bits with set-uid, set-gid and sticky: the low 12 bits of `st_mode`.
     package var mode: UInt16
+    /// `anybody`: whoever makes the entry.
     package var user: UInt32
     package var group: UInt32
     package var modifiedSeconds: Int64
@@ -9,6 +10,9 @@ package struct EntryAttributes: Sendable, Equatable {
     package var modifiedNanoseconds: UInt32
     /// Extended attributes, in order of name.
     package var xattrs: [ExtendedAttribute]
+
+    /// No user and no group: the system leaves an entry as it is when it is given to them (chown(2)).
+    package static let anybody = UInt32.max
 
     package init(
         mode: UInt16, user: UInt32, group: UInt32, modifiedSeconds: Int64, modifiedNanoseconds: UInt32,
@@ -62,6 +66,13 @@ package struct FileStamp: Sendable, Equatable {
 extension FileStamp {
     /// What tells one file of this machine from all others at a time; later it may be another's.
     package var identity: FileIdentity { FileIdentity(device: device, inode: inode) }
+
+    /// The same, but no file has it: what it is remembered with is to be looked at again.
+    package var promisingNothing: FileStamp {
+        var stamp = self
+        stamp.inode = 0
+        return stamp
+    }
 
     /// A file that was found with this stamp under a path has the content that it had with the other one.
     ///

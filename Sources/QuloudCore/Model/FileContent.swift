@@ -79,3 +79,19 @@ extension WireReader {
             fileOffset: offset, length: length, chunk: chunk, chunkOffset: chunkOffset, digest: digest)
     }
 }
+
+extension ChunkRef {
+    /// References one behind the other, as databases keep them.
+    package static func encode(_ refs: [ChunkRef]) -> [UInt8] {
+        var writer = WireWriter(capacity: refs.count * WireWriter.refCount)
+        for ref in refs { writer.put(ref) }
+        return writer.bytes
+    }
+
+    package static func decode(_ bytes: [UInt8]) throws(WireError) -> [ChunkRef] {
+        var reader = WireReader(bytes)
+        var refs: [ChunkRef] = []
+        while reader.remaining > 0 { refs.append(try reader.ref()) }
+        return refs
+    }
+}

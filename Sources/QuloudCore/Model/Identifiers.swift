@@ -72,11 +72,28 @@ package struct SnapshotID: Identifier {
     package init(_ value: Bytes32) { self.value = value }
 }
 
-/// Names one epoch of a vault, in the owner's key ring. Drawn at random.
-package struct EpochID: Hashable, Comparable, Sendable {
+/// A name of 64 bits that an owner draws at random for something of its own.
+package protocol DrawnIdentifier: Hashable, Comparable, Sendable {
+    var value: UInt64 { get }
+    init(_ value: UInt64)
+}
+
+extension DrawnIdentifier {
+    package static func < (left: Self, right: Self) -> Bool { left.value < right.value }
+    /// 16 digits.
+    package var hex: String { Hex.encode((0..<8).map { UInt8(truncatingIfNeeded: value >> (56 - 8 * $0)) }) }
+}
+
+/// Names one epoch of a vault, in the owner's key ring.
+package struct EpochID: DrawnIdentifier {
     package let value: UInt64
     package init(_ value: UInt64) { self.value = value }
-    package static func < (left: EpochID, right: EpochID) -> Bool { left.value < right.value }
+}
+
+/// Names one entitlement to the key of a vault.
+package struct EntitlementID: DrawnIdentifier {
+    package let value: UInt64
+    package init(_ value: UInt64) { self.value = value }
 }
 
 /// What asking holders for a chunk takes, besides keys: its id, and the epoch that its retrieval scalar comes from.

@@ -170,6 +170,8 @@ package struct ManifestParser {
     private var pending: [UInt8] = []
     /// Of chunks that the records before them lead to.
     package private(set) var pieces: [PieceList] = []
+    /// The same of chunks that somebody else shares.
+    private(set) var keys: [ReadKey] = []
     package init() {}
 
     package mutating func feed(_ bytes: [UInt8]) throws(WireError) -> [ManifestRecord] {
@@ -184,6 +186,8 @@ package struct ManifestParser {
             let body = try reader.raw(count)
             if body.first == PieceList.kind {
                 pieces.append(try PieceList(encoded: body))
+            } else if body.first == ReadKeyList.kind {
+                keys += try ReadKeyList.decode(body)
             } else {
                 records.append(try ManifestRecord.decode(body))
             }

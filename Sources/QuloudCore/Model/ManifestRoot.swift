@@ -1,14 +1,30 @@
 import QuloudCrypto
 
-/// The plaintext of a manifest's root chunk: the chunks of its records, in order.
+/// The plaintext of a manifest's root chunk: the chunks of its records, in order, and the databases among them.
 package struct ManifestRoot: Sendable, Equatable {
     private static let magic: [UInt8] = Array("QLMF".utf8) + [1]
     /// Each holds whole records, and can be read by itself: one chunk, or several where a record is longer than a chunk.
     package let parts: [[ChunkRef]]
     /// Chunks of one part at most.
     package static let partMax = 80
+    /// In order of the walk. Whoever looks for the versions of one need not read the records.
+    package let databases: [SavedDatabase]
+    /// Bytes that they take at most.
+    private static let databasesMax = 256 << 10
 
-    package init(parts: [[ChunkRef]]) { self.parts = parts }
+    package init(parts: [[ChunkRef]], databases: [SavedDatabase] = []) {
+        (self.parts, self.databases) = (parts, databases)
+    }
+
+    /// Names as many databases as there is room for. The others are in the snapshot all the same.
+    static func naming(_ databases: [SavedDatabase], parts: [[ChunkRef]]) -> ManifestRoot {
+        var room = min(Self.databasesMax, SealedChunk.plainSizeMax - ManifestRoot(parts: parts).encoded.count)
+        let named = databases.prefix { database in
+            room -= 44 + database.path.bytes.count
+            return room >= 0
+        }
+        return ManifestRoot(parts: parts, databases: Array(named))
+    }
 
     package var encoded: [UInt8] {
         var writer = WireWriter(capacity: 16 + parts.count * (WireWriter.refCount + 1))
@@ -17,6 +33,12 @@ package struct ManifestRoot: Sendable, Equatable {
         for part in parts {
             writer.put(UInt8(clamping: part.count))
             for ref in part { writer.put(ref) }
+        }
+        writer.put(UInt32(clamping: databases.count))
+        for database in databases {
+            writer.put(long: database.path.bytes)
+            writer.put(database.size)
+            writer.put(database.digest)
         }
         return writer.bytes
     }
@@ -36,8 +58,17 @@ package struct ManifestRoot: Sendable, Equatable {
             for _ in 0..<chunks { part.append(try reader.ref()) }
             parts.append(part)
         }
+        var databases: [SavedDatabase] = []
+        for _ in 0..<(try reader.integer(UInt32.self)) {
+            guard let path = TreePath(try reader.long(limit: Limits.pathSizeMax)), path != .base else {
+                throw .outOfRange("path of a database")
+            }
+            let size = try reader.integer(Int64.self)
+            guard size >= 0 else { throw .outOfRange("size of a database") }
+            databases.append(SavedDatabase(path: path, size: size, digest: try reader.bytes32()))
+        }
         try reader.finish()
-        self.parts = parts
+        (self.parts, self.databases) = (parts, databases)
     }
 }
 
@@ -53,8 +84,12 @@ package struct SnapshotList: Sendable, Equatable {
     /// The `KeyRing`, sealed.
     package let ring: [UInt8]
     static let ringSizeMax = 1 << 20
+    package let custody: CustodyPart
 
-    package init(snapshots: [Snapshot], history: [HeadMark], ring: [UInt8]) {
+    package init(
+        snapshots: [Snapshot], history: [HeadMark], ring: [UInt8], custody: CustodyPart = CustodyPart()
+    ) {
+        self.custody = custody
         self.snapshots = snapshots.sorted { $0.number < $1.number }
         self.history = history.sorted()
         self.ring = ring
@@ -71,6 +106,7 @@ package struct SnapshotList: Sendable, Equatable {
             writer.put(mark.hash)
         }
         writer.put(long: ring)
+        custody.write(to: &writer)
         return writer.bytes
     }
 
@@ -91,6 +127,7 @@ package struct SnapshotList: Sendable, Equatable {
             history.append(mark)
         }
         ring = try reader.long(limit: Self.ringSizeMax)
+        custody = try CustodyPart(from: &reader)
         try reader.finish()
         self.snapshots = snapshots
         self.history = history
@@ -150,7 +187,7 @@ package struct HeadContent: Sendable, Equatable {
 }
 
 extension WireWriter {
-    fileprivate mutating func put(_ snapshot: Snapshot) {
+    mutating func put(_ snapshot: Snapshot) {
         put(snapshot.id)
         put(snapshot.number)
         put(snapshot.createdAt)
@@ -172,7 +209,7 @@ extension WireWriter {
 }
 
 extension WireReader {
-    fileprivate mutating func snapshot() throws(WireError) -> Snapshot {
+    mutating func snapshot() throws(WireError) -> Snapshot {
         let id = try id(SnapshotID.self)
         let number = try integer(UInt64.self)
         let createdAt = try timestamp()

@@ -106,3 +106,15 @@ package struct Snapshot: Sendable, Equatable {
         return snapshot
     }
 }
+
+extension [Snapshot] {
+    /// The last one of each backup set; of those without one, the last of each choice of folders.
+    package var newestOfEach: [Snapshot] {
+        var newest: [[[UInt8]]: Snapshot] = [:]
+        for snapshot in self {
+            let set = snapshot.notes.set
+            newest[set.isEmpty ? [snapshot.base] + snapshot.roots.map(\.bytes) : [[UInt8](set.utf8)]] = snapshot
+        }
+        return newest.values.sorted { $0.number < $1.number }
+    }
+}

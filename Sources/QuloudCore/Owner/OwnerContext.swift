@@ -25,12 +25,18 @@ package struct OwnerContext: Sendable {
     package let attendance: Attendance
     /// What requests are stamped with, and what is known of the clocks of others.
     package let clock: FabricClock
+    /// `nil` where databases are taken like any other file.
+    package let databases: (any DatabaseCopier)?
+    /// It reads what somebody else shares.
+    let isReader: Bool
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
         entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
-        limits: LinkLimits? = nil
+        limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil
     ) {
+        self.databases = databases
+        isReader = false
         self.keys = keys
         vaults = Vaults(keys, catalog: catalog, time: time, entropy: entropy)
         self.catalog = catalog
@@ -48,23 +54,30 @@ package struct OwnerContext: Sendable {
         self.fabric = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
     }
 
-    private init(_ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil) {
+    /// - Parameter scratch: of one that reads what somebody else shares.
+    private init(
+        _ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil,
+        over scratch: (any OwnerCatalog)? = nil
+    ) {
         self.keys = keys ?? other.keys
-        vaults =
-            keys.map { Vaults($0, catalog: other.catalog, time: other.time, entropy: other.entropy) } ?? other.vaults
-        catalog = other.catalog
+        let catalog = scratch ?? other.catalog
+        vaults = keys.map { Vaults($0, catalog: catalog, time: other.time, entropy: other.entropy) } ?? other.vaults
+        self.catalog = catalog
+        isReader = scratch != nil || other.isReader
         fabric = other.fabric
         broker = other.broker
         limits = other.limits
         paces = other.paces
         self.silence = silence
-        told = other.told
+        told = scratch == nil ? other.told : ToldPieces()
         attendance = other.attendance
+        databases = other.databases
         clock = other.clock
         time = other.time
         entropy = other.entropy
         self.settings = settings
-        ownNode = other.ownNode
+        // What somebody else owns may well lie here.
+        ownNode = scratch == nil ? other.ownNode : nil
     }
 
     /// What evidence is judged by, as of now.
@@ -86,6 +99,14 @@ package struct OwnerContext: Sendable {
 
     /// The same with other keys.
     func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, silence: silence, keys: keys) }
+
+    /// For what somebody else shares.
+    /// - Parameters:
+    ///   - keys: of the share.
+    ///   - scratch: a new catalog.
+    func reading(with keys: OwnerKeys, over scratch: any OwnerCatalog) -> OwnerContext {
+        OwnerContext(self, settings, silence: NodeSilence(time), keys: keys, over: scratch)
+    }
 
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
     package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }

@@ -32,6 +32,9 @@ package struct Holding: Sendable, Equatable {
     /// Until then it is let go for nobody who asks.
     package var guardedUntil: Timestamp?
 
+    /// Its time in the trash has ended: nobody gets it any more, though it may lie there yet.
+    func isOver(at moment: Timestamp) -> Bool { state == .trashed && trashedUntil.map { $0 <= moment } ?? false }
+
     package init(
         key: HoldingKey, chunk: ChunkID, size: Int, storedSize: Int, sealedTerms: [UInt8], groupTag: [UInt8]?,
         leaseUntil: Timestamp, storedAt: Timestamp, state: State = .stored, trashedUntil: Timestamp? = nil,

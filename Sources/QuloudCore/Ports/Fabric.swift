@@ -81,7 +81,7 @@ package enum Settlement: Sendable, Equatable {
 
 /// What can be asked of nodes. The names are those of the protocol.
 package enum QuestionKind: String, Sendable, CaseIterable {
-    case retrieve, prove, renew, release, commit, keep
+    case retrieve, prove, renew, release, commit, keep, witness, trust
     case locate, announce, head
     /// Who serves as a node, asked by whoever is about to.
     case presence
@@ -90,7 +90,7 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
-        case .retrieve, .prove, .renew, .release, .commit, .keep, .presence: false
+        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence: false
         }
     }
 }

@@ -1,9 +1,15 @@
+import QuloudCrypto
+
 /// A file as it was at its last backup.
 package struct CachedFile: Sendable, Equatable {
     package let name: [UInt8]
     package let stamp: FileStamp
     /// Its content as the manifest tells it (`FileContent`).
     package let content: [UInt8]
+    /// Of a database, SHA-256 of the copy that the backup has.
+    package var database: Bytes32?
+    /// What its pages were (`PageHashes`). Empty in what `cached` returns: `pages` tells it.
+    package var pages: [UInt8] = []
     package init(name: [UInt8], stamp: FileStamp, content: [UInt8]) {
         self.name = name
         self.stamp = stamp
@@ -27,6 +33,8 @@ package struct CacheChange: Sendable {
 package protocol FileCache: Sendable {
     /// In order of the names' bytes.
     func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile]
+    /// What was remembered of the pages of this file; empty when nothing was.
+    func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8]
     func apply(_ changes: [CacheChange]) async throws(CatalogError)
     /// Directories that something may be remembered of, in order of their bytes after the given one.
     func directories(after directory: SystemPath?, limit: Int) async throws(CatalogError) -> [SystemPath]

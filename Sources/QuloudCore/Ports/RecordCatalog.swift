@@ -28,4 +28,8 @@ package protocol RecordCatalog: Sendable {
     func note(_ records: [NodeID: NodeRecord], on day: Int) async throws(CatalogError)
     /// Summed up from that day on.
     func records(since day: Int) async throws(CatalogError) -> [NodeID: NodeRecord]
+    /// The same for each day that has some.
+    func dailyRecords(since day: Int) async throws(CatalogError) -> [Int: [NodeID: NodeRecord]]
+    /// How many of a node's counting replicas were last vouched for or proved after `start`, and not after `end`. Takes longer the more there are.
+    func proofs(on node: NodeID, after start: Timestamp, upTo end: Timestamp) async throws(CatalogError) -> Int
 }

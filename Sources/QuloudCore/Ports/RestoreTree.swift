@@ -32,6 +32,9 @@ package protocol RestoreTree: Sendable {
     func makeFiles(_ files: [SmallFile]) async -> [Result<[String], TreeError>]
     /// Sets the attributes of a file whose content is right.
     func setAttributes(_ attributes: EntryAttributes, of path: TreePath) async throws(TreeError) -> [String]
+    /// Of a database whose file is as it was saved: what programs wrote beside it since would be read with it. A tree that overwrites gives that
+    /// another name. Notes tell what lay there.
+    func setAsideLogs(of path: TreePath) async -> [String]
     /// After everything in a directory: sets its attributes, if there are any to set, and removes what interrupted restores left
     /// in it, unless it was made by this one.
     func finishDirectory(
@@ -79,6 +82,15 @@ package struct SmallFile: Sendable {
         self.content = content
         self.attributes = attributes
     }
+}
+
+/// Where a file is restored to before it comes to its place: whoever restores it wants to look at it first. Gone when released.
+package protocol RestoreScratch: Sendable {
+    var tree: any RestoreTree { get }
+    /// Where an entry of the tree lies on this machine.
+    func place(of path: TreePath) -> SystemPath
+    /// Gives a file of the tree its place. Throws `.exists` when something is there and may not be replaced.
+    func publish(_ path: TreePath) async throws(TreeError) -> [String]
 }
 
 /// A file being restored. Released without `finish`, it leaves nothing, or what `isKept` says.

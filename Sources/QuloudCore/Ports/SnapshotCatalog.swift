@@ -62,6 +62,19 @@ package struct DrillNote: Sendable, Equatable {
     }
 }
 
+/// What came of the last drill of a database.
+package struct DatabaseDrillNote: Sendable, Equatable {
+    /// Where it lies on its machine.
+    package let path: SystemPath
+    package let finishedAt: Timestamp
+    /// Why it did not come back, in words; empty when it did.
+    package let problem: String
+
+    package init(path: SystemPath, finishedAt: Timestamp, problem: String) {
+        (self.path, self.finishedAt, self.problem) = (path, finishedAt, problem)
+    }
+}
+
 /// A snapshot that is no part of the history any more.
 package struct ForgottenSnapshot: Sendable, Equatable {
     package let snapshot: Snapshot
@@ -75,10 +88,12 @@ package struct ForgottenSnapshot: Sendable, Equatable {
 package protocol SnapshotCatalog: Sendable {
     /// Makes a head the newest of the history, with the snapshots that come and go by it, in one transaction; those that go are
     /// remembered as forgotten. False, and nothing changed, unless `previous` is the newest still: somebody else wrote history.
-    /// - Parameter ring: the sealed key ring, where it changes with the head.
+    /// - Parameters:
+    ///   - ring: the sealed key ring, where it changes with the head.
+    ///   - custody: what comes into the custody log with it.
     func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
-        at moment: Timestamp
+        custody: CustodyAddition?, at moment: Timestamp
     ) async throws(CatalogError) -> Bool
     /// Snapshots that were forgotten, in order of their numbers. After a lease's longest time nobody remembers them.
     func forgotten() async throws(CatalogError) -> [ForgottenSnapshot]
@@ -89,9 +104,13 @@ package protocol SnapshotCatalog: Sendable {
     func history() async throws(CatalogError) -> [HeadMark]
     /// Replaces snapshots, head and history by what a recovery found; the head becomes part of the history. What is forgotten
     /// stays so, unless it is among the snapshots.
-    /// - Parameter unlearnt: those of the snapshots whose chunks are not all known.
+    /// - Parameters:
+    ///   - unlearnt: those of the snapshots whose chunks are not all known.
+    ///   - custody: the log that takes the place of this one, with its last entries. Those before them are missing, but for the first ones that
+    ///     are known. `nil` where this log stays.
     func replace(
-        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
+        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark],
+        custody: CustodyAddition?
     ) async throws(CatalogError)
     /// The owner's `KeyRing`, sealed; `nil` until there is one.
     func ring() async throws(CatalogError) -> [UInt8]?
@@ -112,14 +131,28 @@ package protocol SnapshotCatalog: Sendable {
     func note(_ drill: DrillNote) async throws(CatalogError)
     /// Of each set, in order of their names.
     func drills() async throws(CatalogError) -> [DrillNote]
+    /// Replaces the last one of the same database.
+    func note(_ drill: DatabaseDrillNote) async throws(CatalogError)
+    /// In order of their paths.
+    func databaseDrills() async throws(CatalogError) -> [DatabaseDrillNote]
+    /// Those of databases that nobody backs up any more.
+    func forgetDrills(of databases: [SystemPath]) async throws(CatalogError)
 }
 
 extension SnapshotCatalog {
-    /// The same where the key ring stays as it is.
+    /// The same where key ring and custody log stay as they are.
     package func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>,
         at moment: Timestamp
     ) async throws(CatalogError) -> Bool {
-        try await advance(to: head, after: previous, adding: adding, forgetting: forgetting, ring: nil, at: moment)
+        try await advance(
+            to: head, after: previous, adding: adding, forgetting: forgetting, ring: nil, custody: nil, at: moment)
+    }
+
+    /// The same where the custody log stays as it is.
+    package func replace(
+        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
+    ) async throws(CatalogError) {
+        try await replace(snapshots: snapshots, unlearnt: unlearnt, head: head, history: history, custody: nil)
     }
 }

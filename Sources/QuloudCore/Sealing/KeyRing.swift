@@ -11,19 +11,26 @@ package struct KeyRing: Sendable {
         package let begunAt: Timestamp
         /// What earlier epochs of the vault hold is being moved here.
         package fileprivate(set) var takesEarlier = false
+        /// It is no vault's, but that of a share: others have its secret.
+        package fileprivate(set) var isOfShare = false
         /// Of `VaultKeys`.
         let secret: SecretBytes
         /// Of `Ownership`.
         let ownership: SecretBytes
         /// Of its `ProofFactors`: those of the root under which it began, for all its epochs.
         let factors: SecretBytes
+
+        /// Shows later that these were its keys, and tells nothing of them.
+        var commitment: Bytes32 {
+            secret.withUnsafeBytes { SHA256.hash(parts: Array("quloud/v1/epoch".utf8), Array($0)) }
+        }
     }
 
     private static let version: UInt8 = 1
     static let epochsMax = 4096
     /// Where backups go that name no vault.
     package static let usual = "default"
-    /// No vault: lists of snapshots, of a root that was replaced.
+    /// No vault: lists of snapshots, of a root that was replaced; and shares.
     static let nameless = ""
 
     /// In order of id.
@@ -58,6 +65,16 @@ package struct KeyRing: Sendable {
         return epoch
     }
 
+    /// The keys of a new share.
+    mutating func beginShare(_ factors: SecretBytes, entropy: any Entropy, at moment: Timestamp) -> Epoch {
+        var epoch = begin(Self.nameless, factors, entropy: entropy, at: moment)
+        epoch.isOfShare = true
+        epochs = epochs.map { $0.id == epoch.id ? epoch : $0 }
+        return epoch
+    }
+
+    package var shares: Set<EpochID> { Set(epochs.filter(\.isOfShare).map(\.id)) }
+
     /// What an id stands for never changes.
     mutating func add(_ epoch: Epoch) {
         guard !epochs.contains(where: { $0.id == epoch.id }) else { return }
@@ -88,7 +105,7 @@ package struct KeyRing: Sendable {
             writer.put(short: epoch.name.utf8)
             writer.put(epoch.number)
             writer.put(epoch.begunAt)
-            writer.put(UInt8(epoch.takesEarlier ? 1 : 0))
+            writer.put(UInt8((epoch.takesEarlier ? 1 : 0) + (epoch.isOfShare ? 2 : 0)))
             for secret in [epoch.secret, epoch.ownership, epoch.factors] {
                 secret.withUnsafeBytes { writer.put(raw: $0) }
             }
@@ -107,10 +124,11 @@ package struct KeyRing: Sendable {
             if let last = epochs.last, last.id >= id { throw .outOfRange("order of epochs") }
             let name = try reader.text()
             let (number, begunAt) = (try reader.integer(UInt32.self), try reader.timestamp())
-            let takesEarlier = try reader.integer(UInt8.self) == 1
+            let flags = try reader.integer(UInt8.self)
             epochs.append(
                 Epoch(
-                    id: id, name: name, number: number, begunAt: begunAt, takesEarlier: takesEarlier,
+                    id: id, name: name, number: number, begunAt: begunAt, takesEarlier: flags & 1 == 1,
+                    isOfShare: flags & 2 == 2,
                     secret: SecretBytes(copying: try reader.raw(VaultKeys.secretCount)),
                     ownership: SecretBytes(copying: try reader.raw(Ownership.secretCount)),
                     factors: SecretBytes(copying: try reader.raw(ProofFactors.seedCount))))

@@ -12,6 +12,7 @@ package struct NodeKeys: Sendable {
     private let agreement: Scalar
     private let wrapping: SecretBytes
     private let naming: SecretBytes
+    private let witnessing: SecretBytes
 
     /// - Parameter secret: 32 bytes.
     package init(secret: SecretBytes) throws(CryptoError) {
@@ -22,9 +23,15 @@ package struct NodeKeys: Sendable {
         login = KDF.derive(from: secret, purpose: "login")
         wrapping = KDF.derive(from: secret, purpose: "wrapping")
         naming = KDF.derive(from: secret, purpose: "naming")
+        witnessing = KDF.derive(from: secret, purpose: "witnessing")
     }
 
     package var id: NodeID { NodeID(identity.publicKey) }
+
+    /// What the node cosigns checkpoints with. `name` is kept with what the witness saw: who lost the one has lost the other.
+    package func witness(named name: Bytes32) throws(CryptoError) -> Ed25519.KeyPair {
+        try Ed25519.KeyPair(seed: KDF.derive(from: witnessing, purpose: "witness-name", context: name.bytes))
+    }
 
     /// Names one owner's claim on one chunk: a stolen disk or index does not tell who owns what.
     package func holdingKey(chunk: ChunkID, ownershipKey: Point) -> HoldingKey {

@@ -16,6 +16,8 @@ package struct OwnerKeys: Sendable {
     private let ringSealing: SecretBytes
     /// Signs catalog heads.
     package let head: Ed25519.KeyPair
+    /// What others share with this owner.
+    package let contact: ContactKeys
 
     /// - Parameter root: 32 bytes.
     package init(root: SecretBytes) throws(CryptoError) {
@@ -30,6 +32,9 @@ package struct OwnerKeys: Sendable {
         headSealing = KDF.derive(from: root, purpose: "head-sealing")
         ringSealing = KDF.derive(from: root, purpose: "ring-sealing")
         head = try Ed25519.KeyPair(seed: KDF.derive(from: root, purpose: "head"))
+        contact = try ContactKeys(
+            signing: KDF.derive(from: root, purpose: "contact-signing"),
+            sealing: KDF.derive(from: root, purpose: "contact-sealing"))
     }
 
     /// What the keys of a fabric derive from that this owner founds: its words bring it back.
@@ -52,24 +57,17 @@ package struct OwnerKeys: Sendable {
             seed: KDF.derive(from: mailboxes, purpose: "mailbox-number", context: context.bytes))
     }
 
-    package func sealHead(_ content: [UInt8]) throws(CryptoError) -> [UInt8] { try seal(content, headSealing) }
-    package func openHead(_ sealed: [UInt8]) throws(CryptoError) -> [UInt8] { try open(sealed, headSealing) }
+    var sealingHeads: HeadSealing { HeadSealing(key: headKey, secret: headSealing) }
+    package func sealHead(_ content: [UInt8]) throws(CryptoError) -> [UInt8] { try sealingHeads.seal(content) }
+    package func openHead(_ sealed: [UInt8]) throws(CryptoError) -> [UInt8] { try sealingHeads.open(sealed) }
 
     /// Catalogs and lists of snapshots hold the ring sealed: they lie on disks beside the keys of chunks.
-    package func sealRing(_ ring: KeyRing) throws(CryptoError) -> [UInt8] { try seal(ring.encoded, ringSealing) }
-    /// - Throws: `CryptoError`, `WireError`.
-    package func openRing(_ sealed: [UInt8]) throws -> KeyRing { try KeyRing(encoded: open(sealed, ringSealing)) }
-
-    private func seal(_ content: [UInt8], _ key: SecretBytes) throws(CryptoError) -> [UInt8] {
-        let nonce = AEAD.randomNonce()
-        return nonce + (try AEAD.seal(content, key: key, nonce: nonce, associatedData: headKey.value.bytes))
+    package func sealRing(_ ring: KeyRing) throws(CryptoError) -> [UInt8] {
+        try HeadSealing(key: headKey, secret: ringSealing).seal(ring.encoded)
     }
-
-    private func open(_ sealed: [UInt8], _ key: SecretBytes) throws(CryptoError) -> [UInt8] {
-        guard sealed.count > AEAD.nonceCount else { throw .authenticationFailed }
-        return try AEAD.open(
-            Array(sealed.dropFirst(AEAD.nonceCount)), key: key, nonce: Array(sealed.prefix(AEAD.nonceCount)),
-            associatedData: headKey.value.bytes)
+    /// - Throws: `CryptoError`, `WireError`.
+    package func openRing(_ sealed: [UInt8]) throws -> KeyRing {
+        try KeyRing(encoded: HeadSealing(key: headKey, secret: ringSealing).open(sealed))
     }
 
     /// The key that owner and node share for one chunk: `o·A` on this side (protocol, section 8).

@@ -29,7 +29,7 @@ package struct SealedChunk: Sendable {
     enum Codec: UInt8 { case stored = 0, zstd = 1 }
 
     /// The id of sealed bytes, by which everyone checks them.
-    package static func id(of sealed: some ByteView) -> ChunkID { ChunkID(sealed.withRawBytes { SHA256.hash($0) }) }
+    package static func id(of sealed: some ByteView) -> ChunkID { ChunkID(sealed.withRawBytes { SHA256.tree($0) }) }
 
     /// The plaintext of sealed bytes, after checking them against `ref`.
     package static func open(_ sealed: [UInt8], ref: ChunkRef) throws(SealError) -> [UInt8] {
@@ -170,7 +170,7 @@ package struct ChunkSealer {
     ) throws -> SealedChunk {
         try body.withUnsafeBytes { raw in
             try SealedChunk.seal(
-                body: raw, recipe: recipe, identity: SHA256.hash(raw), plainSize: plain.count, keys: keys,
+                body: raw, recipe: recipe, identity: SHA256.tree(raw), plainSize: plain.count, keys: keys,
                 proofs: proofs)
         }
     }

@@ -9,16 +9,17 @@ package enum Activity: Sendable {
 }
 
 package struct Note: Sendable, Equatable {
-    package enum Severity: Sendable { case info, warning }
-    package let severity: Severity
+    package let event: NodeEvent
     /// A path, node or chunk, as text; empty when the note is about the whole.
     package let subject: String
     package let text: String
-    package init(_ severity: Severity, subject: String = "", _ text: String) {
-        self.severity = severity
+    package init(_ event: NodeEvent, subject: String = "", _ text: String) {
+        self.event = event
         self.subject = subject
         self.text = text
     }
+
+    package var isWarning: Bool { event.severity >= .warning }
 }
 
 package struct BackupProgress: Sendable, Equatable {

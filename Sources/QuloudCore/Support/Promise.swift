@@ -74,3 +74,11 @@ package struct SealedPlace: Sendable {
 
 /// Where a chunk's reference appears once the chunk is sealed. Entries of the manifest wait for it.
 package typealias ChunkSlot = Promise<SealedPlace>
+
+extension Promise where Value == SealedPlace {
+    /// Of a chunk that is sealed already. Whoever refers to a part of it knows the hash of that part.
+    convenience init(settled ref: ChunkRef) {
+        self.init()
+        fulfil(.success(SealedPlace(ref: ref, digest: Bytes32())))
+    }
+}

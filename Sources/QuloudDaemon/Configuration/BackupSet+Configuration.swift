@@ -11,6 +11,7 @@ extension BackupSet {
             filesAbove: backup.excludeLargerThan > 0 ? Int64(backup.excludeLargerThan) : nil,
             caches: backup.excludeCaches)
         oneFileSystem = backup.oneFileSystem
+        copiesDatabases = backup.databases
         tags = backup.tags
         vault = backup.vault
         quorum = backup.quorum > 0 ? backup.quorum : nil

@@ -14,11 +14,15 @@ package struct Configuration: Sendable, Equatable {
     package var heal = Heal()
     package var drill = Drill()
     package var limits = Limits()
+    package var page = Page()
     package var log = Log()
     /// What is backed up together, in the order of the file.
     package var backups: [Backup] = []
-    /// The one of them that is being read.
+    /// Who is told when something is wrong, in the order of the file.
+    package var notifies: [Notify] = []
+    /// The one of each that is being read.
     var backup = Backup()
+    var notify = Notify()
 
     /// The defaults, with paths as the example file shows them.
     package init() {}
@@ -79,6 +83,8 @@ package struct Configuration: Sendable, Equatable {
         /// 0: as fast as it goes.
         package var auditRate = 0
         package var whenMissed = ""
+        package var witness = true
+        package var trustee = true
         package var allowUnsafeFilesystem = false
     }
 
@@ -113,6 +119,7 @@ package struct Configuration: Sendable, Equatable {
         package var excludeCaches = false
         package var excludeLargerThan = 0
         package var oneFileSystem = false
+        package var databases = true
         package var tags: [String] = []
         package var vault = KeyRing.usual
         /// 0: as for every backup.
@@ -124,6 +131,33 @@ package struct Configuration: Sendable, Equatable {
         package var commandTimeout = Duration.seconds(3600)
         package var up: [String] = []
         package var keep = KeepRule()
+    }
+
+    /// A `[[notify]]`.
+    package struct Notify: Sendable, Equatable {
+        package var name = ""
+        package var on = TellRule.usual
+        package var after = Duration.seconds(300)
+        package var remind = Duration.seconds(86_400)
+        package var command = ""
+        package var mail = ""
+        /// Addresses, or paths of files that hold one.
+        package var webhook = ""
+        package var ntfy = ""
+        package var gotify = ""
+        package var ping = ""
+        package var every = Duration.seconds(300)
+        package var secretFile = ""
+
+        /// The ways that were chosen: one, when all is right.
+        var ways: [(name: String, target: String)] {
+            [
+                ("command", command), ("mail", mail), ("webhook", webhook), ("ntfy", ntfy), ("gotify", gotify),
+                ("ping", ping),
+            ].filter { !$0.1.isEmpty }
+        }
+
+        var title: String { name.isEmpty ? ways.first?.name ?? "" : name }
     }
 
     /// How holders are challenged.
@@ -157,10 +191,24 @@ package struct Configuration: Sendable, Equatable {
         package var onlyIf = ""
     }
 
-    /// What the node writes to standard error.
+    /// The node in a browser.
+    package struct Page: Sendable, Equatable {
+        package var enabled = true
+        package var listen = "127.0.0.1:7856"
+        package var hosts: [String] = []
+        package var tlsCertificateFile = ""
+        package var tlsKeyFile = ""
+        package var tokenFile = ""
+
+        /// Other machines can reach it.
+        var isOpenToOthers: Bool { HostAndPort(listen, allowingPortZero: true)?.isLoopback == false }
+    }
+
+    /// What the node writes to standard error, and when event logs go to holders.
     package struct Log: Sendable, Equatable {
         package var level = Logger.Level.info
         package var format = LogFormat.auto
+        package var rules = LogRules()
     }
 }
 

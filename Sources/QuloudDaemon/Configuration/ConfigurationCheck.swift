@@ -22,9 +22,39 @@ enum ConfigurationCheck {
             "is not valid; write for example \"4 of 8\": at most \(PieceCounts.totalMax) in all, of which 1 to \(PieceCounts.spareMax) may be lost"
     }
 
+    /// Of a `[[notify]]`, which people type.
+    static func hookName(_ text: String) -> String? { text.isEmpty ? nil : SnapshotNotes.complaint(aboutName: text) }
+
+    static func tellable(_ text: String) -> String? {
+        guard TellRule(on: [text], after: .zero, remind: .zero) == nil else { return nil }
+        let nearest = Suggestion.nearest(to: text, among: TellRule.words)
+        return "is nothing that can be told" + (nearest.map { "; did you mean \"\($0)\"?" } ?? "")
+    }
+
+    static func mailAddress(_ text: String) -> String? {
+        let isPlain = text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0.value != 0x7F }
+        return isPlain && !text.hasPrefix("-") ? nil : "is no mail address"
+    }
+
+    static func webTarget(_ text: String) -> String? {
+        text.isEmpty || text.hasPrefix("/") || isWebAddress(text)
+            ? nil
+            : "is neither an address, such as \"https://hooks.example/quloud\", nor the absolute path of a file that holds one"
+    }
+
+    static func isWebAddress(_ text: String) -> Bool {
+        let rest = ["https://", "http://"].first { text.hasPrefix($0) }.map { text.dropFirst($0.count) }
+        return rest?.isEmpty == false && text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0.value != 0x7F }
+    }
+
     static func pattern(_ text: String) -> String? {
         if text.isEmpty { return "is not a pattern" }
         return text.contains("\0") ? "contains a NUL character" : nil
+    }
+
+    static func hostName(_ text: String) -> String? {
+        HostAndPort("\(text):1", allowingPortZero: false) == nil
+            ? "is no name of a machine; write for example \"nas.example\"" : nil
     }
 
     static func listenAddress(_ text: String) -> String? {

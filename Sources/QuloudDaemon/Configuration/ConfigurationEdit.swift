@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudFiles
 
-/// Changes single values of a configuration file, and nothing else of it.
+/// Changes single values of a configuration file, or adds to it, and nothing else of it.
 enum ConfigurationEdit {
     static func set(_ overrides: [ConfigurationOverride], in file: String) throws {
         var lines = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
@@ -11,9 +11,31 @@ enum ConfigurationEdit {
             let value = try key.value(of: override.value)
             set("\(key.name) = \(key.text(value))", of: key, in: &lines)
         }
+        try write(lines.joined(separator: "\n"), to: file)
+    }
+
+    /// Adds a `[[backup]]` behind everything else.
+    /// - Throws: what is wrong with the configuration as it would be then; nothing is written.
+    static func add(
+        _ set: [(name: String, value: ConfigurationValue)], to file: String, paths: ConfigurationPaths
+    ) throws {
+        var text = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
+        if !text.hasSuffix("\n") { text += "\n" }
+        text += "\n[[\(ConfigurationKey.backup)]]\n"
+        for (name, value) in set {
+            guard let key = ConfigurationKey.backupKeys.first(where: { $0.name == name }) else { continue }
+            text += "\(name) = \(key.text(value))\n"
+        }
+        let folder = String(file[..<(file.lastIndex(of: "/") ?? file.startIndex)])
+        _ = try Configuration.resolve(
+            file: ConfigurationFile(name: file, directory: folder.isEmpty ? "/" : folder, bytes: Array(text.utf8)),
+            paths: paths)
+        try write(text, to: file)
+    }
+
+    private static func write(_ text: String, to file: String) throws(Failure) {
         do {
-            try AtomicFile.write(
-                Array(lines.joined(separator: "\n").utf8), to: Array(file.utf8), permissions: 0o644, replacing: true)
+            try AtomicFile.write(Array(text.utf8), to: Array(file.utf8), permissions: 0o644, replacing: true)
         } catch {
             throw Failure(.failed, "cannot write \(file): \(error)", hint: "check the disk and who owns the file")
         }

@@ -43,7 +43,9 @@ package struct ConfigurationKey: Sendable {
     package var path: String { "\(section).\(name)" }
 
     /// `[section] name`, as used in messages.
-    package var title: String { section == Self.backup ? "[[\(section)]] \(name)" : "[\(section)] \(name)" }
+    package var title: String {
+        ConfigurationList.named(section) != nil ? "[[\(section)]] \(name)" : "[\(section)] \(name)"
+    }
 
     /// The name of the environment variable that overrides the key.
     package var environmentName: String { "QULOUD_\(section)_\(name)".uppercased() }

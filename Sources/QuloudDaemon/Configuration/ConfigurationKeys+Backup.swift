@@ -24,6 +24,12 @@ extension ConfigurationKey {
             backup, "exclude_larger_than", \.backup.excludeLargerThan, in: 0...1 << 60,
             "Leaves out files that are larger. 0: none."),
         .flag(backup, "one_file_system", \.backup.oneFileSystem, "Whether to skip what is mounted inside a folder."),
+        .flag(
+            backup, "databases", \.backup.databases,
+            """
+            Whether SQLite databases are copied between two of their writers' transactions, so that they open after a restore. They may be in \
+            use. false: read like any file.
+            """),
         .list(backup, "tags", \.backup.tags, "Words that its snapshots carry.", check: ConfigurationCheck.setName),
         .text(
             backup, "vault", \.backup.vault, "Which keys seal it: see quloud help key.", check: ConfigurationCheck.label
@@ -70,7 +76,7 @@ extension ConfigurationKey {
         "keep.daily": .number(7), "keep.weekly": .number(4), "keep.monthly": .number(12),
     ]
 
-    static let backup = "backup"
+    package static let backup = "backup"
 
     private static func keep(_ name: String, _ path: SettingPath<Int>, _ documentation: String) -> Self {
         number(backup, "keep.\(name)", path, in: 0...100_000, documentation)

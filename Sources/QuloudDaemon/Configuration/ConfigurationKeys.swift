@@ -1,9 +1,10 @@
+import QuloudCore
 import QuloudServices
 
 extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
-        nodeKeys + fabricKeys + brokerKeys + holderKeys + ownerKeys + auditKeys + limitKeys + logKeys
+        nodeKeys + fabricKeys + brokerKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys + logKeys
 
     /// The key with the path `section.name`.
     package static func named(_ path: String) -> ConfigurationKey? { byPath[path] }
@@ -21,7 +22,8 @@ extension ConfigurationKey {
         ("heal", "What happens when replicas are lost."),
         ("drill", "How the node proves that files can be restored."),
         ("limits", "How much of this machine and its link the node may use."),
-        ("log", "What the node writes to standard error."),
+        ("page", "The node in a browser: quloud page shows the address."),
+        ("log", "What the node writes to standard error, and what becomes of event logs: see quloud help log."),
     ]
 
     private static let nodeKeys: [ConfigurationKey] = [
@@ -134,6 +136,18 @@ extension ConfigurationKey {
             """
             A command that a shell runs when nothing is heard of a friend who wants to be missed: it finds the name in \
             QULOUD_FRIEND, and the days in QULOUD_SILENT_DAYS. Empty: "quloud status" says it.
+            """),
+        .flag(
+            "holder", "witness", \.holder.witness,
+            """
+            Whether the node signs what it saw last of the histories of others, so that nobody can rewrite one unseen. Takes next to \
+            nothing.
+            """),
+        .flag(
+            "holder", "trustee", \.holder.trustee,
+            """
+            Whether the node keeps parts of keys for friends, and gives them to the people whom they named. One friend's part opens nothing \
+            if more are needed: see "quloud help vault".
             """),
         .duration(
             "holder", "scrub_within", \.holder.scrubWithin, in: .seconds(3600)...(.seconds(3650 * 86_400)),
@@ -261,10 +275,49 @@ extension ConfigurationKey {
             """),
     ]
 
+    private static let pageKeys: [ConfigurationKey] = [
+        .flag("page", "enabled", \.page.enabled, "Whether the running node serves it."),
+        .text(
+            "page", "listen", \.page.listen,
+            """
+            The address to listen on. When another program has the port, the node takes another one. An address that other machines \
+            can reach needs tls_cert_file, and shows nothing to whoever was not let in.
+            """, check: ConfigurationCheck.listenAddress),
+        .list(
+            "page", "hosts", \.page.hosts,
+            """
+            Names by which browsers may reach the page besides localhost, such as ["nas.example"]: those in its certificate, or of a \
+            proxy before it.
+            """, check: ConfigurationCheck.hostName),
+        .path("page", "tls_cert_file", \.page.tlsCertificateFile, "The page's certificate (PEM). Empty: plain HTTP."),
+        .path("page", "tls_key_file", \.page.tlsKeyFile, "The private key (PEM) of tls_cert_file. Mode 0600."),
+        .path(
+            "page", "token_file", \.page.tokenFile,
+            """
+            A file that holds a token, of 32 characters at least, with which programs may always ask: "Authorization: Bearer …". \
+            Whoever has it may do everything that the page can. Mode 0600.
+            """),
+    ]
+
     private static let logKeys: [ConfigurationKey] = [
         .choice("log", "level", \.log.level, "The least important lines to write: debug, info, warning or error."),
         .choice(
             "log", "format", \.log.format,
             "How lines look: \"text\", \"json\", or \"auto\" for text on a terminal and under systemd, json otherwise."),
+        .number(
+            "log", "batch_events", \.log.rules.events, in: 1...100_000,
+            "Events of \"quloud log append\" go to holders once there are so many of them: 1 to 100000."),
+        .bytes(
+            "log", "batch_bytes", \.log.rules.bytes, in: 32 << 10...LogRules.bytesMax,
+            "Or once they have so many bytes: 32 KiB to 640 KiB."),
+        .duration(
+            "log", "batch_after", \.log.rules.after, in: .seconds(10)...(.seconds(86_400)),
+            "Or once the first of them has waited for so long: 10s to 1d. Until then they are lost with this machine."),
+        .duration(
+            "log", "keep_for", \.log.rules.keepFor, in: .zero...(.seconds(3650 * 86_400)),
+            "For how long this machine keeps events that holders have, so that queries are quick: 0s to 3650d."),
+        .bytes(
+            "log", "keep_max", \.log.rules.keepMax, in: 0...1 << 50,
+            "How much room they may take here, compressed: 0 to 1024 TiB. The oldest go first."),
     ]
 }

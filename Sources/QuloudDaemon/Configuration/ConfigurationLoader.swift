@@ -43,7 +43,14 @@ package enum ConfigurationLoader {
         if let named = environment["QULOUD_CONFIG"], !named.isEmpty {
             return paths.absolute(named, from: paths.workingDirectory)
         }
-        for path in paths.searchPath where try SmallFile.exists(path) { return path }
+        for path in paths.searchPath where try SmallFile.exists(path) {
+            // It names commands that are run: nobody may lay one out for root.
+            let isForRoot = ProcessUser.isRoot || ProcessUser.hasRightsOfRoot
+            guard !isForRoot || path == ConfigurationPaths.machineFile || SmallFile.isOfRoot(path) else {
+                throw FileReadError(path: path, reason: .notOfRoot)
+            }
+            return path
+        }
         return nil
     }
 }

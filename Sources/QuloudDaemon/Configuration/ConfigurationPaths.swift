@@ -1,4 +1,5 @@
 import Glibc
+import QuloudSystem
 
 /// What paths in a configuration mean on this machine.
 package struct ConfigurationPaths: Sendable {
@@ -6,21 +7,26 @@ package struct ConfigurationPaths: Sendable {
     package let home: String
     /// Where relative paths of the command line and the environment start.
     package let workingDirectory: String
-    /// Whether the process runs as root.
-    package let isRoot: Bool
+    /// Whether the process works on the node of the machine, and not on one of a user.
+    package let isOfMachine: Bool
 
     /// Paths of a machine that may be another than this one.
-    package init(home: String, workingDirectory: String, isRoot: Bool) {
+    package init(home: String, workingDirectory: String, isOfMachine: Bool) {
         self.home = home
         self.workingDirectory = workingDirectory
-        self.isRoot = isRoot
+        self.isOfMachine = isOfMachine
     }
+
+    /// Where the node of the machine keeps what it owns. Root works on it, and the user to whom this belongs.
+    package static let machineDataDirectory = "/var/lib/quloud"
+    package static let machineFile = "/etc/quloud/node.toml"
 
     /// The paths of this process. Without HOME, "~" is the working directory.
     package static func current(environment: [String: String]) -> Self {
         let directory = String(decoding: workingDirectory(), as: UTF8.self)
         let home = environment["HOME"] ?? ""
-        return Self(home: home.isEmpty ? directory : home, workingDirectory: directory, isRoot: geteuid() == 0)
+        let isOfMachine = ProcessUser.isRoot || ProcessUser.owner(of: machineDataDirectory) == geteuid()
+        return Self(home: home.isEmpty ? directory : home, workingDirectory: directory, isOfMachine: isOfMachine)
     }
 
     /// Of this process, byte for byte; "/" when it has none.
@@ -32,14 +38,15 @@ package struct ConfigurationPaths: Sendable {
 
     /// Where keys, databases and blobs lie when nothing is said.
     package var defaultDataDirectory: String {
-        isRoot ? "/var/lib/quloud" : absolute(Configuration.Node().dataDirectory, from: workingDirectory)
+        isOfMachine
+            ? Self.machineDataDirectory : absolute(Configuration.Node().dataDirectory, from: workingDirectory)
     }
 
     /// Where `node.toml` is looked for, best first. `flag` and `QULOUD_CONFIG` are not searched but taken.
     package var searchPath: [String] {
         [
             absolute("node.toml", from: workingDirectory), absolute("~/.config/quloud/node.toml", from: "/"),
-            "/etc/quloud/node.toml",
+            Self.machineFile,
         ]
     }
 

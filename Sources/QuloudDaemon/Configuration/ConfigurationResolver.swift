@@ -80,7 +80,7 @@ private struct ConfigurationResolver {
         }
         var skipped: Set<String> = []
         for entry in entries {
-            if readSet(entry, of: file) || readHours(entry, of: file) { continue }
+            if readList(entry, of: file) || readHours(entry, of: file) { continue }
             let dots = entry.path.indices.filter { entry.path[$0] == "." }
             // What lies within something that was read or refused as a whole is not looked at again.
             guard !dots.contains(where: { skipped.contains(String(entry.path[..<$0])) }) else { continue }
@@ -115,40 +115,37 @@ private struct ConfigurationResolver {
         return true
     }
 
-    /// What belongs to a `[[backup]]`: `backup[0]`, then `backup[0].name` and the like.
-    private mutating func readSet(_ entry: TOMLEntry, of file: ConfigurationFile) -> Bool {
+    /// What belongs to a section in double brackets: `backup[0]`, then `backup[0].name` and the like.
+    private mutating func readList(_ entry: TOMLEntry, of file: ConfigurationFile) -> Bool {
         let origin = ConfigurationProblem.Origin.file(path: file.name, line: entry.line)
-        let section = ConfigurationKey.backup
-        if entry.path == section {
+        if let list = ConfigurationList.named(entry.path) {
             if case .array = entry.value { return true }
-            report(origin, "\(section): write [[\(section)]], in double brackets, for each backup set")
+            report(origin, "\(list.section): write [[\(list.section)]], in double brackets, for each \(list.section)")
             return true
+        }
+        let found = ConfigurationList.all.first {
+            entry.path.hasPrefix("\($0.section)[") || entry.path.hasPrefix("\($0.section).")
         }
         // Elsewhere the array itself is refused.
         let place = entry.path.firstIndex { $0 == "[" || $0 == "\"" }
-        if let place, entry.path[place] == "[", !entry.path.hasPrefix("\(section)[") { return true }
-        guard entry.path.hasPrefix("\(section)[") || entry.path.hasPrefix("\(section).") else { return false }
+        if let place, entry.path[place] == "[", found == nil { return true }
+        guard let list = found else { return false }
         guard let end = entry.path.firstIndex(of: "]") else { return true }
-        let rest = entry.path[entry.path.index(after: end)...].dropFirst()
+        let rest = String(entry.path[entry.path.index(after: end)...].dropFirst())
         if rest.contains("[") { return true }
         if rest.isEmpty {
-            configuration.backups.append(Configuration.Backup())
-            origins["\(section)[\(configuration.backups.count - 1)]"] = origin
-        } else if let key = ConfigurationKey.backupKeys.first(where: { $0.name == rest }) {
-            guard let last = configuration.backups.popLast() else { return true }
-            configuration.backup = last
-            store(key, from: origin, directory: file.directory) { () throws(ValueProblem) in
+            origins["\(list.section)[\(list.append(&configuration))]"] = origin
+        } else if let key = list.keys.first(where: { $0.name == rest }) {
+            store(key, of: list, from: origin, directory: file.directory) { () throws(ValueProblem) in
                 try key.value(of: entry.value)
             }
-            configuration.backups.append(configuration.backup)
-            configuration.backup = Configuration.Backup()
-        } else if entry.value != .table || rest != "keep" {
-            guard rest != "keep" else {
-                report(origin, "[[\(section)]] keep: write for example keep = { daily = 7, monthly = 12 }")
-                return true
-            }
-            let nearest = Suggestion.nearest(to: String(rest), among: ConfigurationKey.backupKeys.map(\.name))
-            report(origin, "[[\(section)]] \(rest): unknown key" + (nearest.map { "; did you mean \"\($0)\"?" } ?? ""))
+        } else if let example = list.tables[rest] {
+            if entry.value != .table { report(origin, "[[\(list.section)]] \(rest): write for example \(example)") }
+        } else {
+            let nearest = Suggestion.nearest(to: rest, among: list.keys.map(\.name))
+            report(
+                origin, "[[\(list.section)]] \(rest): unknown key" + (nearest.map { "; did you mean \"\($0)\"?" } ?? "")
+            )
         }
         return true
     }
@@ -184,8 +181,8 @@ private struct ConfigurationResolver {
     // MARK: - Values
 
     private mutating func store(
-        _ key: ConfigurationKey, from origin: ConfigurationProblem.Origin, directory: String,
-        _ value: () throws(ValueProblem) -> ConfigurationValue
+        _ key: ConfigurationKey, of list: ConfigurationList? = nil, from origin: ConfigurationProblem.Origin,
+        directory: String, _ value: () throws(ValueProblem) -> ConfigurationValue
     ) {
         origins[key.path] = origin
         do throws(ValueProblem) {
@@ -196,7 +193,8 @@ private struct ConfigurationResolver {
             if case .paths = key.kind, case .list(let list) = value {
                 value = .list(list.map { paths.absolute($0, from: directory) })
             }
-            key.write(&configuration, value)
+            guard let list else { return key.write(&configuration, value) }
+            list.change(&configuration) { key.write(&$0, value) }
         } catch {
             // A single option says its own name; a file or a variable needs the key's.
             if case .file = origin {
@@ -234,14 +232,19 @@ private struct ConfigurationResolver {
 
     /// An unknown key that may belong to another section.
     private func unknownKey(_ name: String, title: String? = nil) -> String {
+        if title == nil, let list = Suggestion.nearest(to: name, among: ConfigurationList.all.map(\.section)) {
+            return "\(name): unknown key; did you mean [[\(list)]]?"
+        }
         let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.all.map(\.name))
         let owner = ConfigurationKey.all.first { $0.name == nearest }
         return "\(title ?? name): unknown key" + (owner.map { "; did you mean \($0.title)?" } ?? "")
     }
 
     private func unknownSection(_ name: String) -> String {
-        let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.sections.map(\.name))
-        return "[\(name)]: unknown section" + (nearest.map { "; did you mean [\($0)]?" } ?? "")
+        let lists = ConfigurationList.all.map(\.section)
+        let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.sections.map(\.name) + lists)
+        let title = nearest.map { lists.contains($0) ? "[[\($0)]]" : "[\($0)]" }
+        return "[\(name)]: unknown section" + (title.map { "; did you mean \($0)?" } ?? "")
     }
 
     // MARK: - The whole

@@ -6,6 +6,14 @@ enum ConfigurationRules {
     /// What is wrong, each with the `ConfigurationKey.path` to blame.
     static func complaints(about configuration: Configuration) -> [(key: String, message: String)] {
         fabric(configuration.fabric) + broker(configuration) + roles(configuration) + sets(configuration)
+            + notifies(configuration.notifies) + page(configuration.page)
+    }
+
+    private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {
+        let complaints = pair("page", "tls_cert_file", page.tlsCertificateFile, "tls_key_file", page.tlsKeyFile)
+        guard page.enabled, page.isOpenToOthers, page.tlsCertificateFile.isEmpty else { return complaints }
+        let message = "other machines can reach \(page.listen), so tls_cert_file and tls_key_file have to be set"
+        return complaints + [("page.listen", "[page] listen: \(message)")]
     }
 
     private static func sets(_ configuration: Configuration) -> [(key: String, message: String)] {
@@ -23,6 +31,27 @@ enum ConfigurationRules {
             if !configuration.owner.enabled { complain("\(quoted(set.name)): [owner] enabled has to be true") }
         }
         return complaints
+    }
+
+    private static func notifies(_ notifies: [Configuration.Notify]) -> [(key: String, message: String)] {
+        var names: Set<String> = []
+        return notifies.enumerated().flatMap { index, notify in
+            var messages: [String] = []
+            switch notify.ways.count {
+            case 0: messages.append("needs one of command, mail, webhook, ntfy, gotify and ping")
+            case 1:
+                if !names.insert(notify.title).inserted {
+                    messages.append("\(quoted(notify.title)): another one is called so; give each a name")
+                }
+                if !notify.gotify.isEmpty, notify.secretFile.isEmpty {
+                    messages.append("\(quoted(notify.title)): Gotify wants a token: name a file with it as secret_file")
+                }
+            default:
+                let ways = notify.ways.map(\.name).joined(separator: " and ")
+                messages.append("\(ways) are different ways; write a [[notify]] for each")
+            }
+            return messages.map { ("notify[\(index)]", "[[notify]] \($0)") }
+        }
     }
 
     private static func fabric(_ fabric: Configuration.Fabric) -> [(key: String, message: String)] {

@@ -3,15 +3,17 @@ import QuloudSystem
 /// Writes `node.toml`: every key with its meaning. Keys that keep their default are commented out, so that a file made
 /// today follows better defaults later.
 package enum ConfigurationTemplate {
+    /// How to read and change it.
+    package static let introduction = """
+        Configuration of a Quloud node, in TOML. A line that starts with "#name =" shows a key with its default; remove \
+        the "#" to change it. Sizes: "512 MiB", "20 GiB", or plain bytes. Durations: "90s", "15m", "12h", "30d". \
+        Paths: "~/" is the home folder; relative paths start at the folder of this file. Environment variables such as \
+        QULOUD_OWNER_QUORUM win over this file. Secrets never stand here, only the paths of the files that hold them.
+        """
+
     /// - Parameter overriding: Values to write, by `ConfigurationKey.path`.
     package static func render(overriding values: [String: ConfigurationValue] = [:]) -> String {
-        var lines = wrapped(
-            """
-            Configuration of a Quloud node, in TOML. A line that starts with "#name =" shows a key with its default; remove \
-            the "#" to change it. Sizes: "512 MiB", "20 GiB", or plain bytes. Durations: "90s", "15m", "12h", "30d". \
-            Paths: "~/" is the home folder; relative paths start at the folder of this file. Environment variables such as \
-            QULOUD_OWNER_QUORUM win over this file. Secrets never stand here, only the paths of the files that hold them.
-            """)
+        var lines = wrapped(introduction)
         for section in ConfigurationKey.sections {
             lines += [""] + wrapped(section.documentation) + ["[\(section.name)]"]
             for key in ConfigurationKey.all where key.section == section.name {
@@ -20,23 +22,15 @@ package enum ConfigurationTemplate {
                 lines.append("\(value == nil ? "#" : "")\(key.name) = \(key.text(value ?? key.defaultValue))")
             }
         }
-        return (lines + sets).joined(separator: "\n") + "\n"
+        return (lines + ConfigurationList.all.flatMap(Self.lines)).joined(separator: "\n") + "\n"
     }
 
-    /// An example of a backup set, to be uncommented.
-    private static var sets: [String] {
-        var lines =
-            [""]
-            + wrapped(
-                """
-                A backup set: what is backed up together, under a name, by a schedule. Remove the "#" from the lines below, or write as many \
-                sets as you like. The first three and a rule for what to keep are enough.
-                """)
-        lines.append("#[[\(ConfigurationKey.backup)]]")
-        for key in ConfigurationKey.backupKeys {
-            let example = ConfigurationKey.backupExample[key.name]
+    /// An example, to be uncommented.
+    private static func lines(of list: ConfigurationList) -> [String] {
+        var lines = [""] + wrapped(list.documentation) + ["#[[\(list.section)]]"]
+        for key in list.keys {
             lines += [""] + wrapped(key.documentation)
-            lines.append("#\(key.name) = \(key.text(example ?? key.defaultValue))")
+            lines.append("#\(key.name) = \(key.text(list.example[key.name] ?? key.defaultValue))")
         }
         return lines
     }

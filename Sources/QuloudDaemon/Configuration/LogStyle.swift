@@ -1,14 +1,15 @@
 import QuloudSystem
 
 extension Configuration.Log {
-    /// A logger to standard error as configured. Under systemd (`JOURNAL_STREAM`) the journal adds the time.
+    /// A logger to standard error as configured. The journal of systemd adds the time, and is told how much a line matters.
     package func logger(environment: [String: String], isTerminal: Bool = StandardStream.error.isTerminal) -> Logger {
-        Logger(level: level, style: style(environment: environment, isTerminal: isTerminal))
+        let isJournal = StandardStream.error.isJournal(environment)
+        return Logger(
+            level: level, style: style(isJournal: isJournal, isTerminal: isTerminal), showsPriority: isJournal)
     }
 
-    func style(environment: [String: String], isTerminal: Bool) -> Logger.Style {
-        let isJournal = environment["JOURNAL_STREAM"] != nil
-        return switch format {
+    func style(isJournal: Bool, isTerminal: Bool) -> Logger.Style {
+        switch format {
         case .text: .text(time: !isJournal)
         case .json: .json
         case .auto: isJournal || isTerminal ? .text(time: !isJournal) : .json

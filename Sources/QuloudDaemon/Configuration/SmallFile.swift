@@ -10,6 +10,8 @@ package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertibl
         case notRegular
         case tooLarge(sizeMax: Int)
         case foreignOwner
+        /// Root found it where somebody else can write.
+        case notOfRoot
         /// The permission bits it has.
         case openToOthers(mode: UInt32)
         case empty
@@ -27,6 +29,7 @@ package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertibl
         case .notRegular: "cannot read \(path): not a regular file"
         case .tooLarge(let sizeMax): "cannot read \(path): larger than \(ByteSize.text(sizeMax))"
         case .foreignOwner: "refusing \(path): it belongs to another user"
+        case .notOfRoot: "refusing \(path), which was found here: others than root can change it"
         case .openToOthers(let mode): "refusing \(path): others can access it (mode \(Self.octal(mode)))"
         case .empty: "refusing \(path): it is empty"
         }
@@ -41,6 +44,7 @@ package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertibl
         case .notRegular, .tooLarge: "name the file that was meant"
         case .openToOthers: "run: chmod 600 \(path)"
         case .foreignOwner: "the file of a secret has to belong to the user that runs quloud, or to root"
+        case .notOfRoot: "work in another folder, or name it if you trust it: --config \(path)"
         case .empty: "write into it what it is for, or name another file"
         }
     }
@@ -90,6 +94,20 @@ package enum SmallFile {
         let code = errno
         if code == ENOENT || code == ENOTDIR { return false }
         throw FileReadError(path: path, reason: .system(code))
+    }
+
+    /// Whether nobody but root decides what is in a file: neither by writing it nor by putting another in its place.
+    static func isOfRoot(_ path: String) -> Bool {
+        let folder = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+        var (file, link, directory) = (stat(), stat(), stat())
+        guard stat(path, &file) == 0, lstat(path, &link) == 0, stat(folder.isEmpty ? "/" : folder, &directory) == 0
+        else { return false }
+        let isSticky = directory.st_mode & S_ISVTX != 0
+        return link.st_uid == 0 && isOfRoot(file) && (isOfRoot(directory) || isSticky && directory.st_uid == 0)
+    }
+
+    private static func isOfRoot(_ status: stat) -> Bool {
+        status.st_uid == 0 && status.st_mode & 0o002 == 0 && (status.st_mode & 0o020 == 0 || status.st_gid == 0)
     }
 
     private static func complaint(about status: stat) -> FileReadError.Reason? {

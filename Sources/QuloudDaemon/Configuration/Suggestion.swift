@@ -6,7 +6,10 @@ package enum Suggestion {
         var best: (candidate: String, distance: Int)?
         for candidate in candidates {
             let distance = distance(text.lowercased(), candidate.lowercased())
-            if distance < best?.distance ?? .max { best = (candidate, distance) }
+            // Letters change places more easily than they get lost: "stauts" is "status" rather than "stats".
+            let isLikelier =
+                distance == best?.distance && candidate.count == text.count && best?.candidate.count != text.count
+            if distance < best?.distance ?? .max || isLikelier { best = (candidate, distance) }
         }
         guard let best, best.distance <= max(1, best.candidate.count / 3) else { return nil }
         return best.candidate

@@ -40,12 +40,13 @@ struct ControlClient: OperationRunner {
         }
     }
 
+    static let lost = Failure(
+        .failed, "the daemon ended before it answered",
+        hint: "look at its log, start it again and repeat the command")
+
     private static func converse<Report: Codable & Sendable & Equatable>(
         _ request: [UInt8], over socket: Int32, emit: Emit
     ) throws -> Report {
-        let lost = Failure(
-            .failed, "the daemon ended before it answered",
-            hint: "look at its log, start it again and repeat the command")
         guard ControlSocket.write(request, to: socket) else { throw lost }
         var reader = LineReader(socket, sizeMax: 64 << 20)
         while let line = reader.next() {

@@ -6,6 +6,10 @@ struct RunningNode: OperationRunner {
     /// The path of its control socket.
     let socket: String
 
+    static let nobody = Failure(
+        .failed, "no node is running here",
+        hint: "quloud node runs it in the foreground, systemctl start quloud as a service")
+
     var isThere: Bool {
         guard let client = ControlClient(path: socket) else { return false }
         client.close()
@@ -13,9 +17,7 @@ struct RunningNode: OperationRunner {
     }
 
     func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
-        guard let client = ControlClient(path: socket) else {
-            throw Failure(.failed, "the node has stopped", hint: "start it again and repeat the command")
-        }
+        guard let client = ControlClient(path: socket) else { throw Self.nobody }
         return try await client.perform(operation, emit: emit)
     }
 }

@@ -27,14 +27,14 @@ struct BrokerWait: Sendable {
             stage.waits(for: what)
             if toldAt.map({ time.uptime - $0 >= Self.remindEvery }) ?? true {
                 toldAt = time.uptime
-                logger.warning("waiting for the broker", ["reason": .string(what)])
+                logger.tell(.brokerAwaited, "waiting for the broker", [.reason: .string(what)])
             }
             try await Task.sleep(for: pause)
             pause = min(pause * 2, Self.pauseMax)
         }
         guard toldAt != nil else { return }
         await stage.opens()
-        logger.info("the broker answers", ["waited_s": .integer(Int((time.uptime - start).inSeconds))])
+        logger.tell(.brokerAnswered, "the broker answers", [.seconds: .number((time.uptime - start).inSeconds)])
     }
 
     /// `nil` when it can be used, else why not yet.

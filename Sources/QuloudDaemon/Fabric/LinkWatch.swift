@@ -21,11 +21,14 @@ struct LinkWatch: Sendable {
             case .lost(let reason):
                 guard lostAt == nil else { continue }
                 lostAt = time.uptime
-                log(Note(.warning, "the link to the broker is lost: \(reason)"))
+                log(Note(.brokerLost, "the link to the broker is lost: \(reason)"))
             case .back:
                 guard let since = lostAt else { continue }
                 lostAt = nil
-                log(Note(.info, "the link to the broker is back, after \((time.uptime - since).components.seconds) s"))
+                log(
+                    Note(
+                        .brokerBack,
+                        "the link to the broker is back, after \((time.uptime - since).components.seconds) s"))
             }
         }
         // The connection was closed; the daemon goes on until it is told to stop.

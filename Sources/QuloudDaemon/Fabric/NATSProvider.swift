@@ -101,7 +101,7 @@ struct NATSProvider: Sendable {
             try await prepare()
         } catch {
             guard error.isOfBroker else { throw error }
-            log(Note(.warning, "the broker does not serve its streams and begins with an empty store: \(error)"))
+            log(Note(.brokerEmptied, "the broker does not serve its streams and begins with an empty store: \(error)"))
             try await broker.startWithEmptyStore()
             try await prepare()
         }
@@ -282,7 +282,7 @@ extension NATSConnection {
 }
 
 extension String {
-    fileprivate func trimmed(of characters: Set<Character>) -> String {
+    func trimmed(of characters: Set<Character>) -> String {
         var text = self[...]
         while let last = text.last, characters.contains(last) { text.removeLast() }
         while let first = text.first, characters.contains(first) { text.removeFirst() }

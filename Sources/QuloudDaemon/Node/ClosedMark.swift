@@ -36,6 +36,6 @@ struct ClosedMark: Sendable {
         try await check()
         let seconds = (time.uptime - start).inSeconds
         let text = "checked after a stop that was not clean, in \(Int(seconds * 1000)) ms: sound"
-        log(Note(.info, subject: database, text))
+        log(Note(.databaseChecked, subject: database, text))
     }
 }

@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudPage
 import QuloudServices
 import QuloudSystem
 
@@ -39,7 +40,7 @@ package enum QuloudNode {
             guard friends.isEmpty || configuration.fabric.broker != .embedded else {
                 throw Failure(
                     .usage,
-                    "\(friends.map(\.name).sorted().joined(separator: ", ")) use the broker of this node, and would be cut off",
+                    "this node runs the broker for \(friends.map(\.name).sorted().joined(separator: ", ")): joining another would cut them off",
                     hint: "invite the other machine instead, or let them go first: quloud friends remove NAME")
             }
             let joining = Joining(address: address, code: code)
@@ -177,29 +178,42 @@ package enum QuloudNode {
             defer { waiting.cancel() }
             let directory = DataDirectory(path: configuration.node.dataDirectory)
             try directory.requireNode()
-            let lock = try DirectoryLock(Array(directory.path.utf8))
-            defer { lock.close() }
+            let hold = try DirectoryHold(directory)
+            defer { hold.close() }
+            let logger = hold.recording(logger)
+            let access = Access(SystemTime(), SystemEntropy())
             var (reload, before) = (Reload(configuration: configuration, load: load), Configuration?.none)
+            var lastPage: PageHost?
             while true {
                 let hasServed = Promise<Void>()
+                let telling = Telling(reload.configuration, in: directory, hold, logger: logger)
+                let page = PageHost(
+                    reload.configuration.page, in: directory, access: access, after: lastPage, logger: logger)
+                lastPage = page
                 do {
                     try await serve(
-                        reload, requiresBroker: requiresBroker && before == nil, under: lock, logger: logger,
+                        reload, page, requiresBroker: requiresBroker && before == nil, under: hold, logger: logger,
                         until: asked
                     ) {
                         hasServed.fulfil(.success(()))
                         ready($0)
                     }
+                    await telling.end()
+                    await page.stop()
                 } catch {
+                    await telling.end()
+                    await page.stop()
                     // A new configuration that does not work must not end a node that did.
                     guard let old = before, hasServed.current == nil else { throw error }
                     let reason = Failure(explaining: error).message
-                    logger.error("the new configuration does not work, the old one stays", ["error": .string(reason)])
+                    logger.tell(
+                        .configurationRefused, "the new configuration does not work, the old one stays",
+                        [.error: .string(reason)])
                     (reload, before) = (Reload(configuration: old, load: load), nil)
                     continue
                 }
                 guard asked.current == nil, let next = reload.next.current else { return }
-                logger.info("going on with the new configuration")
+                logger.tell(.configurationApplied, "going on with the new configuration")
                 (reload, before) = (Reload(configuration: next, load: load), reload.configuration)
             }
         }
@@ -207,16 +221,21 @@ package enum QuloudNode {
 
     /// Until the node is asked to stop, or to begin anew.
     private static func serve(
-        _ reload: Reload, requiresBroker: Bool, under lock: DirectoryLock, logger: Logger, until asked: Promise<Bool>,
+        _ reload: Reload, _ page: PageHost, requiresBroker: Bool, under hold: DirectoryHold, logger: Logger,
+        until asked: Promise<Bool>,
         ready: @escaping @Sendable ([String]) -> Void
     ) async throws {
         let configuration = reload.configuration
-        let stage = DaemonStage(configuration, lock: lock, logger: logger, reload: reload.begin)
+        let stage = DaemonStage(
+            configuration, hold: hold, logger: logger, openPage: page.invite, reload: reload.begin)
         let path = DataDirectory(path: configuration.node.dataDirectory).controlSocket
         let control = try ControlServer(path: path, service: stage, logger: logger)
         defer { control.close() }
+        page.serve(stage)
+        // It may wait for its broker for long yet, and answers meanwhile.
+        ServiceManager.tellReady()
         let wait = BrokerWait(stage: stage, logger: logger, isRequired: requiresBroker)
-        let opened = try await open(configuration, wait, lock, logger: logger, until: asked, or: reload.next)
+        let opened = try await open(configuration, wait, hold, logger: logger, until: asked, or: reload.next)
         guard let assembly = opened else { return await control.drain() }
         var services = assembly.services(isDaemon: true)
         services.reload = reload.begin
@@ -228,7 +247,9 @@ package enum QuloudNode {
         }
         stage.serves(services)
         do {
-            try await NodeDaemon(assembly: assembly, control: control, logger: logger, reload: reload.begin).run(
+            try await NodeDaemon(
+                assembly: assembly, control: control, page: page, logger: logger, reload: reload.begin
+            ).run(
                 stop: {
                     await withTaskGroup(of: Void.self) { group in
                         group.addTask { _ = try? await asked.value() }
@@ -246,11 +267,11 @@ package enum QuloudNode {
 
     /// Opening takes long when the index is made anew: `nil` when the node was asked to stop meanwhile.
     private static func open(
-        _ configuration: Configuration, _ wait: BrokerWait, _ lock: DirectoryLock, logger: Logger,
+        _ configuration: Configuration, _ wait: BrokerWait, _ hold: DirectoryHold, logger: Logger,
         until asked: Promise<Bool>, or reloaded: Promise<Configuration>
     ) async throws -> NodeAssembly? {
         let opening = Task {
-            try await NodeAssembly.open(configuration, for: .daemon(wait), logger: logger, under: lock)
+            try await NodeAssembly.open(configuration, for: .daemon(wait), logger: logger, under: hold)
         }
         let watching = [
             Task { if (try? await asked.value()) != nil { opening.cancel() } },
@@ -301,12 +322,34 @@ package enum QuloudNode {
         }
     }
 
+    /// The daemon, for whoever asks it again and again, and does not work in its place while it is away.
+    package static func running(_ configuration: Configuration) -> any OperationRunner {
+        RunningNode(socket: DataDirectory(path: configuration.node.dataDirectory).controlSocket)
+    }
+
+    /// Carries an operation out in this process even where a daemon runs, for whoever may do what the daemon may not.
+    ///
+    /// - Throws: `Failure`.
+    package static func performBeside<Wanted: Operation>(
+        _ operation: Wanted, configuration: Configuration, logger: Logger, emit: @escaping Emit
+    ) async throws -> Wanted.Report {
+        let directory = DataDirectory(path: configuration.node.dataDirectory)
+        guard RunningNode(socket: directory.controlSocket).isThere else {
+            return try await perform(operation, configuration: configuration, logger: logger, emit: emit)
+        }
+        return try await explained {
+            try await OwnerBeside(configuration: configuration).with(logger: logger) {
+                try await $0.perform(operation, emit: emit)
+            }
+        }
+    }
+
     /// Lets `work` ask many things one after the other: of the running daemon if there is one, else of a node that is opened for as long as
     /// it takes.
     ///
     /// - Throws: `Failure`.
     package static func asking<Value: Sendable>(
-        _ configuration: Configuration, logger: Logger,
+        _ configuration: Configuration, withFabric: Bool = true, logger: Logger,
         _ work: @escaping @Sendable (any OperationRunner) async throws -> Value
     ) async throws -> Value {
         try await explainedOnceReady {
@@ -314,10 +357,18 @@ package enum QuloudNode {
             try directory.requireNode()
             let daemon = RunningNode(socket: directory.controlSocket)
             if daemon.isThere { return try await work(daemon) }
-            return try await NodeAssembly.with(configuration, for: .command(needsFabric: true), logger: logger) {
+            return try await NodeAssembly.with(configuration, for: .command(needsFabric: withFabric), logger: logger) {
                 try await work($0.services(isDaemon: false))
             }
         }
+    }
+
+    /// Whether a node that was asked will answer in a moment, when it has begun anew.
+    package static func isRestarting(_ error: any Error) -> Bool {
+        guard let failure = error as? Failure else { return false }
+        // A node that stops breaks off what it is doing.
+        if failure == .interrupted { return !Task.isCancelled }
+        return [DaemonStage.starting, ControlClient.lost, RunningNode.nobody].contains(failure)
     }
 
     /// Brings an owner back from the recovery words. Writes keys and catalog into a data directory without an owner, and
@@ -362,7 +413,7 @@ package enum QuloudNode {
         }
     }
 
-    private static func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
+    static func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
         do { return try await work() } catch { throw Failure(explaining: error) }
     }
 }

@@ -18,20 +18,23 @@ final class DaemonStage: OperationRunner {
     /// While it waits, commands open the catalog one after the other, and never beside the node itself.
     private let turn = Turnstile()
     private let configuration: Configuration
-    private let lock: DirectoryLock
+    private let hold: DirectoryHold
     private let logger: Logger
     private let reload: @Sendable () throws -> Void
+    private let openPage: (@Sendable () -> PageInvitation)?
 
     /// - Parameters:
-    ///   - lock: on the data directory; held by whoever made this.
+    ///   - hold: on the data directory, of whoever made this.
+    ///   - openPage: lets somebody in at the page; nil where there is none.
     ///   - reload: has the node begin anew.
     init(
-        _ configuration: Configuration, lock: DirectoryLock, logger: Logger,
-        reload: @escaping @Sendable () throws -> Void
+        _ configuration: Configuration, hold: DirectoryHold, logger: Logger,
+        openPage: (@Sendable () -> PageInvitation)? = nil, reload: @escaping @Sendable () throws -> Void
     ) {
+        self.openPage = openPage
         self.reload = reload
         self.configuration = configuration
-        self.lock = lock
+        self.hold = hold
         self.logger = logger
     }
 
@@ -42,7 +45,11 @@ final class DaemonStage: OperationRunner {
         _ = try? await turn.taking(.alone) { self.phase.withLock { $0 = .opening } }
     }
 
-    func serves(_ services: NodeServices) { phase.withLock { $0 = .serving(services) } }
+    func serves(_ services: NodeServices) {
+        var services = services
+        services.openPage = openPage
+        phase.withLock { $0 = .serving(services) }
+    }
 
     func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
         switch phase.withLock({ $0 }) {
@@ -67,10 +74,11 @@ final class DaemonStage: OperationRunner {
     ) async throws -> Wanted.Report {
         guard case .waiting = phase.withLock({ $0 }) else { return try await perform(operation, emit: emit) }
         return try await NodeAssembly.with(
-            configuration, for: .command(needsFabric: false), logger: logger, under: lock
+            configuration, for: .command(needsFabric: false), logger: logger, under: hold
         ) { assembly in
             var services = assembly.services(isDaemon: true)
             services.reload = reload
+            services.openPage = openPage
             services.waiting = "for its broker: \(what)"
             return try await services.perform(operation, emit: emit)
         }

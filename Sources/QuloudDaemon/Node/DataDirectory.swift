@@ -25,6 +25,8 @@ package struct DataDirectory: Sendable {
     var nextOwnerKey: String { path + "/owner.key.next" }
     package var index: String { path + "/index.sqlite" }
     package var catalog: String { path + "/catalog.sqlite" }
+    /// Events that wait for holders, and the latest of those that holders have.
+    package var logs: String { path + "/logs.sqlite" }
     var broker: String { path + "/broker" }
     /// There while an owner is being recovered: until it is gone, key and catalog are half of one.
     var recoveryMark: String { path + "/recovery" }
@@ -34,6 +36,8 @@ package struct DataDirectory: Sendable {
     var rebuildMark: String { path + "/index.rebuild" }
     /// Copies of owners' catalog heads, for when the index is lost.
     package var heads: String { path + "/heads" }
+    /// What owners entrusted to this node: nobody else has it.
+    package var deeds: String { path + "/deeds" }
     /// Which store the blob directory must hold.
     var storeNote: String { path + "/store.id" }
     var indexClosed: ClosedMark { ClosedMark(path: path + "/index.closed") }
@@ -44,7 +48,14 @@ package struct DataDirectory: Sendable {
     var grants: String { path + "/grants" }
     /// Owners that want to be missed.
     var expected: String { path + "/expected" }
+    /// What happened at this node.
+    var events: String { path + "/events" }
+    /// What was told to whom.
+    var told: String { path + "/told" }
+    /// Copies of databases, each there while a backup reads it.
+    var copies: String { path + "/copies" }
     var controlSocket: String { path + "/control.sock" }
+    var pageSocket: String { path + "/page.sock" }
 
     func blobs(_ holder: Configuration.Holder) -> String {
         holder.blobDirectory.isEmpty ? path + "/blobs" : holder.blobDirectory
@@ -89,11 +100,19 @@ package struct DataDirectory: Sendable {
         guard access(nodeKey, F_OK) == 0 || errno != EACCES else {
             throw Failure(
                 .failed, "this user may not look into \(path)",
-                hint: "run quloud as the user that the node runs as, for example: sudo -u quloud quloud status")
+                hint: "run quloud as root, or as the user that the node runs as")
         }
         throw Failure(
             .notFound, "there is no node in \(path)",
             hint: "quloud init makes one; quloud recover brings an owner back from its 24 words")
+    }
+
+    /// The node could not use what root leaves in its folder.
+    func requireUser() throws(Failure) {
+        guard ProcessUser.isRoot, let user = ProcessUser.owner(of: path), user != 0 else { return }
+        throw Failure(
+            .failed, "\(path) belongs to another user than root, and no node runs there",
+            hint: "start the node first, for example with systemctl start quloud")
     }
 
     /// An index on a file system without working locks or durable writes loses data.

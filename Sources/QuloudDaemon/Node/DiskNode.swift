@@ -23,30 +23,13 @@ package struct DiskNode: Sendable {
         disk.holder.allowUnsafeFilesystem = configuration.holder.allowUnsafeFilesystem
         disk.fabric = configuration.fabric
         if configuration.fabric.broker == .embedded {
-            try Self.join(&disk.fabric, the: configuration)
+            try disk.fabric.enterBroker(of: configuration)
         }
         if !directory.hasNode {
             _ = try await QuloudNode.initialise(
                 disk, overriding: [], configurationFile: directory.path + "/node.toml", force: true)
         }
         return disk
-    }
-
-    /// The broker that the node of `configuration` runs.
-    private static func join(_ fabric: inout Configuration.Fabric, the configuration: Configuration) throws {
-        let directory = DataDirectory(path: configuration.node.dataDirectory)
-        let (broker, files) = (configuration.broker, directory.broker)
-        guard let text = try? SmallFile.read(files + "/broker.port", sizeMax: 64),
-            let port = UInt16(String(decoding: text, as: UTF8.self).prefix { $0.isNumber })
-        else {
-            throw Failure(.notFound, "the broker of the node here does not run", hint: "start the node: quloud node")
-        }
-        fabric.broker = .urls(try NATSProvider.ownBroker(configuration, directory: directory, port: port))
-        fabric.user = broker.user.isEmpty ? "quloud" : broker.user
-        fabric.passwordFile = broker.user.isEmpty ? files + "/broker.password" : broker.passwordFile
-        if broker.isShared, let tls = BrokerIdentity.files(directory).authorityFile {
-            (fabric.caFile, fabric.tlsName) = (tls, FabricKeys.brokerName)
-        }
     }
 
     /// What it kept, for another node to take over.

@@ -37,6 +37,9 @@ struct HolderRole: Sendable {
                 entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: isOwn, limits: limits,
                 departure: try DepartureMark(directory).departure(), grants: try GrantFile(directory).grants(),
                 absences: try ExpectedFile(directory).absences(),
+                witnessing: configuration.holder.witness ? index : nil,
+                trustee: configuration.holder.trustee
+                    ? Trustee(keys, over: FileDeedStore(directory.deeds), note: log) : nil,
                 note: log)
             let role = HolderRole(
                 service: HolderService(context, scrubWithin: configuration.holder.scrubWithin, logger: logger),

@@ -11,11 +11,16 @@ struct HubRole: Sendable {
     private let identity: BrokerIdentity
     private let provider: NATSProvider
     private let logger: Logger
+    /// Tells who the members are by now, whenever that is saved.
+    private let changes: AsyncStream<[Member]>
+    /// Has the owner's custody log say so.
+    private let tellOwner: @Sendable ([Member]) async throws -> Void
     private static let renewEvery: Duration = .seconds(30 * 86_400)
 
     /// nil where the broker is somebody else's, or for this machine alone.
     static func open(
-        _ configuration: Configuration, directory: DataDirectory, node: NodeID, provider: NATSProvider, logger: Logger
+        _ configuration: Configuration, directory: DataDirectory, node: NodeID, provider: NATSProvider, logger: Logger,
+        tellOwner: @escaping @Sendable ([Member]) async throws -> Void
     ) async throws -> HubRole? {
         guard let identity = provider.hub else { return nil }
         let file = MemberFile(directory)
@@ -23,25 +28,43 @@ struct HubRole: Sendable {
             node: node, name: QuloudNode.hostName, signing: identity.keys.signing,
             address: address(configuration.broker, port: await provider.port), channel: try identity.channel)
         let beacons = InvitationBeacons(port: await provider.port)
-        let service = HubService(host, book: try file.read(), time: SystemTime()) { book in
+        let (changes, changed) = AsyncStream.makeStream(of: [Member].self, bufferingPolicy: .bufferingNewest(1))
+        let book = try file.read()
+        changed.yield(book.list.members)
+        let service = HubService(host, book: book, time: SystemTime()) { book in
             try file.write(book)
+            changed.yield(book.list.members)
             Task { await beacons.show(book.invitations) }
         } admit: {
             try await provider.admit($0, isDoorOpen: $1)
         }
-        return HubRole(service: service, identity: identity, provider: provider, logger: logger)
+        return HubRole(
+            service: service, identity: identity, provider: provider, logger: logger, changes: changes,
+            tellOwner: tellOwner)
     }
 
     /// Runs until cancelled.
     func run() async {
         // An invitation that was open before is still.
         do { try await service.reload() } catch {
-            logger.warning("cannot tell the broker who its members are", ["error": .string("\(error)")])
+            logger.tell(.rosterFailed, "cannot tell the broker who its members are", [.error: .string("\(error)")])
         }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await hear() }
             group.addTask { await renew() }
             group.addTask { await provider.keepRoom() }
+            group.addTask { await tellOfMembers() }
+        }
+    }
+
+    /// What was missed is made up for with the next change, or when the node starts.
+    private func tellOfMembers() async {
+        for await members in changes {
+            do { try await tellOwner(members) } catch {
+                logger.tell(
+                    .workFailed, "the custody log does not tell of a member yet",
+                    [.work: .string("custody log"), .error: .string(Failure(explaining: error).message)])
+            }
         }
     }
 
@@ -54,17 +77,20 @@ struct HubRole: Sendable {
                         return try await service.answer(message, from: member)
                     } catch let error as MessageError where member == nil {
                         // Strangers can send as much of it as they like.
-                        logger.debug("a guest was not understood", ["reason": .string(error.rawValue)])
+                        logger.tell(.guestGarbled, "a guest was not understood", [.reason: .string(error.rawValue)])
                         return nil
                     } catch {
-                        logger.warning(
+                        logger.tell(
+                            member == nil ? .guestRefused : .memberUnheard,
                             member == nil ? "a guest was not let in" : "a member was not heard",
-                            ["reason": .string("\(error)")])
+                            [.reason: .string("\(error)")])
                         return nil
                     }
                 }
             } catch {
-                if !Task.isCancelled { logger.warning("cannot hear guests", ["error": .string("\(error)")]) }
+                if !Task.isCancelled {
+                    logger.tell(.guestsUnheard, "cannot hear guests", [.error: .string("\(error)")])
+                }
             }
             try? await Task.sleep(for: .seconds(1))
         }
@@ -77,7 +103,8 @@ struct HubRole: Sendable {
                 try identity.writeCertificates()
                 try await service.reload()
             } catch {
-                logger.warning("cannot renew the broker's certificate", ["error": .string("\(error)")])
+                logger.tell(
+                    .certificateFailed, "cannot renew the broker's certificate", [.error: .string("\(error)")])
             }
         }
     }

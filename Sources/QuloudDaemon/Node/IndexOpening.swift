@@ -43,7 +43,9 @@ package struct IndexOpening: Sendable {
             let isWhole = try await index.storeID() != nil && !directory.isRebuilding
             return Opened(index: index, mayLackRows: !wasClosed || !isWhole)
         } catch ChunkIndexError.damaged(let what) {
-            log(Note(.warning, subject: directory.index, "damaged, moved aside, made anew from the blobs: \(what)"))
+            log(
+                Note(.indexDamaged, subject: directory.index, "damaged, moved aside, made anew from the blobs: \(what)")
+            )
             try startAnew()
             return Opened(index: try await openIndex(directory.index), mayLackRows: true)
         }
@@ -90,14 +92,14 @@ package struct IndexOpening: Sendable {
         let start = time.uptime
         let meter = ProgressMeter(Adoption(), time: time, every: .seconds(10)) { [directory, log] sum in
             guard sum != Adoption() else { return }
-            log(Note(.info, subject: directory.index, "\(what): \(sum.adopted) chunks so far"))
+            log(Note(.indexRebuilding, subject: directory.index, "\(what): \(sum.adopted) chunks so far"))
         }
         let found = try await RebuildIndex(context).run { sum in meter.update { $0 = sum } }
         _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
         guard found != Adoption() else { return found }
         log(
             Note(
-                found.quarantined + found.unreadable > 0 ? .warning : .info, subject: directory.index,
+                found.quarantined + found.unreadable > 0 ? .indexGaps : .indexRebuilt, subject: directory.index,
                 """
                 \(what) in \(Int((time.uptime - start).inSeconds * 1000)) ms: \(found.adopted) chunks brought in, \
                 \(found.quarantined) damaged blobs in quarantine, \(found.unreadable) unreadable

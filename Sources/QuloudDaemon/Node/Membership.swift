@@ -47,7 +47,7 @@ struct Membership: Sendable {
             // Somebody else's broker, and nobody there who knows more.
             if error.kind == .nobody { return true }
             guard error.isOfBroker || error.kind == .denied else { return false }
-            if await provider.returns() { logger.info("the broker lets this node in") }
+            if await provider.returns() { logger.tell(.brokerLetsIn, "the broker lets this node in") }
             return false
         }
         return true
@@ -58,7 +58,8 @@ struct Membership: Sendable {
             roster.number >= known.roster?.number ?? 0
         else { return }
         do { try file.write(told, of: known.fabricKey) } catch {
-            return logger.warning("cannot note who is in the fabric", ["error": .string("\(error)")])
+            return logger.tell(
+                .rosterFailed, "cannot note who is in the fabric", [.error: .string("\(error)")])
         }
         friends.learn(roster)
         // A host that was made anew does not know everybody yet.
@@ -67,8 +68,9 @@ struct Membership: Sendable {
             if !gone.isEmpty { _ = try? await owner?.giveUp(gone) }
         }
         guard let old = known.roster, !Set(roster.addresses).isSubset(of: old.addresses) else { return }
-        logger.info(
-            "the broker has another address", ["address": .string(roster.addresses.joined(separator: ", "))])
+        logger.tell(
+            .brokerMoved, "the broker has another address",
+            [.address: .string(roster.addresses.joined(separator: ", "))])
         moved()
     }
 }

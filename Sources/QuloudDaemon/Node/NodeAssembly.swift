@@ -24,17 +24,20 @@ struct NodeAssembly: Sendable {
     let holder: HolderRole?
     let hub: HubRole?
     let friends: FriendBook
-    /// Its own, unless whoever opened it holds one.
-    private let lock: DirectoryLock?
+    private let hold: DirectoryHold
+    /// Unless whoever opened it holds the directory.
+    private let isOwnHold: Bool
 
-    /// - Parameter held: the lock on the data directory, if the caller has it already.
+    /// - Parameter held: the data directory, if the caller holds it already, and `logger` writes its journal.
     static func open(
-        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryLock? = nil
+        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryHold? = nil
     ) async throws -> NodeAssembly {
         let directory = DataDirectory(path: configuration.node.dataDirectory)
         try directory.requireNode()
+        try directory.requireUser()
         try directory.checkFileSystem(configuration.holder)
-        let lock = held == nil ? try DirectoryLock(Array(directory.path.utf8)) : nil
+        let hold = try held ?? DirectoryHold(directory)
+        let logger = held == nil ? hold.recording(logger) : logger
         let keys = try NodeKeys(secret: SecretFile.node.read(directory.nodeKey))
         let log = logger.noting
         let provider: NATSProvider? =
@@ -50,7 +53,7 @@ struct NodeAssembly: Sendable {
             if configuration.owner.enabled, directory.hasOwner, purpose.isRecovery || !directory.isRecovering {
                 owner = try await OwnerRole.open(
                     configuration, directory: directory, node: keys.id, provider: provider, limits: limits,
-                    log: log)
+                    logger: logger)
             }
             if case .daemon = purpose { _ = owner?.service.context.broker.listen(log) }
             var holder: HolderRole?
@@ -63,12 +66,14 @@ struct NodeAssembly: Sendable {
             var hub: HubRole?
             if !purpose.isOfCommand, let provider {
                 hub = try await HubRole.open(
-                    configuration, directory: directory, node: keys.id, provider: provider, logger: logger)
+                    configuration, directory: directory, node: keys.id, provider: provider, logger: logger
+                ) { [service = owner?.service] in try await service?.note(members: $0) }
             }
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, owner: owner,
                 holder: holder, hub: hub,
-                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), lock: lock)
+                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), hold: hold,
+                isOwnHold: held == nil)
         } catch {
             await owner?.close()
             await provider?.close()
@@ -78,7 +83,7 @@ struct NodeAssembly: Sendable {
 
     /// Opens a node for as long as `body` takes.
     static func with<Value: Sendable>(
-        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryLock? = nil,
+        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryHold? = nil,
         _ body: (NodeAssembly) async throws -> Value
     ) async throws -> Value {
         let assembly = try await open(configuration, for: purpose, logger: logger, under: held)
@@ -96,7 +101,7 @@ struct NodeAssembly: Sendable {
         await holder?.close()
         await owner?.close()
         await provider?.close()
-        lock?.close()
+        if isOwnHold { hold.close() }
     }
 
     /// Of a link that the daemon uses all the time.
@@ -112,6 +117,9 @@ struct NodeAssembly: Sendable {
             owner: owner.map { .success($0.service) } ?? .failure(noOwner),
             openTarget: { (root, overwrite) throws(TreeError) in try FileRestoreTree(root: root, overwrite: overwrite)
             },
+            openScratch: { (place, overwrite) throws(TreeError) in
+                try FileRestoreScratch(for: place, overwrite: overwrite)
+            },
             openStream: { PipedTree(name: $0.name.bytes, pipe: $0.pipe.bytes) },
             openStore: { try await DiskNode(folder: $0.text).open() }
         ) { [configuration, directory, holder] in
@@ -121,11 +129,16 @@ struct NodeAssembly: Sendable {
         } machineStatus: { [configuration, directory, broker] in
             Surroundings(configuration: configuration, directory: directory).status(broker?())
         }
+        (services.journal, services.hooks) = (hold.journal, hold.hooks)
+        services.notifying = configuration.notifies.map(Hook.init)
+        (services.host, services.now) = (QuloudNode.hostName, { SystemTime().now })
         services.holder = holder?.service
         services.hub = hub?.service
         services.friends = friends
         services.keepsOwner = directory.hasOwner
         services.cards = .onDisk
+        services.openCatalog = { [directory] in try await directory.scratchCatalog() }
+        services.openTexts = { [directory] in try await directory.texts(of: $0) }
         return services
     }
 

@@ -8,6 +8,7 @@ struct NodeDaemon: Sendable {
     let assembly: NodeAssembly
     /// Serves commands already.
     let control: ControlServer
+    let page: PageHost
     let logger: Logger
     /// Has the node begin anew with its configuration.
     let reload: @Sendable () throws -> Void
@@ -15,15 +16,15 @@ struct NodeDaemon: Sendable {
     func run(stop: @escaping @Sendable () async -> Void, ready: @escaping @Sendable ([String]) -> Void) async throws {
         let twin = await withTaskGroup(of: PresenceClaim?.self) { group -> PresenceClaim? in
             if let holder = assembly.holder, await !begin(holder, in: &group) { return await group.next() ?? nil }
-            logger.info(
-                "node started",
+            logger.tell(
+                .nodeStarted, "node started",
                 [
-                    "node.id": .string(assembly.node.description), "owner": .bool(assembly.owner != nil),
-                    "holder": .bool(assembly.holder != nil), "data_dir": .string(assembly.directory.path),
+                    .nodeID: .string(assembly.node.description), .owner: .bool(assembly.owner != nil),
+                    .holder: .bool(assembly.holder != nil), .dataDirectory: .string(assembly.directory.path),
                 ])
             ready(await assembly.provider?.joinLines() ?? [])
             if let owner = assembly.owner {
-                let schedule = OwnerSchedule(owner.service, plan: .init(assembly.configuration), logger: logger)
+                let schedule = OwnerSchedule(owner.service)
                 group.addTask {
                     await schedule.run()
                     return nil
@@ -41,10 +42,7 @@ struct NodeDaemon: Sendable {
                     return nil
                 }
             }
-            let membership = Membership(assembly, logger: logger) { [logger, reload] in
-                do { try reload() } catch { logger.warning("cannot follow the broker", ["error": .string("\(error)")]) }
-            }
-            if let membership {
+            if let membership = Membership(assembly, logger: logger, moved: { followBroker() }) {
                 group.addTask {
                     await membership.run()
                     return nil
@@ -63,13 +61,20 @@ struct NodeDaemon: Sendable {
             }
             // Whichever task ends first is the one that waits for the signal, or has found a twin: the others run until cancelled.
             let claim = await group.next() ?? nil
-            logger.info("node stopping")
+            logger.tell(.nodeStopping, "node stopping")
             group.cancelAll()
             return claim
         }
         await control.drain()
-        logger.info("node stopped")
+        await page.stop()
+        logger.tell(.nodeStopped, "node stopped")
         if let twin { throw Self.runsTwice(twin) }
+    }
+
+    private func followBroker() {
+        do { try reload() } catch {
+            logger.tell(.configurationRefused, "cannot follow the broker", [.error: .string("\(error)")])
+        }
     }
 
     /// nil without a command for it.

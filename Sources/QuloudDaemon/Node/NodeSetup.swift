@@ -144,7 +144,7 @@ struct NodeSetup: Sendable {
                     emit(
                         OperationEvent(
                             Note(
-                                .warning, subject: directory.ownerKey,
+                                .keyUnlocked, subject: directory.ownerKey,
                                 "is not locked any more: quloud key passphrase locks it")))
                 }
                 try aside.complete()

@@ -10,14 +10,16 @@ import QuloudSystem
 struct OwnerRole: Sendable {
     let service: OwnerService
     private let catalog: SQLiteOwnerCatalog
+    private let spool: SQLiteLogSpool?
     private let fabric: ConnectedFabric<any OwnerFabric>?
     private let closed: ClosedMark
 
     /// - Parameter provider: nil opens the catalog only.
     static func open(
         _ configuration: Configuration, directory: DataDirectory, node: NodeID?, provider: NATSProvider?,
-        limits: LinkLimits, log: @escaping @Sendable (Note) -> Void
+        limits: LinkLimits, logger: Logger
     ) async throws -> OwnerRole {
+        let log = logger.noting
         let mustCheck = try !directory.catalogClosed.take() && directory.hasCatalog
         let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)
         do {
@@ -34,7 +36,7 @@ struct OwnerRole: Sendable {
             let context = OwnerContext(
                 keys: keys, catalog: catalog, fabric: fabric?.side ?? DisconnectedFabric(), time: SystemTime(),
                 entropy: SystemEntropy(), settings: OwnerSettings(configuration), ownNode: node,
-                limits: limits)
+                limits: limits, databases: DatabaseChild(folder: directory.copies))
             let tree = FileSourceTree()
             var folders = OwnerService.OwnFolders()
             for path in [directory.path, directory.blobs(configuration.holder)] {
@@ -44,10 +46,13 @@ struct OwnerRole: Sendable {
             folders.host = QuloudNode.hostName
             folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
             let sets = BackupSets(configuration.backups.map(BackupSet.init), commands: ShellCommands())
-            let service = OwnerService(
-                context, tree: tree, folders: folders, sets: sets, onlyIf: configuration.limits.onlyIf)
+            var service = OwnerService(
+                context, tree: tree, folders: folders, sets: sets, plan: .init(configuration),
+                onlyIf: configuration.limits.onlyIf, logger: logger, resting: Allocator.givesBackFreedMemory)
+            let (spool, logs) = await openLogs(configuration.log.rules, directory)
+            service.logs = logs
             return OwnerRole(
-                service: service, catalog: catalog, fabric: fabric, closed: directory.catalogClosed)
+                service: service, catalog: catalog, spool: spool, fabric: fabric, closed: directory.catalogClosed)
         } catch {
             try? await catalog.close()
             throw error
@@ -65,6 +70,23 @@ struct OwnerRole: Sendable {
     func close() async {
         await fabric?.close()
         await closed.closing { try await catalog.close() }
+        try? await spool?.close()
+    }
+
+    /// Backups go on without event logs.
+    private static func openLogs(
+        _ rules: LogRules, _ directory: DataDirectory
+    ) async -> (SQLiteLogSpool?, Result<EventLogs, Failure>) {
+        do throws(CatalogError) {
+            let spool = try await SQLiteLogSpool.open(at: directory.logs)
+            return (spool, .success(EventLogs(spool, rules, time: SystemTime())))
+        } catch {
+            let hint =
+                error.kind == .damaged
+                ? "move it away: what holders have comes back by itself, what only it had is lost"
+                : "see to that, and restart the node"
+            return (nil, .failure(Failure(.failed, "the event logs cannot be used: \(error)", hint: hint)))
+        }
     }
 
     /// A catalog made with other keys would mix two owners' histories.

@@ -37,12 +37,12 @@ struct RootKeys: Sendable {
         guard let record = try await catalog.head(), let head = try? CatalogHead.verified(record.bytes) else { return }
         if try head.key == next.headKey() {
             try moveIntoPlace()
-            log(Note(.info, subject: directory.ownerKey, "the new recovery words are in force"))
+            log(Note(.wordsChanged, subject: directory.ownerKey, "the new recovery words are in force"))
         } else {
             _ = try AtomicFile.remove(Array(directory.nextOwnerKey.utf8))
             log(
                 Note(
-                    .warning, subject: directory.ownerKey,
+                    .wordsKept, subject: directory.ownerKey,
                     "the change of the recovery words was interrupted: the old words stay valid, the new ones are void")
             )
         }

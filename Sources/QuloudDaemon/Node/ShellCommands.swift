@@ -4,9 +4,16 @@ import QuloudSystem
 /// Runs commands of the configuration by a shell, as the user that the node runs as.
 struct ShellCommands: CommandRunner {
     func run(_ command: String, variables: [String: String], timeout: Duration) async throws -> CommandReport {
+        try await run(command, variables: variables, input: [], timeout: timeout)
+    }
+
+    /// - Parameter input: what it reads.
+    func run(
+        _ command: String, variables: [String: String], input: [UInt8], timeout: Duration
+    ) async throws -> CommandReport {
         let environment = Environment.all().merging(variables) { $1 }.map { "\($0.key)=\($0.value)" }
         let (exit, output, isTimedOut) = try await CapturedRun.run(
-            "/bin/sh", ["-c", command], environment: environment, timeout: timeout)
+            "/bin/sh", ["-c", command], environment: environment, input: input, timeout: timeout)
         let status: Int? = if case .code(let code) = exit, !isTimedOut { Int(code) } else { nil }
         return CommandReport(command: command, status: status, isTimedOut: isTimedOut, output: output)
     }

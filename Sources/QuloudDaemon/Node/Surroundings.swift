@@ -50,7 +50,10 @@ struct Surroundings: Sendable {
 
     private var secretFiles: [String] {
         let (fabric, broker) = (configuration.fabric, configuration.broker)
-        let own = [configuration.owner.passphraseFile] + (isEmbedded ? [broker.passwordFile, broker.tlsKeyFile] : [])
+        let page = configuration.page
+        let own =
+            [configuration.owner.passphraseFile] + (page.enabled ? [page.tlsKeyFile, page.tokenFile] : [])
+            + (isEmbedded ? [broker.passwordFile, broker.tlsKeyFile] : [])
         return
             ([fabric.passwordFile, fabric.tokenFile, fabric.credentialsFile, fabric.nkeySeedFile, fabric.tlsKeyFile]
             + own)
@@ -64,7 +67,9 @@ struct Surroundings: Sendable {
     }
 
     private var certificateFiles: [CertificateFile] {
-        let own = isEmbedded ? [configuration.broker.tlsCertificateFile] : []
+        let own =
+            (isEmbedded ? [configuration.broker.tlsCertificateFile] : [])
+            + (configuration.page.enabled ? [configuration.page.tlsCertificateFile] : [])
         return ([configuration.fabric.tlsCertificateFile] + own).filter { !$0.isEmpty }
             .map { CertificateFile(path: $0, isAuthority: false) }
             + [configuration.fabric.caFile].filter { !$0.isEmpty }.map { CertificateFile(path: $0, isAuthority: true) }

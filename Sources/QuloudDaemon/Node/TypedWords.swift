@@ -4,6 +4,8 @@ import QuloudCrypto
 /// Recovery words as a person types them, checked before anything is asked of the fabric.
 package enum TypedWords {
     package static let count = RecoveryWords.count
+    /// Of a share.
+    package static let shareCount = RecoveryWords.shortCount
 
     /// The words in `text`, however they are spaced and cased, and with or without the numbers they are shown with.
     package static func parse(_ text: String) -> [String] {
@@ -17,11 +19,17 @@ package enum TypedWords {
         }
     }
 
+    /// The code of a share in a text: its words, or the line that was made for one person.
+    package static func shareCode(in text: String) -> String {
+        let line = text.split(whereSeparator: \.isNewline).first { SealedCode.isOne(String($0)) }
+        return line.map(String.init) ?? parse(text).joined(separator: " ")
+    }
+
     static func root(_ words: [String]) throws(Failure) -> SecretBytes {
         do {
             return try RecoveryWords.decode(words)
         } catch {
-            throw Failure(.wrongKey, "\(error)", hint: "compare the words with your note, one by one")
+            throw Failure(.wrongKey, "recovery words: \(error)", hint: "compare the words with your note, one by one")
         }
     }
 

@@ -109,13 +109,17 @@ final class FileRestoreFile: RestoreFile {
         }
         do throws(TreeError) {
             try setSize(size)
-            let notes = AttributeWriter.apply(attributes, to: .open(file))
+            var notes = AttributeWriter.apply(attributes, to: .open(file))
+            let start = size > 0 ? try? file.read(at: 0, count: DatabaseFormat.headerCount) : nil
+            let isDatabase = start.map(DatabaseFormat.isDatabase) ?? false
+            let logs = isDatabase ? folder.logs(of: name, in: directory) : nil
             if let temporary {
                 try folder.publish(temporary, as: name, in: directory)
             } else {
                 try folder.publish(unnamed: file, as: name, in: directory)
             }
             if folder.overwrite { folder.forget(path) }
+            if let logs { notes += folder.setAside(logs, in: directory) }
             return notes
         } catch {
             if let temporary { try? directory.unlink(temporary) }

@@ -119,6 +119,13 @@ package final class FileRestoreTree: RestoreTree {
         }
     }
 
+    package func setAsideLogs(of path: TreePath) async -> [String] {
+        await pool.run { [folder] in
+            guard let (directory, name) = try? folder.place(path) else { return [] }
+            return folder.setAsideLogs(ofKept: name, in: directory)
+        }
+    }
+
     package func makeSymlink(
         _ path: TreePath, target: [UInt8], attributes: EntryAttributes
     ) async throws(TreeError) -> [String] {

@@ -13,7 +13,11 @@ package final class FileSourceTree: SourceTree {
     package init(width: Int = 4) { pool = BlockingPool(label: "quloud.source", width: width) }
 
     package func resolve(_ path: [UInt8]) async throws(TreeError) -> SystemPath {
-        try await pool.tree { () throws(Errno) in try Self.realPath(path) }
+        do {
+            return try await pool.tree { () throws(Errno) in try Self.realPath(path) }
+        } catch {
+            throw error.kind == .vanished ? TreeError(.vanished, "there is no such file or folder") : error
+        }
     }
 
     package func resolvePresent(_ path: [UInt8]) async -> SystemPath {

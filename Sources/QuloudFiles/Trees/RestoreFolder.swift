@@ -24,6 +24,8 @@ final class RestoreFolder: Sendable {
     private let knowsLinks = Atomic(true)
     /// Parts that this restore leaves for the next one.
     private let keptParts = Mutex<Set<TreePath>>([])
+    /// Logs of databases that came back as files: inodes.
+    private let restoredLogs = Mutex<Set<UInt64>>([])
     /// The folder was made for this restore.
     let isNew: Bool
 
@@ -94,6 +96,7 @@ final class RestoreFolder: Sendable {
     }
 
     func keepPart(of path: TreePath) { keptParts.withLock { _ = $0.insert(path) } }
+    func isRestored(_ log: FileStatus) -> Bool { restoredLogs.withLock { $0.contains(log.inode) } }
     func isPartKept(_ path: TreePath) -> Bool { keptParts.withLock { $0.contains(path) } }
 
     /// Forgets open directories, when one may have been removed.
@@ -137,7 +140,7 @@ extension RestoreFolder {
         }
         let name = RestoreNames.temporary()
         let file = try directory.open(
-            name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: mode_t(Self.unfinishedFile))
+            name, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW, mode: mode_t(Self.unfinishedFile))
         // Says to other restores that somebody works at it.
         try? file.lock()
         return (file, name)
@@ -146,26 +149,37 @@ extension RestoreFolder {
     /// Gives a file without a name that of `path`.
     func publish(unnamed file: FileDescriptor, as name: [UInt8], in directory: FileDescriptor) throws(TreeError) {
         do throws(Errno) {
-            do throws(Errno) {
-                return try directory.link(unnamed: file, as: name)
-            } catch  where error.code == EEXIST {
-                guard overwrite else { throw error }
-            }
-            let temporary = RestoreNames.temporary()
-            try directory.link(unnamed: file, as: temporary)
-            try give(name, to: temporary, in: directory)
+            try give(name, toUnnamed: file, in: directory)
+            noteLog(name, in: directory)
         } catch {
             throw explained(error, name, in: directory)
         }
+    }
+
+    private func give(_ name: [UInt8], toUnnamed file: FileDescriptor, in directory: FileDescriptor) throws(Errno) {
+        do throws(Errno) {
+            return try directory.link(unnamed: file, as: name)
+        } catch  where error.code == EEXIST {
+            guard overwrite else { throw error }
+        }
+        let temporary = RestoreNames.temporary()
+        try directory.link(unnamed: file, as: temporary)
+        try give(name, to: temporary, in: directory)
     }
 
     /// Renames; what cannot be renamed is removed.
     func publish(_ temporary: [UInt8], as name: [UInt8], in directory: FileDescriptor) throws(TreeError) {
         do {
             try give(name, to: temporary, in: directory)
+            noteLog(name, in: directory)
         } catch {
             throw explained(error, name, in: directory)
         }
+    }
+
+    private func noteLog(_ name: [UInt8], in directory: FileDescriptor) {
+        guard Self.isLog(name), let status = try? directory.status(of: name) else { return }
+        restoredLogs.withLock { _ = $0.insert(status.inode) }
     }
 
     private func explained(_ error: Errno, _ name: [UInt8], in directory: FileDescriptor) -> TreeError {

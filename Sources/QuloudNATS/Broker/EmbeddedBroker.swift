@@ -182,7 +182,10 @@ package actor EmbeddedBroker {
         } catch {
             let isOfStore = error.kind == .cannotStart || error.kind == .notReady
             guard hadStore, isOfStore, !stopping, !error.detail.contains("address already in use") else { throw error }
-            log(Note(.warning, "the broker cannot work with its store and begins with an empty one: \(error.detail)"))
+            log(
+                Note(
+                    .brokerEmptied,
+                    "the broker cannot work with its store and begins with an empty one: \(error.detail)"))
             try files.removeStore()
             return try await launchOnce()
         }

@@ -9,6 +9,9 @@ import QuloudSystem
 package final class NATSConnection: Sendable {
     let core: NATSCore
 
+    /// Of the C library.
+    package static var libraryVersion: String { String(cString: nats_GetVersion()) }
+
     private init(core: NATSCore) {
         self.core = core
     }

@@ -83,5 +83,8 @@ extension NATSError {
     /// More copies are wanted than the broker has servers.
     var saysTooFewServers: Bool { apiErrorCode.map { JetStreamErrorCode.tooFewServers.contains($0) } ?? false }
 
+    /// The broker is a cluster, and too few of its servers are there now.
+    var saysServersAreAway: Bool { apiErrorCode == JetStreamErrorCode.noPeers }
+
     var isDenied: Bool { kind == .permissionDenied }
 }

@@ -14,7 +14,7 @@ package enum FabricRoom {
         let jetStream = JetStream(connection)
         while !Task.isCancelled {
             for member in try await clear(jetStream) {
-                log(Note(.warning, subject: member, "filled the broker for others; what it sent was deleted"))
+                log(Note(.brokerFilled, subject: member, "filled the broker for others; what it sent was deleted"))
             }
             do { try await Task.sleep(for: pause) } catch { return }
         }

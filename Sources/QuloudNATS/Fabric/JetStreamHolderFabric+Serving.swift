@@ -80,7 +80,7 @@ extension JetStreamHolderFabric {
 
     private func report(_ dropped: Int) {
         guard dropped > 0 else { return }
-        link.log(Note(.warning, "\(dropped) questions were dropped because too many waited"))
+        link.log(Note(.questionsDropped, "\(dropped) questions were dropped because too many waited"))
     }
 
     private func work(
@@ -97,7 +97,7 @@ extension JetStreamHolderFabric {
             guard let bytes = await answer(question), !Task.isCancelled else { continue }
             guard bytes.count <= link.payloadMax else {
                 let text = "answer dropped: max_payload is \(link.payloadMax) bytes, it has \(bytes.count)"
-                link.log(Note(.warning, subject: message.subject, text))
+                link.log(Note(.questionFailed, subject: message.subject, text))
                 continue
             }
             // Unsent answers are asked for again.

@@ -100,7 +100,7 @@ package final class JetStreamOwnerFabric: OwnerFabric {
             // Gone again (nil), or right already, or to be moved out of the way.
             guard let found = try await read(subject) else { continue }
             if found == sealed { return }
-            guard SHA256.hash(found) != chunk.value, await freeing.evict(place, within: .seconds(3)) else {
+            guard SealedChunk.id(of: found) != chunk, await freeing.evict(place, within: .seconds(3)) else {
                 break
             }
         }

@@ -24,6 +24,9 @@ final class Provisioning: Sendable {
     private let state = Mutex(State())
     /// Consumers are made one after the other: the client library may swallow one of two refusals at the same moment.
     private let turn = ByteGate(capacity: 1)
+    /// Until then a cluster may still find its servers, and streams are not made with fewer copies: members that may not
+    /// change a stream could never give it more.
+    private let clusterIsComplete = ContinuousClock.now + .seconds(30)
 
     init(_ jetStream: JetStream, _ settings: FabricSettings, log: @escaping FabricLog) {
         self.jetStream = jetStream
@@ -85,6 +88,9 @@ final class Provisioning: Sendable {
             return try await jetStream.ensureStream(stream)
         } catch {
             guard stream.replicas > 1, error.saysTooFewServers else { throw error }
+            if error.saysServersAreAway, .now < clusterIsComplete, (try? await Task.sleep(for: .seconds(1))) != nil {
+                return try await made(stream)
+            }
             var single = stream
             single.replicas = 1
             if settings.replicas != nil {
@@ -202,7 +208,7 @@ final class Provisioning: Sendable {
         else { return }
         try await jetStream.deleteConsumer(consumer.stream, consumer.name)
         _ = try await jetStream.createConsumer(consumer.stream, consumer.config)
-        log(Note(.warning, subject: consumer.text, "was ahead of its stream on the broker; made anew"))
+        log(Note(.brokerDiffers, subject: consumer.text, "was ahead of its stream on the broker; made anew"))
     }
 
     private func isKnown(_ consumer: FabricConsumer) -> Bool {
@@ -217,6 +223,6 @@ final class Provisioning: Sendable {
     /// Once for each subject and text.
     private func tell(_ subject: String, _ text: String) {
         guard state.withLock({ $0.told.insert(subject + text).inserted }) else { return }
-        log(Note(.warning, subject: subject, text))
+        log(Note(.brokerDiffers, subject: subject, text))
     }
 }

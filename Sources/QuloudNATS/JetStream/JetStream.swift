@@ -104,7 +104,9 @@ package enum JetStreamErrorCode {
     /// JetStream's cluster, the stream, or too many of its servers are not there.
     static let leaderless: Set<Int> = [10008, 10009, 10118]
     /// More copies than servers: not a cluster, or too few of them.
-    static let tooFewServers: Set<Int> = [10074, 10005, 10052]
+    static let tooFewServers: Set<Int> = [10074, noPeers, 10052]
+    /// A cluster that does not know of enough servers: they may be starting.
+    static let noPeers = 10005
     package static let consumerNotFound = 10014
     package static let memoryExceeded = 10028
     package static let storageExceeded = 10047

@@ -12,7 +12,7 @@ extension MachineStatus {
         guard days < 30 else { return nil }
         let hasEnded = certificate.endsAt <= time.now
         return Finding(
-            days < 14 ? .attention : .note, "certificate",
+            days < 14 ? .attention : .note, .certificateEnds, of: certificate.file,
             "the certificate in \(certificate.file) \(hasEnded ? "ended" : "ends") \(time.relative(certificate.endsAt))"
                 + (hasEnded ? ": nodes refuse the connection" : ""),
             hint: "put a new one in its place, and restart the node")
@@ -22,26 +22,26 @@ extension MachineStatus {
         guard isBrokerAway == true else { return nil }
         guard isBrokerRefusing != true else {
             return Finding(
-                .attention, "broker",
+                .attention, .brokerRefuses,
                 "the broker does not let this node in any more: nothing can be placed, proved or fetched",
                 hint: "ask whoever runs it for an invitation, and take it up with quloud join")
         }
         return Finding(
-            .attention, "broker", "the broker is away: nothing can be placed, proved or fetched",
+            .attention, .brokerAway, "the broker is away: nothing can be placed, proved or fetched",
             hint: "start it, or check the network; the node goes on by itself as soon as it is back")
     }
 
     private var disk: Finding? {
         guard let freeBytes, let totalBytes, freeBytes < min(1 << 30, totalBytes / 20) else { return nil }
         return Finding(
-            .attention, "disk", "the disk with the data directory has \(HumanText.bytes(Int(freeBytes))) left",
+            .attention, .diskFull, "the disk with the data directory has \(HumanText.bytes(Int(freeBytes))) left",
             hint: "make room: a node whose databases cannot be written stops working")
     }
 
     private var twoHubs: Finding? {
         rival.map {
             Finding(
-                .attention, "broker",
+                .attention, .brokerTwice,
                 "\(SafeText.line($0.name)) runs a broker for the same friends at \(SafeText.line($0.address)), from the same 24 "
                     + "words: some of them go there, and some come here",
                 hint: "keep one of the two: stop the other node, and set its [broker] listen back to 127.0.0.1")
@@ -51,7 +51,7 @@ extension MachineStatus {
     private var holes: Finding? {
         brokerHoles.map {
             Finding(
-                .note, "broker", $0,
+                .note, .brokerOutdated, $0,
                 hint: "use a current nats-server where strangers can connect; quloud doctor tells more")
         }
     }

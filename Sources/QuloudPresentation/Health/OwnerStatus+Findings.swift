@@ -5,51 +5,80 @@ extension OwnerStatus {
     func findings(_ time: TimeText) -> [Finding] {
         obstacles(time) + chunkFindings + setFindings(time) + drillFindings(time) + [backupAge(time)].compactMap(\.self)
             + holderFindings(time)
-            + headFindings
+            + headFindings + keyFindings(time)
+    }
+
+    /// Of keys that the owner can still refuse.
+    private func keyFindings(_ time: TimeText) -> [Finding] {
+        keyRequests.filter { $0.isOpen && ($0.readyAt ?? .max) > time.now }.map { request in
+            let end = request.readyAt.map { "gets it \(time.relative($0))" } ?? "gets it when more trustees are asked"
+            return Finding(
+                .attention, .keyAsked, of: request.id,
+                "\(SafeText.line(request.person)) asks for the key to vault \(SafeText.line(request.vault)), and \(end)",
+                hint: "to refuse: quloud requests veto \(shortID(request.id))")
+        }
     }
 
     /// What keeps the owner from working at all.
     private func obstacles(_ time: TimeText) -> [Finding] {
         var findings: [Finding] = []
         if let text = hold?.text(time) {
-            findings.append(Finding(.note, "pause", text, hint: hold?.until == nil ? "" : "quloud resume"))
+            findings.append(Finding(.note, .paused, text, hint: hold?.until == nil ? "" : "quloud resume"))
         }
         if let historyProblem {
-            findings.append(Finding(.attention, "history", historyProblem, hint: HistoryError.advice))
+            findings.append(Finding(.attention, .historyOld, historyProblem, hint: HistoryError.advice))
+        }
+        if let fork = witnessing.forks.last {
+            findings.append(
+                Finding(
+                    .attention, .historyForked,
+                    "a witness has a checkpoint that this owner's key signed \(time.relative(fork.foundAt)), and this history does not "
+                        + "contain it: another machine uses the same words, or this one was set back",
+                    hint:
+                        "stop the other machine, or run quloud recover on this one; if you know of no other, somebody has your words: "
+                        + "quloud key rotate --root makes new ones"))
         }
         if let clockProblem {
             findings.append(
                 Finding(
-                    .attention, "clock", "\(clockProblem): no backup and no audit until it is set",
+                    .attention, .clockOff, "\(clockProblem): no backup and no audit until it is set",
                     hint: Self.setClock))
         }
         if let brokerProblem {
             findings.append(
                 Finding(
-                    .attention, "broker", brokerProblem, hint: "look at the disk and the log of the broker's machine"))
+                    .attention, .brokerStuck, brokerProblem,
+                    hint: "look at the disk and the log of the broker's machine"))
         }
         return findings
     }
+
+    /// A first backup takes days on many lines: that is no reason for alarm.
+    package var makesFirstSnapshot: Bool { snapshots == 0 && work.contains { $0.kind == .backup } }
+    package static let firstSnapshot = "nothing can be restored yet: a backup is under way"
 
     private static let setClock = "set the clock there, for example with timedatectl set-ntp true"
 
     private var chunkFindings: [Finding] {
         var findings: [Finding] = []
-        if chunks > chunksUnplaced, snapshots == 0 {
+        if makesFirstSnapshot {
+            findings.append(Finding(.note, .noSnapshot, Self.firstSnapshot))
+        } else if chunks > chunksUnplaced, snapshots == 0 {
             findings.append(
                 Finding(
-                    .attention, "snapshots", "there is no snapshot: nothing can be restored",
+                    .attention, .noSnapshot, "there is no snapshot: nothing can be restored",
                     hint:
                         "quloud backup FOLDER makes one; quloud snapshots --forgotten lists those that quloud undelete may bring back"
                 ))
         }
-        if chunks == 0 {
-            findings.append(Finding(.note, "backups", "nothing is backed up yet", hint: "quloud backup FOLDER"))
+        if chunks == 0, !makesFirstSnapshot {
+            findings.append(
+                Finding(.note, .nothingBackedUp, "nothing is backed up yet", hint: "quloud backup FOLDER"))
         }
         if chunksWithoutReplica > 0 {
             findings.append(
                 Finding(
-                    .loss, "chunks",
+                    .loss, .chunksLost,
                     "\(HumanText.count(chunksWithoutReplica, "chunk is", "chunks are")) "
                         + (chunksInPieces == 0 ? "on no holder" : "on too few holders to come back"),
                     hint: "quloud heal makes them anew where the files are still here, and names the files where not"))
@@ -57,7 +86,7 @@ extension OwnerStatus {
         if unlearntSnapshots > 0 {
             findings.append(
                 Finding(
-                    .attention, "snapshots",
+                    .attention, .snapshotsUnlearnt,
                     "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be looked after: no holder gave back the list of "
                         + "files yet",
                     hint: "start all holders, then run quloud heal"))
@@ -65,7 +94,7 @@ extension OwnerStatus {
         if chunksBelowQuorum > 0 {
             findings.append(
                 Finding(
-                    .attention, "chunks",
+                    .attention, .chunksBelowQuorum,
                     "\(HumanText.count(chunksBelowQuorum, "chunk is", "chunks are")) on fewer "
                         + (chunksInPieces == 0 ? "than \(HumanText.count(quorum, "holder"))" : "holders than wanted"),
                     hint:
@@ -75,19 +104,21 @@ extension OwnerStatus {
         if endedLeases > 0 {
             findings.append(
                 Finding(
-                    .attention, "leases",
+                    .attention, .leasesEnded,
                     "\(HumanText.count(endedLeases, "lease has", "leases have")) ended: holders may delete what they keep",
                     hint: "start quloud node: it renews them"))
         }
         if suspect > 0 {
             findings.append(
                 Finding(
-                    .note, "replicas", "\(HumanText.count(suspect, "replica is", "replicas are")) suspect",
+                    .note, .replicasSuspect, "\(HumanText.count(suspect, "replica is", "replicas are")) suspect",
                     hint: "quloud audit finds out now"))
         }
         if unproved > 0 {
             findings.append(
-                Finding(.note, "replicas", "\(HumanText.count(unproved, "replica is", "replicas are")) not proved yet"))
+                Finding(
+                    .note, .replicasUnproved,
+                    "\(HumanText.count(unproved, "replica is", "replicas are")) not proved yet"))
         }
         return findings
     }
@@ -95,20 +126,34 @@ extension OwnerStatus {
     /// A set that is late, or whose last backup failed.
     private func setFindings(_ time: TimeText) -> [Finding] {
         sets.compactMap { set in
-            guard !set.isRunning else { return nil }
             let name = SafeText.line(set.name)
+            // Also while it is tried again: only a backup that works puts an end to it.
             if let problem = set.problem {
+                let lastGood =
+                    set.lastAt == nil
+                    ? "there is no good one yet" : "the last good one is from \(time.relative(set.lastAt))"
                 return Finding(
-                    .attention, "backups", "the last backup of \(name) failed: \(problem)",
+                    .attention, .backupFailed, of: set.name, "the last backup of \(name) failed: \(problem)",
                     hint:
-                        "quloud backup \(name) tries again at once; the last good one is from \(time.relative(set.lastAt))"
+                        "\(set.isRunning ? "it is tried again now" : "quloud backup \(name) tries again at once"); \(lastGood)"
                 )
             }
-            guard let due = set.dueAt, time.now - due > Self.lateAfter else { return nil }
+            guard !set.isRunning, let due = set.dueAt, time.now - due > Self.lateAfter else { return partial(set) }
             return Finding(
-                .attention, "backups", "the backup of \(name) is late: it was due \(time.relative(due))",
+                .attention, .backupLate, of: set.name,
+                "the backup of \(name) is late: it was due \(time.relative(due))",
                 hint: "does quloud node run? quloud backup \(name) makes it now")
         }
+    }
+
+    /// Nobody reads what a scheduled backup says: a database that is damaged would stay at its last good version for years.
+    private func partial(_ set: SetReport) -> Finding? {
+        guard let missed = set.missed else { return nil }
+        let name = SafeText.line(set.name)
+        return Finding(
+            .attention, .backupPartial, of: set.name,
+            "the last backup of \(name) had trouble with \(HumanText.count(missed, "file or database", "files or databases"))",
+            hint: "quloud backup \(name) says which, and why; mend them, or leave them out")
     }
 
     private func drillFindings(_ time: TimeText) -> [Finding] {
@@ -119,9 +164,19 @@ extension OwnerStatus {
         }
         return never.map { set in
             Finding(
-                .attention, "drill", "no file of \(SafeText.line(set.name)) was ever restored for a trial",
+                .attention, .drillOld, of: set.name,
+                "no file of \(SafeText.line(set.name)) was ever restored for a trial",
                 hint: "quloud drill \(SafeText.line(set.name)) proves that files come back")
-        } + pastDrills(time)
+        } + pastDrills(time) + databaseDrills(time)
+    }
+
+    private func databaseDrills(_ time: TimeText) -> [Finding] {
+        (databases?.lost ?? []).map { lost in
+            Finding(
+                .loss, .drillFailed, of: lost.path.text,
+                "\(lost.path) did not come back in the drill \(time.relative(lost.at)): \(SafeText.line(lost.problem))",
+                hint: "start all holders and run quloud database drill again; then quloud audit and quloud heal")
+        }
     }
 
     private func pastDrills(_ time: TimeText) -> [Finding] {
@@ -132,11 +187,12 @@ extension OwnerStatus {
                     return nil
                 }
                 return Finding(
-                    .attention, "drill", "the last drill\(of) is from \(time.relative(drill.finishedAt))",
+                    .attention, .drillOld, of: drill.set,
+                    "the last drill\(of) is from \(time.relative(drill.finishedAt))",
                     hint: "quloud drill proves now that files come back")
             }
             return Finding(
-                .loss, "drill",
+                .loss, .drillFailed, of: drill.set,
                 "\(HumanText.count(drill.failed, "file"))\(of) did not come back in the drill \(time.relative(drill.finishedAt))",
                 hint: "start all holders and run quloud drill again; then quloud audit and quloud heal")
         }
@@ -156,7 +212,7 @@ extension OwnerStatus {
         let habit =
             usualGapSeconds.map { "; they used to come every \(HumanText.duration(Duration(reported: $0)))" } ?? ""
         return Finding(
-            .attention, "backups", "the last backup is from \(time.relative(lastSnapshotAt))\(habit)",
+            .attention, .backupsOld, "the last backup is from \(time.relative(lastSnapshotAt))\(habit)",
             hint: "run quloud backup, or look at the timer that does")
     }
 
@@ -174,7 +230,7 @@ extension OwnerStatus {
                     } ?? "\(name) is leaving, to be empty by \(time.date(end)): \(copies) not moved away yet"
                 findings.append(
                     Finding(
-                        end < time.now ? .attention : .note, "holders", what,
+                        end < time.now ? .attention : .note, .holderLeaving, of: name, what,
                         hint:
                             "the running node moves them; it needs \(HumanText.count(quorum, "other holder")) with room"
                     ))
@@ -182,7 +238,7 @@ extension OwnerStatus {
             if let lead = holder.clockLeadSeconds {
                 findings.append(
                     Finding(
-                        .attention, "clock",
+                        .attention, .holderClockOff, of: name,
                         "the clock of \(name) is \(HumanText.clock(lead)), so its proofs do not count",
                         hint: Self.setClock))
             }
@@ -193,13 +249,13 @@ extension OwnerStatus {
                     : "it was there \(Int((record.presence ?? 0) * 100)) % of the last 30 days"
                 findings.append(
                     Finding(
-                        .note, "holders", "new chunks go to others before \(name): \(why)",
+                        .note, .holderAvoided, of: name, "new chunks go to others before \(name): \(why)",
                         hint: "ask whoever runs it about the disk, or the hours at which it is on"))
             }
             if let silent = holder.silentSeconds {
                 findings.append(
                     Finding(
-                        isAnybodyHere && silent * 2 < graceSeconds ? .note : .attention, "holders",
+                        isAnybodyHere && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
                         "\(name) does not answer; it last did \(time.relative(holder.lastSeen))",
                         hint:
                             "is it switched on? After \(HumanText.duration(Duration(reported: graceSeconds))) of silence its copies are "
@@ -214,7 +270,7 @@ extension OwnerStatus {
         guard snapshots > 0, headCopies < quorum else { return [] }
         return [
             Finding(
-                headCopies == 0 ? .attention : .note, "recovery",
+                headCopies == 0 ? .attention : .note, .headThin,
                 "the 24 words need the newest list of snapshots, and \(HumanText.keepers(of: headCopies, quorum))",
                 hint: "a running node sends it again within the hour")
         ]
@@ -223,6 +279,7 @@ extension OwnerStatus {
     /// What is to be said when nothing is wrong.
     var calm: String {
         let placed = chunks - chunksUnplaced
+        if makesFirstSnapshot { return Self.firstSnapshot }
         guard placed > 0 else { return "nothing is backed up yet" }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         let others =

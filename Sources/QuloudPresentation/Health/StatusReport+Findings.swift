@@ -6,26 +6,49 @@ extension StatusReport {
     /// shows them.
     package func examined(_ time: TimeText) -> StatusReport {
         var report = self
-        let found = running + (owner?.findings(time) ?? []) + (holder?.findings(time) ?? []) + machine.findings(time)
-        // In the order of their importance where they are equally bad.
+        let found =
+            running + messages(time) + (owner?.findings(time) ?? []) + (holder?.findings(time) ?? [])
+            + machine.findings(time)
+        // In the order of their importance where they are equally bad. That the broker is away is one thing, whoever waits for it.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in
-            found.filter { $0.severity == severity }
+            found.filter { $0.severity == severity && !(machine.isBrokerAway == true && $0.name == .brokerStuck) }
         }
         return report
+    }
+
+    /// Milliseconds. Some servers are away now and then.
+    private static let stuckAfter: Int64 = 900_000
+
+    private func messages(_ time: TimeText) -> [Finding] {
+        hookProblems.filter { time.now - $0.since >= Self.stuckAfter }.map { problem in
+            let name = SafeText.line(problem.name)
+            return Finding(
+                .attention, .messagesStuck, of: problem.name,
+                "nobody can be told by \(name), since \(time.date(problem.since)): \(SafeText.line(problem.text))",
+                hint: "quloud notify test \(name) tries it at once")
+        }
+    }
+
+    /// Findings that say nothing for the moment: a backup places its chunks on one holder after the other.
+    package var undecided: Set<Finding.Name> {
+        let isPlacing = owner?.work.contains { $0.kind == .backup || $0.kind == .healing } ?? false
+        return isPlacing ? [.chunksBelowQuorum, .headThin, .noSnapshot] : []
     }
 
     private var running: [Finding] {
         if let waiting {
             return [
                 Finding(
-                    .attention, "node", "the node waits \(waiting)", hint: "start the broker, or check [fabric] broker")
+                    .attention, .nodeWaits, "the node waits \(waiting)",
+                    hint: "start the broker, or check [fabric] broker")
             ]
         }
         let hasWork = (owner?.chunks ?? 0) + (holder?.chunks ?? 0) > 0
         guard !isRunning, hasWork else { return [] }
         return [
             Finding(
-                .attention, "node", "the node is not running: nothing is proved, healed or renewed meanwhile",
+                .attention, .nodeStopped,
+                "the node is not running: nothing is proved, healed or renewed meanwhile",
                 hint: "start it with quloud node, or systemctl start quloud")
         ]
     }

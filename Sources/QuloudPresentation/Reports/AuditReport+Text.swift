@@ -4,7 +4,7 @@ import QuloudServices
 extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
-        guard challenged > 0 || !silent.isEmpty else { return "no replica to challenge" }
+        guard challenged > 0 || !silent.isEmpty || !slow.isEmpty else { return "no replica to challenge" }
         var lines = [
             "challenged \(HumanText.count(challenged, "replica")): \(HumanText.number(valid)) valid, "
                 + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
@@ -18,10 +18,13 @@ extension AuditReport {
                 "released \(HumanText.count(released, "replica")) on nodes that came back: others hold them now")
         }
         if let detection {
-            let tenths = Int((min(max(detection, 0), 1) * 1000).rounded(.down))
             lines.append(
-                "a holder that lost 1 % of its replicas is caught by such a sample in \(tenths / 10).\(tenths % 10) % "
+                "a holder that lost 1 % of its replicas is caught by such a sample in \(HumanText.percent(detection)) "
                     + "of cases")
+        }
+        lines += slow.map {
+            "\(who($0.node, $0.name, $0.label)) takes days for all that it keeps, and came to "
+                + "\(HumanText.percent($0.share)) of it; the running node goes on with that"
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
         return lines.joined(separator: "\n") + "\n" + findings
@@ -43,7 +46,13 @@ extension AuditReport {
     /// What is lost, or could not be asked; nil when all was proved.
     package var loss: Failure? {
         guard lostCount > 0 else {
-            guard !silent.isEmpty else { return nil }
+            guard !silent.isEmpty else {
+                return slow.isEmpty
+                    ? nil
+                    : Failure(
+                        .partly, "\(HumanText.count(slow.count, "node")) did not come to the end of what it keeps",
+                        hint: "quloud status shows how far the running node is with it")
+            }
             return Failure(
                 .partly, "\(HumanText.count(silent.count, "node")) proved nothing",
                 hint: "start what is switched off; quloud audit asks again")
@@ -56,9 +65,7 @@ extension AuditReport {
 
 extension SilentNodeReport {
     package func text(grace: Double) -> String {
-        let id = SafeText.line(nodeText(node, self.name))
-        let name = label.isEmpty ? id : "\(id) (\(SafeText.line(label)))"
-        let who = self.name == nil ? "node \(name)" : name
+        let who = who(node, name, label)
         let clock = clockLeadSeconds.map { ", for its clock is \(HumanText.clock($0))" } ?? ""
         let what =
             owesProof || clockLeadSeconds != nil
@@ -70,4 +77,11 @@ extension SilentNodeReport {
         return "\(what): silent for \(silent) of \(HumanText.duration(Duration(reported: grace))), "
             + "after which its replicas are given up; not challenged: \(HumanText.count(replicas, "replica"))"
     }
+}
+
+/// A friend by name, anybody else by id and label.
+private func who(_ node: String, _ friend: String?, _ label: String) -> String {
+    let id = SafeText.line(nodeText(node, friend))
+    let name = label.isEmpty ? id : "\(id) (\(SafeText.line(label)))"
+    return friend == nil ? "node \(name)" : name
 }

@@ -19,13 +19,15 @@ package struct NewNode: Encodable, Sendable {
     /// The words alone; "" when there are none.
     package var grid: String { words.map(RecoveryWordsText.grid) ?? "" }
 
-    /// - Parameter flag: What the next commands need to find the configuration, or "".
-    package func text(flag: String) -> String {
+    /// - Parameters:
+    ///   - flag: What the next commands need to find the configuration, or "".
+    ///   - start: What starts the node.
+    package func text(flag: String, start: String) -> String {
         var facts = Facts()
         facts.add("configuration", configuration)
         facts.add("data directory", dataDirectory)
         var next = Facts()
-        next.add("  quloud node\(flag)", "run the node")
+        next.add("  \(start)", "run the node")
         if words != nil { next.add("  quloud backup FOLDER\(flag)", "make the first backup") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
         return welcome + facts.text + (words == nil ? "" : "\n" + advice) + "\nNext:\n" + next.text

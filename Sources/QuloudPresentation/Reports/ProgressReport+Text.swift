@@ -4,14 +4,20 @@ import QuloudSystem
 
 /// How far an operation is, and how fast it comes on.
 package struct ProgressText: Sendable {
-    package let report: ProgressReport
-    package let pace: Pace
-    package let now: Duration
+    private let report: ProgressReport
+    private let perSecond: Double?
+    private let left: Duration?
+    private let still: Duration
 
     package init(report: ProgressReport, pace: Pace, now: Duration) {
         self.report = report
-        self.pace = pace
-        self.now = now
+        (perSecond, left) = (pace.rate(at: now), report.timeLeft(pace, at: now))
+        still = pace.standstill(at: now)
+    }
+
+    package init(_ work: WorkReport) {
+        (report, perSecond) = (work.progress, work.perSecond)
+        (left, still) = (work.secondsLeft.map { Duration(reported: $0) }, .zero)
     }
 
     /// Longer without anything done than slow links make usual.
@@ -51,17 +57,16 @@ package struct ProgressText: Sendable {
         let (done, total) = (HumanText.bytes(Int(report.bytes)), HumanText.bytes(Int(report.totalBytes)))
         let share = HumanText.percent(Int(report.bytes), of: Int(report.totalBytes))
         let way = report.isCounted ? "\(done) of \(total) (\(share))" : "\(done) of at least \(total)"
-        return [report.totalBytes > 0 ? way : done, HumanText.rate(pace.rate(at: now))] + timeLeft
+        return [report.totalBytes > 0 ? way : done, HumanText.rate(perSecond)] + timeLeft
     }
 
     private var timeLeft: [String] {
-        guard let left = report.timeLeft(pace, at: now) else { return [] }
+        guard let left else { return [] }
         return ["\(report.isCounted ? "" : "at least ")\(HumanText.duration(left)) left"]
     }
 
     private var standing: [String] {
-        let still = pace.standstill(at: now)
-        return still < Self.standstill ? [] : ["nothing new for \(HumanText.duration(still))"]
+        still < Self.standstill ? [] : ["nothing new for \(HumanText.duration(still))"]
     }
 
     /// "12 of 340 files", or "12 files" while the total is not known.
@@ -72,31 +77,15 @@ package struct ProgressText: Sendable {
 
     /// The same as an object that tells itself apart from results and errors. What is not known is null.
     package var json: String {
-        let left = report.timeLeft(pace, at: now)
         let fields: JSONValue = [
             "event": "progress", "phase": .string(report.phase.rawValue), "bytes": .integer(Int(report.bytes)),
             "totalBytes": .integer(Int(report.totalBytes)), "items": .integer(report.items),
             "totalItems": .integer(report.totalItems), "isCounted": .bool(report.isCounted),
             "replicasConfirmed": .integer(report.replicasConfirmed),
             "replicasWanted": .integer(report.replicasWanted), "problems": .integer(report.problems),
-            "perSecond": pace.rate(at: now).map { .number($0.rounded()) } ?? .null,
+            "perSecond": perSecond.map { .number($0.rounded()) } ?? .null,
             "secondsLeft": left.map { .integer(Int($0.components.seconds)) } ?? .null,
         ]
         return fields.text
-    }
-}
-
-extension ProgressReport {
-    /// What the pace is measured by: bytes where they are what takes time, else replicas or chunks.
-    package var measure: (done: Int, total: Int) {
-        switch phase {
-        case .backup, .restore: (Int(bytes), Int(totalBytes))
-        case .audit, .heal: (items, totalItems)
-        }
-    }
-
-    /// nil while nothing can be said.
-    package func timeLeft(_ pace: Pace, at now: Duration) -> Duration? {
-        pace.timeLeft(for: measure.total - measure.done, at: now)
     }
 }

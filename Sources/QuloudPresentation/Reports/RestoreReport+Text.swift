@@ -16,6 +16,13 @@ extension RestoreReport {
             + "\(HumanText.duration(took)) (\(HumanText.rate(bytes: Int(bytes), in: took)))\(older)\(missed)"
     }
 
+    /// The same for what somebody else shares.
+    package func openedText(_ time: TimeText) -> String {
+        let took = Duration(reported: seconds)
+        return "\(HumanText.count(files, "file")), \(HumanText.bytes(Int(bytes))), as of \(time.date(takenAt)), "
+            + "came into \(target) in \(HumanText.duration(took))"
+    }
+
     /// Why not everything is there as it was; nil when it is.
     package var shortfall: Failure? {
         var parts: [String] = []

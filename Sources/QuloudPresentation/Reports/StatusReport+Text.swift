@@ -41,12 +41,22 @@ extension OwnerStatus {
             facts.add(
                 "recovery", "\(HumanText.count(headCopies, "other node keeps", "other nodes keep")) the catalog head")
         }
+        if witnessing.witnesses > 0 {
+            facts.add(
+                "witnesses",
+                "\(HumanText.count(witnessing.witnesses, "node")) cosigned the history, \(HumanText.count(witnessing.entries, "entry", "entries"))"
+            )
+        }
         facts.add(
             "replicas",
             "\(HumanText.number(valid)) valid, \(HumanText.number(unproved)) unproved, "
                 + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost, "
                 + "\(HumanText.number(pending)) pending")
         facts.add("last audit", lastAudit.map { $0.text(time) } ?? "never")
+        let proving = holders.compactMap { holder in
+            holder.proving.map { "\(nodeText(holder.node, holder.name)) \($0.text)" }
+        }
+        if !proving.isEmpty { facts.add("audit now", proving.joined(separator: "; ")) }
         if drills.count > 1 {
             let each = drills.map {
                 "\($0.set.isEmpty ? "others" : SafeText.line($0.set)) \(time.relative($0.finishedAt))"
@@ -59,7 +69,13 @@ extension OwnerStatus {
                 "\(time.relative(drill.finishedAt)): \(HumanText.count(drill.files, "file")) came back, the first after \(first)"
             )
         }
+        if let databases {
+            let sound = HumanText.count(databases.drilled - databases.lost.count, "database")
+            facts.add("databases", "\(sound) came back and opened, the last drill \(time.relative(databases.lastAt))")
+        }
+        for work in work { facts.add("under way", work.line) }
         facts.add("next audit", nextAudit.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "not planned")
+        if let coverage { facts.add("covered", coverage.text) }
         return facts
     }
 
@@ -91,6 +107,24 @@ extension OwnerStatus {
             ])
         }
         return table.text
+    }
+}
+
+extension OwnerStatus.Proving {
+    /// Behind the name of the one who does it.
+    fileprivate var text: String {
+        "is at \(HumanText.percent(share)) of what it keeps"
+            + (secondsLeft.map { ", about \(HumanText.duration(Duration(reported: $0))) left" } ?? "")
+    }
+}
+
+extension OwnerStatus.Coverage {
+    fileprivate var text: String {
+        let all = "every copy within \(HumanText.duration(Duration(reported: withinSeconds)))"
+        guard sampledPerDay > 0 else { return all }
+        return
+            "\(all), and \(HumanText.number(sampledPerDay)) drawn at random each day: they catch a holder that lost 1 % in "
+            + "\(HumanText.percent(detection)) of cases"
     }
 }
 

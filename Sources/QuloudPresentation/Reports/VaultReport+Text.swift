@@ -9,7 +9,16 @@ extension [VaultReport] {
                 SafeText.line(vault.name), time.date(vault.begunAt), HumanText.number(vault.epochs - 1),
             ])
         }
-        return table.text
+        return table.text + filter { $0.needed > 0 }.map { $0.trust(time) }.joined()
+    }
+}
+
+extension VaultReport {
+    fileprivate func trust(_ time: TimeText) -> String {
+        let names = trustees.map { SafeText.line($0.count == 64 ? "node \(shortID($0))" : $0) }.joined(separator: ", ")
+        let readers = readers.isEmpty ? ["nobody may have the key yet"] : readers.map { $0.line(time) }
+        return "\n\(SafeText.line(name)): \(needed) of \(names) open it together\n"
+            + readers.map { "  \($0)\n" }.joined()
     }
 }
 

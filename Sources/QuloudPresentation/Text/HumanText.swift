@@ -73,6 +73,11 @@ package enum HumanText {
         return "\(tenths / 10).\(abs(tenths % 10)) %"
     }
 
+    /// The same of a share between 0 and 1.
+    package static func percent(_ share: Double) -> String {
+        percent(Int(min(max(share, 0), 1) * 1_000_000), of: 1_000_000)
+    }
+
     private static func seconds(_ duration: Duration) -> Double {
         let parts = duration.components
         return Double(parts.seconds) + Double(parts.attoseconds) / 1e18

@@ -18,13 +18,23 @@ package struct TimeText: Sendable {
     }
 
     /// "2026-01-31 14:05"
-    package func date(_ time: Int64) -> String {
+    package func date(_ time: Int64) -> String { parts(of: time).map(Self.minute) ?? "–" }
+
+    /// "2026-01-31 14:05:09"
+    package func second(_ time: Int64) -> String {
+        parts(of: time).map { "\(Self.minute($0)):\(Self.two($0.tm_sec))" } ?? "–"
+    }
+
+    private func parts(of time: Int64) -> tm? {
         // Rounded down, also before 1970.
         var seconds = time_t(time >= 0 ? time / 1000 : -((999 - max(time, .min + 1000)) / 1000))
         var parts = tm()
-        guard (isUTC ? gmtime_r(&seconds, &parts) : localtime_r(&seconds, &parts)) != nil else { return "–" }
-        let day = "\(Int(parts.tm_year) + 1900)-\(Self.two(parts.tm_mon + 1))-\(Self.two(parts.tm_mday))"
-        return "\(day) \(Self.two(parts.tm_hour)):\(Self.two(parts.tm_min))"
+        return (isUTC ? gmtime_r(&seconds, &parts) : localtime_r(&seconds, &parts)) != nil ? parts : nil
+    }
+
+    private static func minute(_ parts: tm) -> String {
+        let day = "\(Int(parts.tm_year) + 1900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
+        return "\(day) \(two(parts.tm_hour)):\(two(parts.tm_min))"
     }
 
     /// "3 h ago", "in 2 d", "now"; "never" for nil.
@@ -35,6 +45,23 @@ package struct TimeText: Sendable {
         let seconds = difference.magnitude / 1000
         guard seconds > 0 else { return "now" }
         let text = Self.largest(seconds)
+        return difference > 0 ? "\(text) ago" : "in \(text)"
+    }
+
+    /// For sentences: "3 hours ago", "in 2 days", "just now"; "never" for nil.
+    package func words(_ time: Int64?) -> String {
+        guard let time else { return "never" }
+        let (difference, overflow) = now.subtractingReportingOverflow(time)
+        guard !overflow else { return "–" }
+        let seconds = difference.magnitude / 1000
+        let text =
+            switch seconds {
+            case ..<60: ""
+            case ..<3600: HumanText.count(Int(seconds / 60), "minute")
+            case ..<172_800: HumanText.count(Int(seconds / 3600), "hour")
+            default: HumanText.count(Int(seconds / 86_400), "day")
+            }
+        guard !text.isEmpty else { return difference >= 0 ? "just now" : "in a moment" }
         return difference > 0 ? "\(text) ago" : "in \(text)"
     }
 

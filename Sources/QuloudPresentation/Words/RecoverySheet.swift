@@ -16,21 +16,14 @@ package struct RecoverySheet: Sendable {
     /// - Returns: `nil` when the words cannot be shown as a code.
     package var html: String? {
         guard let code = QRCode(words.joined(separator: " ")) else { return nil }
-        let items = words.map { "<li>\(Self.escaped($0))</li>" }.joined()
-        let call = Self.escaped(options.isEmpty ? "--broker ______________________________" : options)
-        return """
-            <!DOCTYPE html>
-            <html lang="en"><head><meta charset="utf-8"><title>Quloud recovery sheet</title>
-            <style>
-            body { font: 12pt/1.5 serif; max-width: 18cm; margin: 1.5cm auto; }
-            ol { columns: 3; font: 13pt/1.8 monospace; padding-left: 3em; }
-            svg { width: 6cm; float: right; margin: 0 0 0 1cm; }
-            code { font-size: 10pt; }
-            @media screen { .secret { outline: 2px solid #b00; } }
-            </style></head><body>
+        let items = words.map { "<li>\(Paper.escaped($0))</li>" }.joined()
+        let call = Paper.escaped(options.isEmpty ? "--broker ______________________________" : options)
+        return Paper.document(
+            title: "Quloud recovery sheet",
+            """
             <h1>Quloud recovery sheet</h1>
             \(code.svg)
-            <p>These 24 words open the backups of <b>\(Self.escaped(host))</b>, as of \(Self.escaped(date)). Whoever has them can read everything.
+            <p>These 24 words open the backups of <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)). Whoever has them can read everything.
             Keep this sheet away from the machine, and where you would keep a will.</p>
             <ol class="secret">\(items)</ol>
             <p>Password of the broker, and where its certificate is: ______________________________</p>
@@ -38,20 +31,8 @@ package struct RecoverySheet: Sendable {
             <p>Install quloud on another one, and run<br><code>quloud recover \(call)</code><br>It asks for the words; or scan the code
             into a file and add <code>--words-file FILE</code>. Then <code>quloud snapshots</code> and
             <code>quloud restore latest --to FOLDER</code>.</p>
-            </body></html>
-
-            """
-    }
-
-    private static func escaped(_ text: String) -> String {
-        text.reduce(into: "") { result, character in
-            switch character {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"": result += "&quot;"
-            default: result.append(character)
-            }
-        }
+            <p>Had a friend invited this machine? Ask for a new invitation, and run <code>quloud join ADDRESS CODE --recover</code> instead. Did
+            friends come to this machine? Add <code>--listen 0.0.0.0:4222</code> in place of <code>--broker</code>, and invite them anew.</p>
+            """)
     }
 }

@@ -2,7 +2,64 @@ extension Schema {
     /// The owner's catalog. Nothing a call does takes longer for there being more chunks, but for the depth of the trees.
     package static let ownerCatalog = Schema(
         name: "catalog", applicationID: 0x514C_4443,
-        migrations: [chunks + replicas + releases + counters + leastQuorum + snapshots + files + records])
+        migrations: [
+            chunks + replicas + releases + counters + leastQuorum + snapshots + files + records + custody + witnesses
+        ])
+
+    private static let custody = """
+        -- One row: the log as the newest head leads to it. Entries from `missing_from` up to `missing_to` are in it and not here yet.
+        CREATE TABLE custody (
+            only INTEGER PRIMARY KEY CHECK (only = 1),
+            log BLOB NOT NULL,
+            checkpoint BLOB NOT NULL,
+            missing_from INTEGER NOT NULL DEFAULT 0,
+            missing_to INTEGER NOT NULL DEFAULT 0,
+            is_learnt INTEGER NOT NULL DEFAULT 1
+        ) STRICT;
+        -- `kind` and `subject` are in `entry`, too.
+        CREATE TABLE custody_leaves (
+            number INTEGER PRIMARY KEY,
+            kind INTEGER NOT NULL,
+            subject TEXT NOT NULL,
+            hash BLOB NOT NULL,
+            entry BLOB NOT NULL
+        ) STRICT;
+        CREATE INDEX custody_by_subject ON custody_leaves (kind, subject, number);
+        CREATE INDEX custody_by_hash ON custody_leaves (hash);
+        -- Full subtrees above the leaves.
+        CREATE TABLE custody_nodes (
+            level INTEGER NOT NULL,
+            number INTEGER NOT NULL,
+            hash BLOB NOT NULL,
+            PRIMARY KEY (level, number)
+        ) STRICT, WITHOUT ROWID;
+        -- No number is given twice.
+        CREATE TABLE custody_proposals (
+            number INTEGER PRIMARY KEY AUTOINCREMENT,
+            hash BLOB NOT NULL UNIQUE,
+            entry BLOB NOT NULL
+        ) STRICT;
+
+        """
+
+    private static let witnesses = """
+        CREATE TABLE witness_words (
+            witness BLOB NOT NULL PRIMARY KEY CHECK (length(witness) = 32),
+            key BLOB NOT NULL,
+            note BLOB NOT NULL,
+            signed_at INTEGER NOT NULL
+        ) STRICT, WITHOUT ROWID;
+        -- Pairs of checkpoints that do not fit together. No row is ever deleted.
+        CREATE TABLE fork_evidence (
+            number INTEGER PRIMARY KEY,
+            witness BLOB NOT NULL,
+            own BLOB NOT NULL,
+            other BLOB NOT NULL UNIQUE,
+            found_at INTEGER NOT NULL,
+            settled_at INTEGER
+        ) STRICT;
+
+        """
 
     private static let records = """
         CREATE TABLE node_days (
@@ -288,6 +345,11 @@ extension Schema {
             failed INTEGER NOT NULL,
             first_file INTEGER NOT NULL
         ) STRICT, WITHOUT ROWID;
+        CREATE TABLE database_drills (
+            path BLOB NOT NULL PRIMARY KEY,
+            finished_at INTEGER NOT NULL,
+            problem TEXT NOT NULL
+        ) STRICT, WITHOUT ROWID;
 
         """
 
@@ -304,7 +366,17 @@ extension Schema {
             changed_nanoseconds INTEGER NOT NULL,
             links INTEGER NOT NULL,
             content BLOB NOT NULL,
+            -- Of databases, the hash of the copy.
+            database BLOB,
             PRIMARY KEY (directory, name)
         ) STRICT, WITHOUT ROWID;
+        -- What the pages of a database were, in parts: SQLite has a row in memory several times over while it writes it.
+        CREATE TABLE file_pages (
+            directory INTEGER NOT NULL REFERENCES directories,
+            name BLOB NOT NULL,
+            start INTEGER NOT NULL,
+            hashes BLOB NOT NULL,
+            UNIQUE (directory, name, start)
+        ) STRICT;
         """
 }

@@ -1,36 +1,64 @@
 package import QuloudCore
 
+/// Drawing at random, at the same cost however many there are.
 extension SQLiteOwnerCatalog {
-    /// A position draws a chunk by the beginning of its id, then one of the chunk's replicas by what is left of the position. Ids are
-    /// spread evenly, whatever came and went.
+    /// Each as likely as any other: holders know the ids of what they keep, and could let go of what is hardly ever drawn.
     package func replicas(at positions: [Double]) throws(CatalogError) -> [Replica] {
         try read { (database) throws(DatabaseError) in
+            let last = try database.first("SELECT max(number) FROM chunks") { $0.integer(0) } ?? 0
             var drawn: [Replica] = []
+            var known: Set<ReplicaID> = []
             for position in positions {
-                let scaled = (position.isFinite ? min(max(position, 0), 1) : 0) * Double(UInt32.max)
-                let replicas = try Self.replicas(ofChunkFrom: UInt32(scaled), database)
-                guard !replicas.isEmpty else { return [] }
-                let rest = scaled - scaled.rounded(.down)
-                let replica = replicas[min(Int(rest * Double(replicas.count)), replicas.count - 1)]
-                if !drawn.contains(where: { $0.id == replica.id }) { drawn.append(replica) }
+                guard let replica = try Self.replica(at: position, last: UInt64(max(last, 1)), database) else {
+                    return []
+                }
+                if known.insert(replica.id).inserted { drawn.append(replica) }
             }
             return drawn
         }
     }
 
-    /// Counting replicas of the first chunk that has any, from those on whose ids begin so, then from the start.
-    private static func replicas(
-        ofChunkFrom beginning: UInt32, _ database: Database
-    ) throws(DatabaseError) -> [Replica] {
-        let next = "SELECT number FROM chunks WHERE id >= ? AND live > 0 AND needed = 0 ORDER BY id LIMIT 1"
-        let first = withUnsafeBytes(of: beginning.bigEndian) { Array($0) }
-        var chunk = try database.first(next, .blob(first)) { $0.integer(0) }
-        if chunk == nil { chunk = try database.first(next, .blob([])) { $0.integer(0) } }
-        guard let chunk else { return [] }
-        return try database.rows(
+    /// Places for copies that a chunk is taken to have; those of one with more share these.
+    private static let places: UInt64 = 8
+    /// Tries before the next chunk that has a copy is taken: where nearly all have gone, that is fair enough.
+    private static let triesMax = 1000
+
+    /// Some place of some chunk, until there is a copy at it.
+    private static func replica(
+        at position: Double, last: UInt64, _ database: Database
+    ) throws(DatabaseError) -> Replica? {
+        var word = position.bitPattern
+        func next() -> UInt64 {
+            word &+= 0x9E37_79B9_7F4A_7C15
+            var mixed = word
+            mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
+            mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
+            return mixed ^ (mixed >> 31)
+        }
+        for _ in 0..<triesMax {
+            let (number, place) = (Int64(next() % last) + 1, next() % places)
+            let live = try database.first(
+                "SELECT live FROM chunks WHERE number = ? AND live > ? AND needed = 0", .integer(Int(number)),
+                .integer(Int(place))
+            ) { $0.integer(0) }
+            guard let live else { continue }
+            let replicas = try replicas(of: number, database)
+            guard !replicas.isEmpty else { continue }
+            return replicas[Int(live > places ? next() % UInt64(replicas.count) : place) % replicas.count]
+        }
+        let rest = "SELECT number FROM chunks WHERE number >= ? AND live > 0 AND needed = 0 ORDER BY number LIMIT 1"
+        for start in [Int64(next() % last) + 1, 0] {
+            guard let number = try database.first(rest, .integer(Int(start)), map: { $0.integer(0) }) else { continue }
+            return try replicas(of: number, database).first
+        }
+        return nil
+    }
+
+    private static func replicas(of chunk: Int64, _ database: Database) throws(DatabaseError) -> [Replica] {
+        try database.rows(
             """
             SELECT \(ReplicaRows.columns) FROM chunks c CROSS JOIN replicas r ON r.chunk = c.number
             CROSS JOIN nodes n ON n.key = r.node WHERE c.number = ? AND r.state <= 2 ORDER BY r.node
-            """, .integer(chunk), map: ReplicaRows.replica)
+            """, .integer(Int(chunk)), map: ReplicaRows.replica)
     }
 }

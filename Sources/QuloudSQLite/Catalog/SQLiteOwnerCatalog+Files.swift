@@ -1,23 +1,42 @@
 package import QuloudCore
+import QuloudCrypto
 
 extension SQLiteOwnerCatalog: FileCache {
     private static let columns = """
         name, device, inode, size, modified_seconds, modified_nanoseconds, changed_seconds, changed_nanoseconds, links,
         content
         """
+    /// Bytes in a row of `file_pages`.
+    private static let pagesPart = 64 << 10
 
     package func cached(in directory: SystemPath) throws(CatalogError) -> [CachedFile] {
         try read { (database) throws(DatabaseError) in
             guard let key = try DirectoryKeys.find(directory, in: database) else { return [] }
             return try database.rows(
-                "SELECT \(Self.columns) FROM files WHERE directory = ? ORDER BY name", .integer(key)
+                "SELECT \(Self.columns), database FROM files WHERE directory = ? ORDER BY name", .integer(key)
             ) { (row) throws(DatabaseError) in
                 let stamp = FileStamp(
                     device: row.bits(1), inode: row.bits(2), size: row.integer(3), modifiedSeconds: row.integer(4),
                     modifiedNanoseconds: try row.number(5), changedSeconds: row.integer(6),
                     changedNanoseconds: try row.number(7), links: try row.number(8))
-                return CachedFile(name: row.bytes(0), stamp: stamp, content: row.bytes(9))
+                var file = CachedFile(name: row.bytes(0), stamp: stamp, content: row.bytes(9))
+                file.database = row.isNull(10) ? nil : try row.bytes32(10)
+                return file
             }
+        }
+    }
+
+    package func pages(of name: [UInt8], in directory: SystemPath) throws(CatalogError) -> [UInt8] {
+        try read { (database) throws(DatabaseError) in
+            guard let key = try DirectoryKeys.find(directory, in: database) else { return [] }
+            let parts = "FROM file_pages WHERE directory = ? AND name = ?"
+            var pages: [UInt8] = []
+            let count = try database.first("SELECT count(*) \(parts)", .integer(key), .blob(name)) { $0.int(0) }
+            pages.reserveCapacity((count ?? 0) * Self.pagesPart)
+            _ = try database.rows("SELECT hashes \(parts) ORDER BY start", .integer(key), .blob(name)) {
+                pages += $0.bytes(0)
+            }
+            return pages
         }
     }
 
@@ -39,6 +58,7 @@ extension SQLiteOwnerCatalog: FileCache {
                 for name in change.removed {
                     try database.run(
                         "DELETE FROM files WHERE directory = ? AND name = ?", .integer(directory), .blob(name))
+                    try Self.keep(pages: [], of: name, in: directory, database)
                 }
                 for file in change.changed { try Self.insert(file, in: directory, database) }
             }
@@ -52,11 +72,24 @@ extension SQLiteOwnerCatalog: FileCache {
         // No trigger and no reference hangs on these rows, so replacing is safe.
         try database.run(
             """
-            INSERT OR REPLACE INTO files (\(columns), directory) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            INSERT OR REPLACE INTO files (\(columns), directory, database)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             """,
             .blob(file.name), .bits(stamp.device), .bits(stamp.inode), .integer(stamp.size),
             .integer(stamp.modifiedSeconds), .integer(Int64(stamp.modifiedNanoseconds)),
             .integer(stamp.changedSeconds), .integer(Int64(stamp.changedNanoseconds)), .integer(Int64(stamp.links)),
-            .blob(file.content), .integer(directory))
+            .blob(file.content), .integer(directory), file.database.map { .blob($0.bytes) } ?? .null)
+        try keep(pages: file.pages, of: file.name, in: directory, database)
+    }
+
+    private static func keep(
+        pages: [UInt8], of name: [UInt8], in directory: Int64, _ database: Database
+    ) throws(DatabaseError) {
+        try database.run("DELETE FROM file_pages WHERE directory = ? AND name = ?", .integer(directory), .blob(name))
+        for start in stride(from: 0, to: pages.count, by: pagesPart) {
+            try database.run(
+                "INSERT INTO file_pages VALUES (?, ?, ?, ?)", .integer(directory), .blob(name), .integer(start),
+                .blob(Array(pages[start...].prefix(pagesPart))))
+        }
     }
 }

@@ -28,13 +28,43 @@ extension SQLiteOwnerCatalog: RecordCatalog {
                 FROM node_days WHERE day >= ? GROUP BY node
                 """, .integer(day)
             ) { (row) throws(DatabaseError) in
-                var record = NodeRecord()
-                (record.proofs, record.failures) = (row.int(1), row.int(2))
-                (record.answered, record.missed) = (row.int(3), row.int(4))
-                (record.challenges, record.milliseconds) = (row.int(5), row.integer(6))
-                return (try row.id(0) as NodeID, record)
+                (try row.id(0) as NodeID, Self.record(row))
             }
             return Dictionary(rows, uniquingKeysWith: { $1 })
         }
+    }
+
+    package func dailyRecords(since day: Int) throws(CatalogError) -> [Int: [NodeID: NodeRecord]] {
+        try read { (database) throws(DatabaseError) in
+            var days: [Int: [NodeID: NodeRecord]] = [:]
+            let rows = try database.rows(
+                """
+                SELECT node, proofs, failures, answered, missed, challenges, milliseconds, day FROM node_days WHERE day >= ?
+                """, .integer(day)
+            ) { (row) throws(DatabaseError) in (day: row.int(7), node: try row.id(0) as NodeID, Self.record(row)) }
+            for (day, node, record) in rows { days[day, default: [:]][node] = record }
+            return days
+        }
+    }
+
+    package func proofs(
+        on node: NodeID, after start: Timestamp, upTo end: Timestamp
+    ) throws(CatalogError) -> Int {
+        try read { (database) throws(DatabaseError) in
+            try database.first(
+                """
+                SELECT count(*) FROM replicas INDEXED BY replicas_by_proof
+                WHERE state <= 2 AND node = (SELECT key FROM nodes WHERE id = ?) AND proven_at > ? AND proven_at <= ?
+                """, .id(node), .time(start), .time(end)
+            ) { $0.int(0) } ?? 0
+        }
+    }
+
+    private static func record(_ row: Row) -> NodeRecord {
+        var record = NodeRecord()
+        (record.proofs, record.failures) = (row.int(1), row.int(2))
+        (record.answered, record.missed) = (row.int(3), row.int(4))
+        (record.challenges, record.milliseconds) = (row.int(5), row.integer(6))
+        return record
     }
 }

@@ -8,6 +8,7 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
             for one in accepted {
                 try ReplicaRows.learn(one.node, database)
                 let replica = one.replica
+                try Self.forgetSurplus(besides: replica.id, database)
                 guard try !Self.hasAnotherPiece(replica.id, database) else { continue }
                 let state = ReplicaRows.values(of: replica.state)
                 try database.run(
@@ -59,6 +60,16 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
             WHERE c.id = ?1 AND c.whole IS NOT NULL LIMIT 1
             """, .id(copy.chunk), .id(copy.node)
         ) { _ in true } ?? false
+    }
+
+    /// A node that has a piece which others have, too, counts for the one that it got now: that may be the one that nobody had.
+    private static func forgetSurplus(besides copy: ReplicaID, _ database: Database) throws(DatabaseError) {
+        try database.run(
+            """
+            DELETE FROM replicas WHERE node = (SELECT key FROM nodes WHERE id = ?2) AND state <= 2 AND chunk IN (
+                SELECT s.number FROM chunks c CROSS JOIN chunks s ON s.whole = c.whole AND s.number <> c.number
+                WHERE c.id = ?1 AND c.whole IS NOT NULL AND s.live > 1)
+            """, .id(copy.chunk), .id(copy.node))
     }
 
     private static func write(_ replica: Replica, _ database: Database) throws(DatabaseError) {

@@ -3,12 +3,13 @@ package import QuloudCore
 extension SQLiteOwnerCatalog: SnapshotCatalog {
     package func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
-        at moment: Timestamp
+        custody: CustodyAddition?, at moment: Timestamp
     ) throws(CatalogError) -> Bool {
         try write { (database) throws(DatabaseError) in
             let newest = try Self.head(database)
             guard newest == head || newest?.mark == previous else { return false }
             if let ring { try Self.keepRing(ring, database) }
+            if let custody { try Self.append(custody, database) }
             for snapshot in adding { try Self.insert(snapshot, database) }
             if !adding.isEmpty { try Self.settle(database) }
             for id in forgetting {
@@ -29,7 +30,8 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func replace(
-        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
+        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark],
+        custody: CustodyAddition?
     ) throws(CatalogError) {
         try write { (database) throws(DatabaseError) in
             try database.run("DELETE FROM snapshots WHERE forgotten_at IS NULL")
@@ -40,6 +42,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             try database.run("DELETE FROM history")
             try database.run("DELETE FROM head_keepers")
             for mark in history { try Self.remember(mark, database) }
+            if let custody { try Self.begin(with: custody, database) }
             try Self.keep(head, database)
         }
     }
@@ -267,6 +270,28 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
                     set: row.text(0), finishedAt: row.time(1), files: row.int(2), bytes: row.integer(3),
                     failed: row.int(4), firstFile: row.integer(5))
             }
+        }
+    }
+
+    package func note(_ drill: DatabaseDrillNote) throws(CatalogError) {
+        try write { (database) throws(DatabaseError) in
+            try database.run(
+                "INSERT OR REPLACE INTO database_drills (path, finished_at, problem) VALUES (?, ?, ?)",
+                .blob(drill.path), .time(drill.finishedAt), .text(drill.problem))
+        }
+    }
+
+    package func databaseDrills() throws(CatalogError) -> [DatabaseDrillNote] {
+        try read { (database) throws(DatabaseError) in
+            try database.rows("SELECT path, finished_at, problem FROM database_drills ORDER BY path") { row in
+                DatabaseDrillNote(path: row.bytes(0), finishedAt: row.time(1), problem: row.text(2))
+            }
+        }
+    }
+
+    package func forgetDrills(of databases: [SystemPath]) throws(CatalogError) {
+        try write { (database) throws(DatabaseError) in
+            for path in databases { try database.run("DELETE FROM database_drills WHERE path = ?", .blob(path)) }
         }
     }
 }

@@ -85,6 +85,20 @@ extension Schema {
             id BLOB NOT NULL CHECK (length(id) = 32)
         ) STRICT;
 
+        -- What the key derives from that this node cosigns with: whoever loses what it saw takes another one.
+        CREATE TABLE witness (
+            only INTEGER PRIMARY KEY CHECK (only = 1),
+            name BLOB NOT NULL CHECK (length(name) = 32)
+        ) STRICT;
+        -- The newest checkpoint of each owner's log, and the last one that did not extend it. No row is ever deleted.
+        CREATE TABLE witnessed_logs (
+            owner BLOB NOT NULL UNIQUE CHECK (length(owner) = 32),
+            member_tag BLOB NOT NULL,
+            latest BLOB NOT NULL,
+            refused BLOB NOT NULL
+        ) STRICT;
+        CREATE INDEX witnessed_logs_by_member ON witnessed_logs (member_tag);
+
         CREATE TABLE heads (
             key BLOB NOT NULL UNIQUE CHECK (length(key) = 32),
             record BLOB NOT NULL

@@ -19,12 +19,25 @@ package struct Finding: Codable, Sendable, Equatable {
     package var text: String
     /// What to do; empty when nothing has to be done.
     package var hint: String
+    /// nil for what only `quloud doctor` looks at.
+    package var name: Name?
+    /// Which set, holder or friend, where there may be several; empty for the whole.
+    package var about = ""
+
+    /// What tells it from others, however its text changes as time goes by.
+    package var key: String { "\(name?.rawValue ?? subject) \(about)" }
 
     package init(_ severity: Severity, _ subject: String, _ text: String, hint: String = "") {
         self.severity = severity
         self.subject = subject
         self.text = text
         self.hint = hint
+    }
+
+    /// - Parameter name: brings the subject.
+    package init(_ severity: Severity, _ name: Name, of about: String = "", _ text: String, hint: String = "") {
+        self.init(severity, name.subject, text, hint: hint)
+        (self.name, self.about) = (name, about)
     }
 
     /// Something that failed.

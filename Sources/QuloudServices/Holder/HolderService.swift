@@ -51,16 +51,16 @@ package struct HolderService: Sendable {
 
     private func answer(_ presence: Presence) async -> PresenceClaim? {
         let answers = AnswerQuestions(context, presence: presence)
-        await repeating("cannot serve questions", every: .seconds(1)) { try await answers.run() }
+        await repeating("serving questions", every: .seconds(1)) { try await answers.run() }
         return nil
     }
 
     /// Not at once: a machine that has just started may not know the time yet.
     private func expire() async -> PresenceClaim? {
         try? await context.time.sleep(for: Self.expireEvery)
-        await repeating("cannot remove expired chunks", every: Self.expireEvery) {
+        await repeating("removing expired chunks", every: Self.expireEvery) {
             let removed = try await ExpireLeases(context).sweep()
-            if removed > 0 { logger.info("removed expired chunks", ["chunks": .integer(removed)]) }
+            if removed > 0 { logger.tell(.chunksExpired, "removed expired chunks", [.chunks: .integer(removed)]) }
         }
         return nil
     }
@@ -68,21 +68,23 @@ package struct HolderService: Sendable {
     private func scrub() async -> PresenceClaim? {
         let scrub = Scrub(context)
         try? await context.time.sleep(for: Self.scrubEvery)
-        await repeating("cannot scrub", every: Self.scrubEvery) {
+        await repeating("scrubbing", every: Self.scrubEvery) {
             let damaged = try await scrub.advance(by: Self.scrubEvery, within: scrubWithin)
-            if damaged > 0 { logger.warning("scrub found damage", ["chunks": .integer(damaged)]) }
+            if damaged > 0 { logger.tell(.scrubFound, "scrub found damage", [.chunks: .integer(damaged)]) }
         }
         return nil
     }
 
     private func repeating(
-        _ complaint: StaticString, every pause: Duration, _ work: () async throws -> Void
+        _ what: String, every pause: Duration, _ work: () async throws -> Void
     ) async {
         while !Task.isCancelled {
             do {
                 try await work()
             } catch {
-                if !Task.isCancelled { logger.warning(complaint, ["error": .string("\(error)")]) }
+                if !Task.isCancelled {
+                    logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string("\(error)")])
+                }
             }
             try? await context.time.sleep(for: pause)
         }

@@ -44,9 +44,11 @@ package struct MissedWatch: Sendable {
         do {
             let report = try await commands.run(command, variables: variables, timeout: Self.commandMax)
             guard report.hasFailed else { return }
-            logger.warning("when_missed failed", ["friend": .string(name), "output": .string(report.output)])
+            logger.tell(
+                .missedCommandFailed, "when_missed failed", [.friend: .string(name), .output: .string(report.output)])
         } catch {
-            logger.warning("when_missed failed", ["friend": .string(name), "error": .string("\(error)")])
+            logger.tell(
+                .missedCommandFailed, "when_missed failed", [.friend: .string(name), .error: .string("\(error)")])
         }
     }
 }

@@ -32,7 +32,11 @@ package struct AuditRequest: Operation {
         let nodes = try await owner.context.catalog.nodes()
         var report = AuditReport(
             result, labels: Dictionary(nodes.map { ($0.id, $0.label) }, uniquingKeysWith: { $1 }),
-            grace: owner.context.settings.grace, sample: sample, took: took)
+            grace: owner.context.settings.grace, took: took)
+        if let sample {
+            let holders = try await owner.context.catalog.summary().byNode.count { $0.replicas.counting > 0 }
+            report.detection = AuditSchedule.detection(sample: sample, lostFraction: 0.01, holders: holders)
+        }
         report.name { node.friends.name(of: $0) }
         return report
     }
@@ -70,6 +74,16 @@ package struct AuditReport: Codable, Sendable, Equatable {
     /// The chance that this sample hits a node that lost 1 % of its replicas; nil when all were challenged.
     package var detection: Double?
     package var seconds: Double
+    /// Nodes that take days for all that they keep: the running node goes on with them.
+    package var slow: [SlowNodeReport] = []
+}
+
+package struct SlowNodeReport: Codable, Sendable, Equatable {
+    package var node: String
+    package var label: String
+    /// How much of it was gone through, 0 to 1.
+    package var share: Double
+    package var name: String?
 }
 
 package struct ReplicaReport: Codable, Sendable, Equatable {
@@ -100,11 +114,12 @@ package struct SilentNodeReport: Codable, Sendable, Equatable {
 extension AuditReport {
     fileprivate mutating func name(_ names: (NodeID) -> String?) {
         for index in lost.indices { lost[index].name = NodeID(hex: lost[index].node).flatMap(names) }
+        for index in slow.indices { slow[index].name = NodeID(hex: slow[index].node).flatMap(names) }
         for index in silent.indices { silent[index].name = NodeID(hex: silent[index].node).flatMap(names) }
     }
 
     fileprivate init(
-        _ result: AuditResult, labels: [NodeID: String], grace: Duration, sample: Int?, took: Duration
+        _ result: AuditResult, labels: [NodeID: String], grace: Duration, took: Duration
     ) {
         self.init(
             challenged: result.challenged, valid: result.valid, undecided: result.undecided,
@@ -113,7 +128,10 @@ extension AuditReport {
                 SilentNodeReport($0.key, $0.value, label: labels[$0.key] ?? "")
             }, graceSeconds: grace.inSeconds, released: result.released, fromSource: result.fromSource,
             fromReplicas: result.fromReplicas, bySums: result.bySums, provenBytes: result.provenBytes,
-            detection: sample.map { AuditSchedule.detection(sample: $0, lostFraction: 0.01) }, seconds: took.inSeconds)
+            seconds: took.inSeconds,
+            slow: result.slow.sorted { $0.key < $1.key }.map {
+                SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)
+            })
     }
 }
 

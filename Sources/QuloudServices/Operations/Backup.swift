@@ -48,7 +48,9 @@ package struct BackupRequest: Operation {
         }
         let (task, settings) = try await work(of: owner)
         let stream = try stream.map { try $0.open(in: node) }
-        return try await owner.backUp(task, from: stream, with: settings, emit: emit)
+        return try await owner.tellingOfBackup("") {
+            try await owner.backUp(task, from: stream, with: settings, emit: emit)
+        }
     }
 
     /// What is to be done, and how, whoever does it.

@@ -10,7 +10,10 @@ package struct WriteCardRequest: Operation {
     package init(to file: RawText) { self.file = file }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> CardReport {
-        let card = try await AuditCard(of: try node.owner().context)
+        let owner = try node.owner()
+        let card = try await AuditCard(of: owner.context)
+        // First: whoever has the card may use it.
+        try await owner.propose([card.isGiven])
         try await node.cards.write(file, card.encoded)
         return CardReport(issuedAt: card.issued.milliseconds, chunks: card.chunks.count, holders: [])
     }

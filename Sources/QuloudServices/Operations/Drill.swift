@@ -68,16 +68,24 @@ extension OwnerService {
 
     func drill(_ snapshot: Snapshot, files: Int, observer: @escaping Observer) async throws -> DrillReport {
         let (result, took) = try await timed {
-            try await Drill(context, tree: tree, observer: observer).run(snapshot, files: files)
+            try await board.showing(.drill, snapshot.notes.set, to: observer) { shown in
+                try await Drill(context, tree: tree, observer: shown.observer).run(snapshot, files: files)
+            }
         }
         try await context.catalog.note(
             DrillNote(
                 set: snapshot.notes.set, finishedAt: context.time.now, files: result.files, bytes: result.bytes,
                 failed: result.failed.count, firstFile: result.firstFile?.wholeMilliseconds ?? 0))
-        return DrillReport(
+        await note(
+            .drillDone(
+                set: snapshot.notes.set, files: UInt64(clamping: result.files), bytes: UInt64(clamping: result.bytes),
+                failed: UInt64(clamping: result.failed.count)))
+        let report = DrillReport(
             set: snapshot.notes.set, snapshot: snapshot.id.description, files: result.files, bytes: result.bytes,
             compared: result.compared,
             failed: result.failed.map { RawText(bytes: snapshot.base.appending($0)) },
             firstFileSeconds: result.firstFile?.inSeconds, seconds: took.inSeconds)
+        tell(report)
+        return report
     }
 }

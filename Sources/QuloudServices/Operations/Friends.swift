@@ -109,6 +109,7 @@ package struct GrantRequest: Operation {
         }
         let end = returnWithinSeconds.map { holder.time.now.advanced(by: .seconds(min(max($0, 0), 1e9))) }
         try holder.grants.set(bytes.map { Grant(bytes: $0, returnBy: end) }, for: member)
+        await (try? node.owner())?.note(.grantChanged(member, name: friend, bytes: bytes.map { UInt64(clamping: $0) }))
         var report = FriendsReport(friends: [FriendReport(name: friend, node: member.description, joinedAt: nil)])
         try await report.addUsage(of: node)
         return report.friends[0]

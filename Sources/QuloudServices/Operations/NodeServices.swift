@@ -10,6 +10,8 @@ package struct NodeServices: Sendable {
     package var waiting: String?
     /// Has the daemon begin anew with its configuration as it is by now; nil where none runs.
     package var reload: (@Sendable () throws -> Void)?
+    /// Lets somebody in at the page; nil where none is served.
+    package var openPage: (@Sendable () -> PageInvitation)?
     /// nil where the node has no holder role, or does not run.
     package var holder: HolderService?
     /// nil where the node runs no broker for others, or does not run.
@@ -19,6 +21,21 @@ package struct NodeServices: Sendable {
     /// Has whoever runs the broker tell who is in the fabric now.
     package var askForFriends: @Sendable () async -> Void = {}
     package var cards = CardFiles.none
+    package var journal = EventJournal()
+    package var hooks = HookBoard()
+    /// Who is told when something is wrong.
+    package var notifying: [Hook] = []
+    /// The machine's name.
+    package var host = ""
+    package var now: @Sendable () -> Timestamp = { Timestamp(milliseconds: 0) }
+    /// Makes a new catalog that nobody keeps.
+    package var openCatalog: @Sendable () async throws -> any OwnerCatalog = {
+        throw Failure(.failed, "there is no room for another catalog here", hint: "start the node: quloud node")
+    }
+    /// Opens the index of a vault's texts, or makes it.
+    package var openTexts: @Sendable (_ vault: String) async throws -> any TextIndex = { _ in
+        throw Failure(.failed, "there is no place for an index here")
+    }
     /// The keys of an owner are here, whether it is at work or not.
     package var keepsOwner = false
     /// Tells whoever runs the broker that this node goes; nil where it did not join by an invitation.
@@ -27,6 +44,8 @@ package struct NodeServices: Sendable {
     private let ownerRole: Result<OwnerService, Failure>
     /// Opens a folder to restore into, made where it is missing; true: what is there is replaced.
     package let openTarget: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree
+    /// A folder beside the place of a file that is to be restored there; true: what is there is replaced.
+    let openScratch: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreScratch
     /// A tree with what comes through a pipe.
     let openStream: @Sendable (BackupStream) -> any SourceTree
     /// Opens what `quloud export` wrote into a folder.
@@ -38,6 +57,7 @@ package struct NodeServices: Sendable {
     package init(
         node: NodeID, dataDirectory: String, isRunning: Bool, owner: Result<OwnerService, Failure>,
         openTarget: @escaping @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree,
+        openScratch: @escaping @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreScratch,
         openStream: @escaping @Sendable (BackupStream) -> any SourceTree,
         openStore: @escaping @Sendable (RawText) async throws -> ForeignStore,
         holderStatus: @escaping @Sendable () async throws -> HolderStatus?,
@@ -48,6 +68,7 @@ package struct NodeServices: Sendable {
         self.isRunning = isRunning
         ownerRole = owner
         self.openTarget = openTarget
+        self.openScratch = openScratch
         self.openStream = openStream
         self.openStore = openStore
         self.holderStatus = holderStatus

@@ -39,10 +39,21 @@ package enum Operations {
         FindRequest.self, CompareRequest.self, DrillRequest.self, LookRequest.self, FolderRequest.self,
         ReadRequest.self, StatisticsRequest.self, EstimateRequest.self, PauseRequest.self, ReloadRequest.self,
         ImportRequest.self, PlanRequest.self,
+        DatabasesRequest.self, DatabaseVersionsRequest.self, DatabaseRestoreRequest.self, DatabaseDrillRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, LeaveRequest.self, WriteCardRequest.self,
         CardAuditRequest.self, RetireRequest.self,
+        OverviewRequest.self, ProofAgesRequest.self, OpenPageRequest.self,
         InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
-        RenameFriendRequest.self, MoveHubRequest.self, GrantRequest.self,
+        RenameFriendRequest.self, MoveHubRequest.self, GrantRequest.self, EventsRequest.self,
+        NotifyTestRequest.self,
+        LogAppendRequest.self, LogSendRequest.self, LogQueryRequest.self, LogsRequest.self, LogVerifyRequest.self,
+        LogProveRequest.self, LogTrimRequest.self,
+        ShareRequest.self, SharesRequest.self, EndShareRequest.self, OpenShareRequest.self, ContactRequest.self,
+        CreateVaultRequest.self, TrustVaultRequest.self, EntitleRequest.self, EndEntitlementRequest.self,
+        KeyRequestsRequest.self, VetoRequest.self, KeyReleasesRequest.self, AskForVaultRequest.self,
+        OpenVaultRequest.self,
+        IndexVaultRequest.self, AskVaultRequest.self,
+        CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
     ]
 
     static func named(_ name: String) -> (any Operation.Type)? { all.first { $0.name == name } }

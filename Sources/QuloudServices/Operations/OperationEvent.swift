@@ -36,6 +36,8 @@ package struct NoteReport: Codable, Sendable, Equatable {
     /// A path, node or chunk; empty when the note is about the whole.
     package var subject: String
     package var text: String
+    /// nil for what only this operation tells.
+    package var event: NodeEvent?
 
     package init(isWarning: Bool, isNews: Bool = false, subject: String = "", text: String) {
         self.isNews = isNews
@@ -45,19 +47,17 @@ package struct NoteReport: Codable, Sendable, Equatable {
     }
 }
 
-extension NoteReport {
-    var note: Note { Note(isWarning ? .warning : .info, subject: subject, text) }
-}
-
 extension OperationEvent {
     package init(_ note: Note) {
-        self = .note(NoteReport(isWarning: note.severity == .warning, subject: note.subject, text: note.text))
+        var report = NoteReport(isWarning: note.isWarning, subject: note.subject, text: note.text)
+        report.event = note.event
+        self = .note(report)
     }
 
     /// Hands on what the core tells.
     package static func observer(_ emit: @escaping Emit) -> Observer { { emit(OperationEvent($0)) } }
 
-    private init(_ activity: Activity) {
+    init(_ activity: Activity) {
         switch activity {
         case .backup(let backup):
             var report = ProgressReport(phase: .backup)

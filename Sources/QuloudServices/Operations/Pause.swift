@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudSystem
 
 /// `quloud pause` and `quloud resume`: whether the running node does anything by itself.
 package struct PauseRequest: Operation {
@@ -21,9 +22,13 @@ package struct PauseRequest: Operation {
         let owner = try node.owner()
         if let seconds {
             let pause = Duration.seconds(min(max(seconds, 0), Self.secondsMax))
-            owner.background.pause(until: owner.context.time.now.advanced(by: pause))
+            let end = owner.context.time.now.advanced(by: pause)
+            owner.background.pause(until: end)
+            owner.logger.tell(
+                .nodePaused, "the node does nothing by itself for a while", [.until: .integer(Int(end.milliseconds))])
         } else {
             owner.background.resume()
+            owner.logger.tell(.nodeResumed, "the node works by itself again")
         }
         return PauseReport(hold: owner.background.hold)
     }

@@ -97,7 +97,11 @@ private struct HolderWait: Sendable {
     /// False when the time is over and nobody came since the last look around.
     func untilAnotherCame() async throws -> Bool {
         guard context.time.uptime < end else { return false }
-        tell("\(here.count) holders are here; waiting for more")
+        switch here.count {
+        case 0: tell("no holder is here yet; waiting for them")
+        case 1: tell("1 holder is here; waiting for more")
+        default: tell("\(here.count) holders are here; waiting for more")
+        }
         while context.time.uptime < end {
             let new = try await Discovery(context).holders().filter { !here.contains($0.node) }
             guard new.isEmpty else {

@@ -59,14 +59,15 @@ package struct RestoreRequest: Operation {
         do {
             try await owner.compareHistory()
         } catch let error as HistoryError {
-            emit(OperationEvent(Note(.warning, subject: "snapshot \(snapshot.id.short)", error.failure.message)))
+            emit(
+                OperationEvent(Note(.restoreOutdated, subject: "snapshot \(snapshot.id.short)", error.failure.message)))
         }
     }
 
     private func restore(
         _ chosen: SnapshotChoice, in node: NodeServices, emit: @escaping Emit
     ) async throws -> RestoreReport {
-        let (owner, tree) = (try node.owner(), try openTarget(in: node))
+        let (owner, tree) = (try node.owner(), try Self.openTarget(target, overwrite: overwrite, in: node))
         let (done, took) = try await owner.timed {
             do {
                 return try await owner.restore(
@@ -84,7 +85,9 @@ package struct RestoreRequest: Operation {
             seconds: took.inSeconds)
     }
 
-    private func openTarget(in node: NodeServices) throws(Failure) -> any RestoreTree {
+    static func openTarget(
+        _ target: RawText, overwrite: Bool, in node: NodeServices
+    ) throws(Failure) -> any RestoreTree {
         do throws(TreeError) {
             return try node.openTarget(.normalised(target.bytes), overwrite)
         } catch {

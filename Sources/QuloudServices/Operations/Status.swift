@@ -14,10 +14,15 @@ package struct StatusRequest: Operation {
         holder?.name(by: node.friends)
         var machine = await node.machineStatus()
         machine.rival = await node.hub?.rival.map { .init(name: $0.hostName, address: $0.addresses.first ?? "") }
-        return StatusReport(
+        let runs = RunReport.last(in: node.journal)
+        for index in owner?.sets.indices ?? 0..<0 { owner?.learn(ofSet: index, from: node.journal) }
+        var report = StatusReport(
             node: node.node.description, dataDirectory: node.dataDirectory, isRunning: node.isRunning,
             waiting: node.waiting, owner: owner,
             holder: holder, machine: machine)
+        report.runs = runs
+        report.hookProblems = node.hooks.problems
+        return report
     }
 }
 
@@ -30,6 +35,10 @@ package struct StatusReport: Codable, Sendable, Equatable {
     package var owner: OwnerStatus?
     package var holder: HolderStatus?
     package var machine: MachineStatus
+    /// The last of each kind of work that came to its end, as far as the journal goes back.
+    package var runs: [RunReport] = []
+    /// Whose messages do not get through.
+    package var hookProblems: [HookProblem] = []
     /// What all of this amounts to, the worst first; made where it is shown.
     package var findings: [Finding] = []
 }

@@ -1,6 +1,6 @@
 import QuloudCore
 
-/// `quloud key list`: the vaults, and since when each has its keys.
+/// `quloud vault list`: the vaults, and since when each has its keys.
 package struct VaultsRequest: Operation {
     package static let name = "vaults"
     package static let fabricNeed = FabricNeed.never
@@ -8,13 +8,21 @@ package struct VaultsRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [VaultReport] {
-        let ring = try await node.owner().context.vaults.all()
-        return ring.names.compactMap { name in
-            ring.current(name).map { newest in
-                VaultReport(
-                    name: name, epochs: ring.epochs(of: name).count, begunAt: newest.begunAt.milliseconds)
+        let context = try node.owner().context
+        let ring = try await context.vaults.all()
+        var reports: [VaultReport] = []
+        for name in ring.names {
+            guard let newest = ring.current(name) else { continue }
+            var report = VaultReport(
+                name: name, epochs: ring.epochs(of: name).count, begunAt: newest.begunAt.milliseconds)
+            if let state = try await context.catalog.trust(of: name) {
+                report.needed = state.record.needed
+                report.trustees = state.record.trustees.map { node.friends.name(of: $0) ?? $0.description }
+                report.readers = state.entitlements.map { EntitlementReport($0, to: name) }
             }
+            reports.append(report)
         }
+        return reports
     }
 }
 
@@ -23,6 +31,15 @@ package struct VaultReport: Codable, Sendable, Equatable {
     package var epochs: Int
     /// When its newest keys were made.
     package var begunAt: Int64
+    /// How many trustees open it together; 0 where others have no key to it.
+    package var needed = 0
+    /// Names of friends, or ids.
+    package var trustees: [String] = []
+    package var readers: [EntitlementReport] = []
+
+    init(name: String, epochs: Int, begunAt: Int64) {
+        (self.name, self.epochs, self.begunAt) = (name, epochs, begunAt)
+    }
 }
 
 /// `quloud key rotate`: new keys for what a vault will hold, and for what it holds if that is wanted.

@@ -13,9 +13,9 @@ package actor OwnerSchedule {
     }
 
     private let owner: OwnerService
-    private let plan: Plan
-    private let logger: Logger
+    private var plan: Plan { owner.plan }
     private var context: OwnerContext { owner.context }
+    private nonisolated var logger: Logger { owner.logger }
     private var holdersAtLastHeal: Set<NodeID> = []
     private var nextHeal: Duration = .zero
     private var nextSample: Duration
@@ -26,10 +26,8 @@ package actor OwnerSchedule {
     private static let tick: Duration = .seconds(5)
     private static let hour: Duration = .seconds(3600)
 
-    package init(_ owner: OwnerService, plan: Plan, logger: Logger) {
+    package init(_ owner: OwnerService) {
         self.owner = owner
-        self.plan = plan
-        self.logger = logger
         nextSample = owner.context.time.uptime + Self.hour * owner.context.entropy.unit()
         delay = .seconds(120) * owner.context.entropy.unit()
     }
@@ -52,19 +50,54 @@ package actor OwnerSchedule {
     /// What takes little, and what copies at other nodes live on: it goes on although the background is held, however long.
     private func keepAlive() async {
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await self.repeating("looking around", every: RollCall.every) { try await self.look() } }
+            group.addTask {
+                await self.repeating("looking around", every: RollCall.every) { _ = try await self.owner.lookAround() }
+            }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(60))
-                await self.repeating("renewal of leases", every: Self.hour) { try await self.renew() }
+                await self.repeating("renewal of leases", every: Self.hour) { _ = try await self.owner.renewLeases() }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(90))
-                await self.repeating("releasing of chunks", every: Self.hour) { try await self.release() }
+                await self.repeating("releasing of chunks", every: Self.hour) { _ = try await self.owner.release() }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(60))
                 await self.repeating("publishing of the head", every: Self.hour) { try await self.owner.publishHead() }
             }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(75))
+                await self.repeating("asking of witnesses", every: .seconds(60)) { try await self.owner.askWitnesses() }
+            }
+            group.addTask { await self.lookAfterTrustees() }
+            if case .success(let logs) = self.owner.logs {
+                group.addTask { await self.keepLogs(logs.rules) }
+            }
+        }
+    }
+
+    /// Whenever the history went on, so that readers see what is new; and often enough to say no in time.
+    private func lookAfterTrustees() async {
+        var last: (head: UInt64, at: Duration)?
+        try? await context.time.sleep(for: .seconds(45))
+        await repeating("looking after trustees", every: .seconds(15)) {
+            guard try await !context.catalog.trustedVaults().isEmpty else { return }
+            let delays = try await context.catalog.entitlements().map(\.entitlement.delay).filter { $0 > .zero }
+            let pause = min(.seconds(600), (delays.min() ?? .seconds(600)) / 4)
+            let head = try await context.catalog.head()?.sequence ?? 0
+            if let last, last.head == head, context.time.uptime - last.at < pause { return }
+            try await owner.tendTrusts()
+            last = (try await context.catalog.head()?.sequence ?? 0, context.time.uptime)
+        }
+    }
+
+    /// Events that only this machine has are soon to be elsewhere, whatever else goes on.
+    private func keepLogs(_ rules: LogRules) async {
+        var last: Duration?
+        await repeating("sending of event logs", every: Self.tick) {
+            let heads = try await context.catalog.head()?.sequence ?? 0
+            if let last, context.time.uptime - last < rules.pause(after: heads) { return }
+            if try await owner.keepLogs(observer: observer) != nil { last = context.time.uptime }
         }
     }
 
@@ -111,6 +144,12 @@ package actor OwnerSchedule {
                 try? await self.context.time.sleep(for: .seconds(120))
                 await self.repeating("moving to new keys", every: Self.hour) { try await self.reseal() }
             }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(180))
+                await self.repeating("writing of the custody log", every: Self.hour / 4) {
+                    try await self.owner.writeCustody(olderThan: Self.hour)
+                }
+            }
         }
     }
 
@@ -129,7 +168,7 @@ package actor OwnerSchedule {
         } catch {
             let text = Failure(explaining: error).message
             guard !Task.isCancelled, rule.failed(text, at: context.time.uptime) else { return }
-            logger.warning("scheduled work failed", ["work": .string(what), "error": .string(text)])
+            logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string(text)])
         }
     }
 
@@ -143,23 +182,14 @@ package actor OwnerSchedule {
                 next.advanced(by: isFirst ? .zero : delay) <= now
             else { continue }
             do {
-                let report = try await owner.backUp(set, forcesReading: false, label: "") { [logger] event in
-                    if case .note(let note) = event { logger.noting(note.note) }
+                _ = try await owner.backUp(set, forcesReading: false, label: "") { [logger] event in
+                    guard case .note(let note) = event, let event = note.event else { return }
+                    logger.noting(Note(event, subject: note.subject, note.text))
                 }
-                logger.info(
-                    "backed up",
-                    [
-                        "set": .string(set.name), "snapshot.id": .string(report.snapshot),
-                        "files": .integer(report.files), "protected": .bool(report.isProtected),
-                        "problems": .integer(report.problems), "forgotten": .integer(report.forgotten),
-                    ])
                 snapshots = try await context.catalog.snapshots()
             } catch {
-                // Somebody backs it up by hand.
-                if Failure(explaining: error).kind == .locked { continue }
+                // Told already, or somebody backs it up by hand.
                 try Task.checkCancellation()
-                logger.warning(
-                    "backup failed", ["set": .string(set.name), "error": .string(Failure(explaining: error).message)])
             }
         }
     }
@@ -175,14 +205,9 @@ package actor OwnerSchedule {
             {
                 continue
             }
-            let report = try await owner.drill(snapshot, files: OwnerService.filesPerDrill, observer: observer)
-            logger.info(
-                "drill",
-                [
-                    "set": .string(report.set), "files": .integer(report.files),
-                    "failed": .integer(report.failed.count),
-                ])
+            _ = try await owner.drill(snapshot, files: OwnerService.filesPerDrill, observer: observer)
         }
+        try await owner.drillDatabases(notTriedFor: context.settings.drillWithin / 2, observer: observer)
     }
 
     /// Once a day, where rules forget snapshots.
@@ -192,11 +217,8 @@ package actor OwnerSchedule {
         if let prunedAt, now.since(prunedAt) < Self.hour * 24 { return }
         let newest = try await context.catalog.forgotten().map(\.at).max()
         guard let newest, newest > prunedAt ?? Timestamp(milliseconds: .min) else { return }
-        let result = try await owner.prune(isDry: false, observer: observer)
+        _ = try await owner.prune(isDry: false, observer: observer)
         prunedAt = now
-        if result.chunks > 0 {
-            logger.info("pruned", ["chunks": .integer(result.chunks), "bytes": .integer(Int(result.bytes))])
-        }
     }
 
     private func auditDue() async throws {
@@ -215,35 +237,14 @@ package actor OwnerSchedule {
     @discardableResult
     private func audit(_ scope: Audit.Scope) async throws -> Int {
         let result = try await owner.audit(scope, observer: observer)
-        for (node, silent) in result.silent where silent.givenUp > 0 { warn(givenUp: node, silent.givenUp) }
-        guard result.challenged + result.released > 0 else { return 0 }
-        logger.info(
-            "audited",
-            [
-                "challenged": .integer(result.challenged), "valid": .integer(result.valid),
-                "silent_nodes": .integer(result.silent.count), "lost": .integer(result.lost.count),
-            ])
-        for finding in result.lost {
-            let report = ReplicaReport(finding, label: "")
-            logger.warning(
-                "replica lost",
-                [
-                    "chunk.id": .string(report.chunk), "node.id": .string(report.node),
-                    "reason": .string(report.reason),
-                ])
-        }
         return result.challenged + result.released
-    }
-
-    private func warn(givenUp node: NodeID, _ replicas: Int) {
-        logger.warning(
-            "node given up", ["node.id": .string(node.description), "replicas": .integer(replicas)])
     }
 
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
-        let isWhole = try await context.catalog.unlearnt().isEmpty
+        let isLogLearnt = try await context.catalog.custody().isLearnt
+        let isWhole = try await context.catalog.unlearnt().isEmpty && isLogLearnt
         let moves = try await owner.hasCopiesToMove()
         guard isBelow || !isWhole || moves else { return }
         let holders = Set(try await Discovery(context).holders().filter(\.takesChunks).map(\.node))
@@ -252,53 +253,17 @@ package actor OwnerSchedule {
         holdersAtLastHeal = holders
         nextHeal = now + .seconds(600)
         let result = try await owner.heal(observer: observer)
-        logger.info(
-            "healed",
-            [
-                "chunks": .integer(result.chunks), "healed": .integer(result.healed),
-                "still_below": .integer(result.stillBelow), "unrecoverable": .integer(result.unrecoverable.count),
-                "moved": .integer(result.moved), "to_move": .integer(result.unmoved),
-            ])
         if result.stillBelow == 0, result.unrecoverable.isEmpty, !moves { holdersAtLastHeal = [] }
-    }
-
-    private func renew() async throws {
-        let renewed = try await owner.renewLeases()
-        if renewed > 0 { logger.info("renewed leases", ["replicas": .integer(renewed)]) }
-    }
-
-    private func release() async throws {
-        let released = try await owner.release().released
-        if released > 0 { logger.info("released copies that no snapshot needs", ["replicas": .integer(released)]) }
     }
 
     /// Goes on with moves that were interrupted.
     private func reseal() async throws {
         for epoch in try await context.vaults.all().epochs where epoch.takesEarlier {
-            let moved = try await owner.reseal(epoch.name, observer: observer)
-            logger.info(
-                "sealed snapshots anew", ["snapshots": .integer(moved.snapshots), "chunks": .integer(moved.chunks)])
+            _ = try await owner.reseal(epoch.name, observer: observer)
         }
-    }
-
-    /// Meets new holders, with all the time they may need, and counts the silence of those that do not answer.
-    private func look() async throws {
-        for (node, replicas) in try await owner.lookAround().givenUp { warn(givenUp: node, replicas) }
     }
 
     private var observer: Observer {
         { [logger] activity in if case .note(let note) = activity { logger.noting(note) } }
-    }
-}
-
-extension Logger {
-    /// Takes the core's notes.
-    package var noting: @Sendable (Note) -> Void {
-        { note in
-            switch note.severity {
-            case .info: self.info("note", ["subject": .string(note.subject), "text": .string(note.text)])
-            case .warning: self.warning("attention", ["subject": .string(note.subject), "text": .string(note.text)])
-            }
-        }
     }
 }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudSystem
 
 /// What an owner's node does, over whatever ports it is given: `Turnstile` decides what waits for what. Commands, the schedule and the
 /// simulation all come through here.
@@ -9,8 +10,17 @@ package struct OwnerService: Sendable {
     package let sets: BackupSets
     let browser: SnapshotBrowser
     package let background: Background
+    package let board: WorkBoard
+    /// Told what came of all work, whoever asked for it.
+    let logger: Logger
+    /// nil where the node has none; or why they cannot be used.
+    package var logs: Result<EventLogs, Failure>?
+    /// What it does by itself while the node runs.
+    package let plan: OwnerSchedule.Plan
     private let turnstile = Turnstile()
-    private let history = HistoryWatch()
+    let history = HistoryWatch()
+    let witnesses = WitnessWatch()
+    let trusts = TrustWatch()
 
     /// What is the same for every backup of this machine.
     package struct OwnFolders: Sendable {
@@ -26,13 +36,17 @@ package struct OwnerService: Sendable {
 
     package init(
         _ context: OwnerContext, tree: any SourceTree, folders: OwnFolders = OwnFolders(),
-        sets: BackupSets = BackupSets(), onlyIf: String = ""
+        sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), onlyIf: String = "",
+        logger: Logger = .silent, resting: @escaping @Sendable () -> Void = {}
     ) {
         self.context = context
         self.tree = tree
         self.folders = folders
         self.sets = sets
+        self.plan = plan
         browser = SnapshotBrowser(context)
+        board = WorkBoard(context.time, resting: resting)
+        self.logger = logger
         background = Background(context.time, onlyIf: onlyIf, commands: sets.commands)
     }
 
@@ -47,7 +61,7 @@ package struct OwnerService: Sendable {
     ) async throws -> BackupResult {
         let tree = source ?? tree
         let context = settings.map(context.with) ?? context
-        return try await taking(.backup, waiting: Self.telling(observer)) {
+        return try await taking(.backup, for: task.notes.set, observer) { observer in
             try await history.watching { try await Backup(context, tree: tree, observer: observer).run(task) }
         }
     }
@@ -57,36 +71,46 @@ package struct OwnerService: Sendable {
         _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil,
         observer: @escaping Observer
     ) async throws -> AuditResult {
-        try await taking(.audit, waiting: Self.telling(observer)) {
-            try await Audit(context, tree: tree, observer: observer).run(scope, only: wanted)
+        let (result, took) = try await timed {
+            try await taking(.audit, observer) { observer in
+                try await Audit(context, tree: tree, observer: observer).run(scope, only: wanted)
+            }
         }
+        tell(result, took)
+        return result
     }
 
     package func heal(observer: @escaping Observer) async throws -> HealResult {
-        try await taking(.healing, waiting: Self.telling(observer)) {
-            try await history.watching {
-                let result = try await Heal(context, tree: tree, observer: observer).run()
-                // Where there is nothing to do nothing was compared, and what is known of the history stands.
-                if result.chunks == 0 { try await HistoryGuard(context).check() }
-                return result
+        let (result, took) = try await timed {
+            try await taking(.healing, observer) { observer in
+                try await history.watching {
+                    let result = try await Heal(context, tree: tree, observer: observer).run()
+                    // Where there is nothing to do nothing was compared, and what is known of the history stands.
+                    if result.chunks == 0 { try await HistoryGuard(context).check() }
+                    return result
+                }
             }
         }
+        tell(result, took)
+        return result
     }
 
     /// Returns how many holders keep the head that says so.
     @discardableResult
     package func forget(_ snapshots: Set<SnapshotID>, observer: @escaping Observer) async throws -> Int {
-        try await changingHistory(observer) {
+        let copies = try await changingHistory(observer) {
             let written = try await HistoryWriter(context).write(.forget(snapshots))
             return try await HeadKeeper(context).spread(written.head).kept.count
         }
+        logger.tell(.snapshotsForgotten, "snapshots were forgotten", [.snapshots: .integer(snapshots.count)])
+        return copies
     }
 
     /// Runs what writes history and nothing else, after a look whether this catalog has the newest.
     func changingHistory<Value: Sendable>(
         _ observer: @escaping Observer, _ change: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        try await taking(.history, waiting: Self.telling(observer)) {
+        try await taking(.history, observer) { _ in
             try await history.watching {
                 try await HistoryGuard(context).check()
                 return try await change()
@@ -96,15 +120,19 @@ package struct OwnerService: Sendable {
 
     /// Returns how many of its chunks are gone for good.
     package func bringBack(_ snapshot: Snapshot, observer: @escaping Observer) async throws -> Int {
-        try await taking(.history, waiting: Self.telling(observer)) {
+        try await taking(.history, observer) { _ in
             try await history.watching { try await BringBack(context.forNewWork()).run(snapshot) }
         }
     }
 
     package func prune(isDry: Bool, observer: @escaping Observer) async throws -> PruneResult {
-        try await taking(.pruning, waiting: Self.telling(observer)) {
-            try await history.watching { try await Prune(context.forNewWork()).run(isDry: isDry) }
+        let (result, took) = try await timed {
+            try await taking(.pruning, observer) { _ in
+                try await history.watching { try await Prune(context.forNewWork()).run(isDry: isDry) }
+            }
         }
+        if !isDry { tell(result, took) }
+        return result
     }
 
     /// From now on new data of a vault is sealed with new keys.
@@ -120,8 +148,10 @@ package struct OwnerService: Sendable {
     /// Gives the owner other keys. This service has the old ones still, and is to do nothing more.
     package func changeRoot(to keys: OwnerKeys, observer: @escaping Observer) async throws -> HeadCopies {
         try requireRight()
-        return try await taking(.alone, waiting: Self.telling(observer)) {
-            try await RootChange(context.forNewWork(), to: keys).run()
+        return try await taking(.alone, observer) { _ in
+            let copies = try await RootChange(context.forNewWork(), to: keys).run()
+            await forgetTrustees()
+            return copies
         }
     }
 
@@ -130,11 +160,15 @@ package struct OwnerService: Sendable {
         let settings: @Sendable (Snapshot) -> OwnerSettings = { [context, sets] snapshot in
             sets.all.first { $0.name == snapshot.notes.set }?.placing(context.settings) ?? context.settings
         }
-        return try await taking(.backup, waiting: Self.telling(observer)) {
+        let result = try await taking(.backup, observer) { _ in
             try await history.watching {
                 try await Reseal(context.forNewWork(), tree: tree, settings: settings).run(vault)
             }
         }
+        logger.tell(
+            .snapshotsResealed, "snapshots were sealed with new keys",
+            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks)])
+        return result
     }
 
     /// Makes the catalog anew from what holders keep.
@@ -143,7 +177,7 @@ package struct OwnerService: Sendable {
         withoutList: Bool = false, withForgotten: Bool = false, observer: @escaping Observer,
         early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
     ) async throws -> RecoverResult {
-        try await taking(.alone, waiting: Self.telling(observer)) {
+        try await taking(.alone, observer) { observer in
             try await Recover(
                 context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, early: early
             ).run()
@@ -151,7 +185,7 @@ package struct OwnerService: Sendable {
     }
 
     /// To change anything, which a machine that only reads does not have.
-    private func requireRight() throws(Failure) {
+    func requireRight() throws(Failure) {
         guard !context.settings.readsOnly else {
             throw Failure(
                 .usage, "this machine only reads the backups of another one",
@@ -159,20 +193,31 @@ package struct OwnerService: Sendable {
         }
     }
 
-    private func taking<Value: Sendable>(
-        _ work: OwnerWork, waiting: @Sendable (OwnerWork) -> Void, _ body: @Sendable () async throws -> Value
+    func taking<Value: Sendable>(
+        _ work: OwnerWork, for set: String = "", _ observer: @escaping Observer,
+        _ body: @Sendable (@escaping Observer) async throws -> Value
     ) async throws -> Value {
         if work != .alone { try requireRight() }
-        return try await turnstile.taking(work, waiting: waiting, body)
+        @Sendable func waiting(for other: OwnerWork) {
+            observer(.note(Note(.workWaits, "waiting for \(other.description) to end")))
+        }
+        guard let kind = work.kind else {
+            return try await turnstile.taking(work, waiting: waiting) { try await body(observer) }
+        }
+        return try await board.showing(kind, set, to: observer) { shown in
+            try await turnstile.taking(work) { other in
+                shown.waits(for: other)
+                waiting(for: other)
+            } _: {
+                shown.waits(for: nil)
+                return try await body(shown.observer)
+            }
+        }
     }
 
     /// Learns what another machine has backed up since.
     package func follow(observer: @escaping Observer) async throws {
         do { try await compareHistory() } catch is HistoryError { _ = try await recover(observer: observer) }
-    }
-
-    private static func telling(_ observer: @escaping Observer) -> @Sendable (OwnerWork) -> Void {
-        { observer(.note(Note(.info, "waiting for \($0.description) to end"))) }
     }
 
     // MARK: What goes on beside everything
@@ -181,19 +226,44 @@ package struct OwnerService: Sendable {
         _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
         namedMax: Int = 100
     ) async throws -> RestoreProgress {
-        try await Restore(context, target: target, observer: observer, namedMax: namedMax).run(snapshot, select: paths)
+        let (result, took) = try await timed {
+            try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
+                try await Restore(context, target: target, observer: shown.observer, namedMax: namedMax)
+                    .run(snapshot, select: paths)
+            }
+        }
+        tell(result, of: snapshot, took)
+        await note(
+            .snapshotRestored(
+                SnapshotRecord(snapshot), files: UInt64(clamping: result.files), bytes: UInt64(clamping: result.bytes),
+                failed: UInt64(clamping: result.problems)))
+        return result
     }
 
     /// Returns how many leases were renewed.
-    package func renewLeases() async throws -> Int { try await RenewLeases(context).run() }
+    package func renewLeases() async throws -> Int {
+        let renewed = try await RenewLeases(context).run()
+        if renewed > 0 { logger.tell(.leasesRenewed, "leases were renewed", [.replicas: .integer(renewed)]) }
+        return renewed
+    }
 
     /// Asks holders to let go of what nobody wants any more.
     package func release() async throws -> Releases {
-        try await history.watching { try await ReleaseChunks(context).run() }
+        let result = try await history.watching { try await ReleaseChunks(context).run() }
+        if result.released > 0 {
+            logger.tell(
+                .copiesReleased, "holders let go of copies that no snapshot needs",
+                [.replicas: .integer(result.released)])
+        }
+        return result
     }
 
     /// Meets new holders, and counts the silence of those that do not answer.
-    package func lookAround() async throws -> Roll { try await RollCall(context).run() }
+    package func lookAround() async throws -> Roll {
+        let roll = try await RollCall(context).run()
+        for (node, replicas) in roll.givenUp { tell(givenUp: node, replicas) }
+        return roll
+    }
 
     /// Whether holders that are leaving have something of this owner's yet.
     func hasCopiesToMove() async throws -> Bool {
@@ -217,6 +287,7 @@ package struct OwnerService: Sendable {
         try await history.watching {
             try await HistoryGuard(context).check()
             if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
+            for share in try await context.catalog.shares() { try await ShareHeads(context).spread(share.record) }
         }
     }
 
@@ -233,7 +304,18 @@ package struct OwnerService: Sendable {
             drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
             hold: background.hold)
         status.chunksInPieces = try await context.catalog.summary().chunksInPieces
+        status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
         status.add(try await context.records())
+        status.work = board.work
+        status.witnessing = try await witnessing()
+        status.keyRequests = trusts.requests.map { KeyRequestReport($0) }
+        status.add(try await Audit.progress(in: context))
+        if plan.audits {
+            let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }
+            status.coverage = OwnerStatus.Coverage(
+                withinSeconds: context.settings.coverWithin.inSeconds, sampledPerDay: plan.samplePerDay,
+                detection: AuditSchedule.detection(sample: plan.samplePerDay, lostFraction: 0.01, holders: holders))
+        }
         return status
     }
 

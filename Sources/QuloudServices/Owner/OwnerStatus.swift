@@ -23,6 +23,23 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var name: String?
         /// How it did in the last 30 days.
         package var record: Record?
+        /// How far it is with proving all that it keeps, if it is at it.
+        package var proving: Proving?
+    }
+    package struct Proving: Codable, Sendable, Equatable {
+        /// 0 to 1.
+        package var share: Double
+        package var secondsLeft: Double?
+        package init(share: Double, secondsLeft: Double?) { (self.share, self.secondsLeft) = (share, secondsLeft) }
+    }
+    /// What the running node has proved without being asked.
+    package struct Coverage: Codable, Sendable, Equatable {
+        /// Every copy is proved once in this time.
+        package var withinSeconds: Double
+        /// Besides, so many drawn at random each day.
+        package var sampledPerDay: Int
+        /// The chance that one of a day hits a holder that lost 1 % of what it keeps.
+        package var detection: Double
     }
     package struct Record: Codable, Sendable, Equatable {
         package var proofs: Int
@@ -78,14 +95,53 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     /// Other nodes that keep the newest catalog head, which the recovery words need.
     package var headCopies: Int
     package var lastAudit: Audit?
+    /// nil when the node audits only when it is told to.
+    package var coverage: Coverage?
     package var nextAudit: Int64?
     package var holders: [Holder]
     package var sets: [SetReport] = []
     package var drills: [Drill] = []
+    /// nil when none was ever restored for a trial.
+    package var databases: Databases?
     /// How old the last one may be; nil for any age.
     package var drillWithinSeconds: Double?
     /// Why the node does nothing by itself now; nil when it does.
     package var hold: BackgroundHold?
+    package var witnessing: Witnessing = .init()
+    /// Who came to trustees for a key, as was heard last.
+    package var keyRequests: [KeyRequestReport] = []
+    /// What the node works at now, the oldest first.
+    package var work: [WorkReport] = []
+
+    /// What others say of this owner's log.
+    package struct Witnessing: Codable, Sendable, Equatable {
+        /// Those that cosigned it within a day.
+        package var witnesses = 0
+        /// The most entries that one of them cosigned.
+        package var entries = 0
+        /// Checkpoints that do not fit together.
+        package var forks: [Fork] = []
+    }
+    /// Both as they were signed: proof for anybody who has the owner's key.
+    package struct Fork: Codable, Sendable, Equatable {
+        /// The witness that showed the other one.
+        package var node: String
+        package var foundAt: Int64
+        package var own: String
+        package var other: String
+    }
+    /// What came of the last drill of each database.
+    package struct Databases: Codable, Sendable, Equatable {
+        package struct Lost: Codable, Sendable, Equatable {
+            package var path: RawText
+            package var problem: String
+            package var at: Int64
+        }
+        package var drilled: Int
+        package var lastAt: Int64
+        /// That did not come back.
+        package var lost: [Lost]
+    }
 
     /// The last one of a set.
     package struct Drill: Codable, Sendable, Equatable {
@@ -95,6 +151,17 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var files: Int
         package var failed: Int
         package var firstFileSeconds: Double
+    }
+}
+
+extension OwnerStatus.Databases {
+    init?(_ drills: [DatabaseDrillNote]) {
+        guard let last = drills.map(\.finishedAt).max() else { return nil }
+        self.init(
+            drilled: drills.count, lastAt: last.milliseconds,
+            lost: drills.filter { !$0.problem.isEmpty }.map {
+                Lost(path: RawText(bytes: $0.path), problem: $0.problem, at: $0.finishedAt.milliseconds)
+            })
     }
 }
 
@@ -117,6 +184,14 @@ extension OwnerStatus {
     mutating func add(_ records: [NodeID: NodeRecord]) {
         for index in holders.indices {
             holders[index].record = NodeID(hex: holders[index].node).flatMap { records[$0] }.map(Record.init)
+        }
+    }
+
+    mutating func add(_ progress: [NodeID: StockProgress]) {
+        for index in holders.indices {
+            holders[index].proving = NodeID(hex: holders[index].node).flatMap { progress[$0] }.map {
+                Proving(share: $0.share, secondsLeft: $0.timeLeft?.inSeconds)
+            }
         }
     }
 

@@ -13,6 +13,8 @@ package struct BackupSet: Sendable, Equatable {
     package var excludeFile = ""
     package var leavesOut = LeftOut()
     package var oneFileSystem = false
+    /// SQLite databases are taken as they are at one moment.
+    package var copiesDatabases = true
     package var tags: [String] = []
     package var vault = KeyRing.usual
     /// `nil`: as every backup.

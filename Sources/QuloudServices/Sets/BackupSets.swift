@@ -78,7 +78,7 @@ package final class BackupSets: Sendable {
         all.map { set in
             let record = records.withLock { $0[set.name] } ?? Record()
             let own = snapshots.filter { $0.notes.set == set.name }
-            return SetReport(
+            var report = SetReport(
                 name: set.name, schedule: set.schedule?.text, snapshots: own.count,
                 firstAt: own.first?.createdAt.milliseconds,
                 lastAt: own.last?.createdAt.milliseconds,
@@ -87,7 +87,10 @@ package final class BackupSets: Sendable {
                 }?
                 .milliseconds,
                 nextAt: next(set, among: snapshots, now: now)?.milliseconds, isRunning: record.isRunning,
-                problem: record.problem)
+                problem: record.problem, keeps: set.keep.text)
+            report.measure(own)
+            if let last = own.last, last.problems > 0 { report.missed = last.problems }
+            return report
         }
     }
 }
@@ -98,6 +101,8 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var snapshots: Int
     package var firstAt: Int64?
     package var lastAt: Int64?
+    /// The last one all of which was on as many holders as wanted; nil where nobody knows of one.
+    package var lastProtectedAt: Int64?
     /// When the next one should begin by the schedule; in the past when it is late.
     package var dueAt: Int64?
     /// When the node tries next.
@@ -105,6 +110,25 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var isRunning: Bool
     /// Why the last backup failed, in words.
     package var problem: String?
+    /// What the newest snapshot would take restored, and how much that is more than a month before it.
+    package var bytes: Int64?
+    package var growthBytes: Int64?
+    /// Which snapshots stay, in words; nil when all do.
+    package var keeps: String?
+    /// Files, folders and databases that the newest snapshot does not have as they were; nil for none.
+    package var missed: Int?
+}
+
+extension SetReport {
+    private static let month: Duration = .seconds(30 * 86_400)
+
+    /// - Parameter own: the set's snapshots, in order of their numbers.
+    fileprivate mutating func measure(_ own: [Snapshot]) {
+        guard let last = own.last else { return }
+        bytes = last.bytes
+        let before = own.last { last.createdAt.since($0.createdAt) >= Self.month } ?? own.first
+        growthBytes = before.flatMap { $0.id == last.id ? nil : last.bytes - $0.bytes }
+    }
 }
 
 private struct NoCommands: CommandRunner {

@@ -20,6 +20,18 @@ package struct KeepRule: Sendable, Equatable {
     /// Says nothing: everything stays.
     package var isEmpty: Bool { self == KeepRule() }
 
+    /// "7 daily, 4 weekly"; nil when everything stays.
+    package var text: String? {
+        let counts = [
+            (last, "last"), (hourly, "hourly"), (daily, "daily"), (weekly, "weekly"), (monthly, "monthly"),
+            (yearly, "yearly"),
+        ]
+        var parts = counts.filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
+        if within > .zero { parts.append("all within \(DurationText.text(within))") }
+        if !tags.isEmpty { parts.append("those tagged \(tags.joined(separator: " or "))") }
+        return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    }
+
     package struct Verdict: Sendable, Equatable {
         package let snapshot: Snapshot
         /// Why it stays; empty when it goes.

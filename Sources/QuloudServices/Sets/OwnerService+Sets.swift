@@ -4,6 +4,14 @@ extension OwnerService {
     /// Backs up a set with everything that belongs to it: its commands, and forgetting what its rule does not keep.
     func backUp(_ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit) async throws -> BackupReport
     {
+        try await tellingOfBackup(set.name) {
+            try await run(set, forcesReading: forcesReading, label: label, emit: emit)
+        }
+    }
+
+    private func run(
+        _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
+    ) async throws -> BackupReport {
         try await sets.running(set, at: { context.time.now }) {
             var before: CommandReport?
             do {
@@ -42,6 +50,7 @@ extension OwnerService {
         task.forcesReading = forcesReading
         task.vault = set.vault
         task.leavesOut = set.leavesOut
+        task.copiesDatabases = set.copiesDatabases
         task.notes = SnapshotNotes(set: set.name, tags: set.tags)
         var settings = set.placing(context.settings)
         settings.oneFileSystem = set.oneFileSystem || settings.oneFileSystem
@@ -101,7 +110,9 @@ extension OwnerService {
         of set: BackupSet, isDry: Bool = false, observer: @escaping Observer
     ) async throws -> Forgetting {
         let own = try await context.catalog.snapshots().filter { $0.notes.set == set.name }
-        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: context.time.now))
+        // Nobody may have been compared with since the clock was set.
+        if !set.keep.isEmpty, context.clock.finding == .unknown { _ = try? await Discovery(context).holders() }
+        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: try await context.retentionTime()))
         if !isDry, !result.gone.isEmpty {
             result.headCopies = try await forget(Set(result.gone.map(\.id)), observer: observer)
         }

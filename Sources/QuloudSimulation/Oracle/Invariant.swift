@@ -20,6 +20,10 @@ enum Invariant: String, Sendable, CaseIterable {
     case historyKept = "history-kept"
     /// 10: no owner lets go of what its snapshots need, and no holder of what is guarded.
     case wantedKept = "wanted-kept"
+    /// 11: no witness signs two histories with one key, and where one owner works alone no fork is found.
+    case oneHistory = "one-history"
+    /// 12: every event that was taken is in its log, once, unless the only machine that had it is lost.
+    case eventsKept = "events-kept"
     /// Nothing waits for ever.
     case terminates
 }

@@ -31,7 +31,7 @@ struct NodeModel: Sendable {
         }
 
         mutating func promise(until lease: Timestamp) {
-            guard !isHarmed else { return }
+            guard !isHarmed, hasRow else { return }
             promisedUntil = max(promisedUntil ?? lease, lease)
         }
     }

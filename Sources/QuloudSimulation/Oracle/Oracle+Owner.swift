@@ -64,12 +64,16 @@ extension Oracle {
 
     private func checkProof(_ replica: Replica) {
         tally.state("proved")
-        let isFalse = state.withLock { state -> Bool in
-            guard let kept = state.nodes[replica.node]?.kept[replica.chunk] else { return true }
-            guard let asked = kept.questionedAt else { return true }
-            return kept.intactSince == nil && (kept.lastIntact ?? .seconds(-1)) < asked
+        let (kept, now) = (state.withLock { $0.nodes[replica.node]?.kept[replica.chunk] }, scheduler.uptime)
+        if let kept, let asked = kept.questionedAt,
+            kept.intactSince != nil || kept.lastIntact.map({ $0 >= asked }) == true
+        {
+            return
         }
-        if isFalse { violate(.auditTruth, "\(replica.node.short) proves \(replica.chunk.short), which it has not") }
+        let facts =
+            "now \(now), asked \(kept?.questionedAt.map { "\($0)" } ?? "never"), whole until "
+            + "\(kept?.lastIntact.map { "\($0)" } ?? "never")"
+        violate(.auditTruth, "\(replica.node.short) proves \(replica.chunk.short), which it has not (\(facts))")
     }
 
     private func checkLoss(_ replica: Replica, _ reason: LossReason) {

@@ -21,6 +21,9 @@ final class Oracle: Sendable {
         var ranUntil: [NodeID: Duration] = [:]
         /// What owners knew of their history when they signed a head, by its hash.
         var histories: [Bytes32: Set<HeadMark>] = [:]
+        /// What witnesses signed last.
+        var testimonies: [Testimony: Checkpoint] = [:]
+        var mayHaveForked = false
         /// Chunks that snapshots lead to.
         var needs: [ChunkID: Set<ChunkID>] = [:]
         /// Every key ring that an owner ever had.
@@ -184,9 +187,10 @@ final class Oracle: Sendable {
         let known = state.withLock { $0.nodes[node]?.kept ?? [:] }
         for (chunk, kept) in known.sorted(by: { $0.key < $1.key }) {
             guard let key = kept.key, !rows.contains(key) else { continue }
+            // The bytes may be whole: whoever reads them later has them again.
             change(node, chunk) { kept in
                 kept.hasRow = false
-                kept.harm()
+                kept.promisedUntil = nil
             }
         }
         noteHarm()

@@ -49,7 +49,7 @@ final class Scheduler: Sendable {
     /// The only thread that runs jobs: another one would run beside the seed's order.
     private let thread = pthread_self()
 
-    init(seed: UInt64, stepsMax: Int = 1_500_000) {
+    init(seed: UInt64, stepsMax: Int = 4_000_000) {
         state = Mutex(State(draw: Draw(seed: seed, stream: 1)))
         self.stepsMax = stepsMax
     }

@@ -18,6 +18,8 @@ final class Mount: Sendable {
         var trouble = DiskTrouble.none
         var degraded: Set<Part> = []
         var isAway = false
+        /// The last write, and whether it reaches the disk.
+        var end: (write: Int, isKept: Bool)?
     }
     /// What takes no more by itself, after its device failed.
     enum Part: Sendable { case index, blobs, catalog }
@@ -52,6 +54,11 @@ final class Mount: Sendable {
         return draw { draw in underway.flatMap { change in change.parts.filter { _ in draw.chance(0.5) } } }
     }
 
+    /// The power is to go at a certain write, just before it is durable or just after.
+    func end(atWrite number: Int, isKept: Bool) { state.withLock { $0.end = (number, isKept) } }
+    /// How many there were.
+    var writes: Int { state.withLock(\.nextID) }
+
     /// Makes a change durable after a while: all parts of it, in order.
     func write(_ parts: [Change], to part: Part = .catalog) async -> Written {
         guard !isDead else { return .dead }
@@ -62,6 +69,14 @@ final class Mount: Sendable {
             state.nextID += 1
             state.underway.append((state.nextID, parts))
             return state.nextID
+        }
+        if let end = state.withLock(\.end), id >= end.write {
+            let isLast = state.withLock { state in
+                defer { state.isDead = true }
+                return !state.isDead && end.isKept
+            }
+            if isLast { for change in parts { await change() } }
+            return .dead
         }
         await pause()
         // The task may have been cancelled: a disk does not care.

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudTestKit
 import Synchronization
 
@@ -16,6 +17,8 @@ struct OwnerWatch: Sendable {
     let letsGo: @Sendable ([ChunkID], [Snapshot]) -> Void
     /// The sealed key ring.
     let keepsRing: @Sendable ([UInt8]) -> Void
+    /// A checkpoint that a witness showed, and that is not of this catalog's log.
+    let finds: @Sendable (ForkEvidence) -> Void
 }
 
 /// An owner's catalog as one opening of it shows it.
@@ -27,11 +30,11 @@ struct MountedCatalog: Sendable {
     /// What a dead process is about to write does not count.
     let isDead: @Sendable () -> Bool
 
-    private func write(_ change: @escaping @Sendable () async throws(CatalogError) -> Void) async throws(CatalogError) {
+    func write(_ change: @escaping @Sendable () async throws(CatalogError) -> Void) async throws(CatalogError) {
         try await write(()) { () async throws(CatalogError) in try await change() }
     }
     /// - Parameter nothing: the result of a change that was never made known.
-    private func write<Value: Sendable>(
+    func write<Value: Sendable>(
         _ nothing: Value, _ change: @escaping @Sendable () async throws(CatalogError) -> Value
     ) async throws(CatalogError) -> Value {
         guard let mount else { return try await change() }
@@ -43,7 +46,7 @@ struct MountedCatalog: Sendable {
         case .dead, .failed: throw CatalogError(.failed, "device error")
         }
     }
-    private func look() async throws(CatalogError) {
+    func look() async throws(CatalogError) {
         guard let mount else { return }
         guard await mount.read() else { throw CatalogError(.failed, "device error") }
     }
@@ -254,13 +257,14 @@ extension MountedCatalog: ReleaseCatalog {
 extension MountedCatalog: SnapshotCatalog {
     func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
-        at moment: Timestamp
+        custody: CustodyAddition?, at moment: Timestamp
     ) async throws(CatalogError) -> Bool {
         let inner = inner
         if !isDead() { watch.signs(head, try await inner.history()) }
         return try await write(false) { () async throws(CatalogError) in
             try await inner.advance(
-                to: head, after: previous, adding: adding, forgetting: forgetting, at: moment)
+                to: head, after: previous, adding: adding, forgetting: forgetting, ring: ring, custody: custody,
+                at: moment)
         }
     }
     func forgotten() async throws(CatalogError) -> [ForgottenSnapshot] {
@@ -280,11 +284,13 @@ extension MountedCatalog: SnapshotCatalog {
         return try await inner.history()
     }
     func replace(
-        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
+        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark],
+        custody: CustodyAddition?
     ) async throws(CatalogError) {
         let inner = inner
         try await write { () async throws(CatalogError) in
-            try await inner.replace(snapshots: snapshots, unlearnt: unlearnt, head: head, history: history)
+            try await inner.replace(
+                snapshots: snapshots, unlearnt: unlearnt, head: head, history: history, custody: custody)
         }
     }
     func ring() async throws(CatalogError) -> [UInt8]? {
@@ -341,12 +347,28 @@ extension MountedCatalog: SnapshotCatalog {
         try await look()
         return try await inner.drills()
     }
+    func note(_ drill: DatabaseDrillNote) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.note(drill) }
+    }
+    func databaseDrills() async throws(CatalogError) -> [DatabaseDrillNote] {
+        try await look()
+        return try await inner.databaseDrills()
+    }
+    func forgetDrills(of databases: [SystemPath]) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.forgetDrills(of: databases) }
+    }
 }
 
 extension MountedCatalog: FileCache {
     func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile] {
         try await look()
         return try await inner.cached(in: directory)
+    }
+    func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8] {
+        try await look()
+        return try await inner.pages(of: name, in: directory)
     }
     func directories(after directory: SystemPath?, limit: Int) async throws(CatalogError) -> [SystemPath] {
         try await look()
@@ -366,6 +388,16 @@ extension MountedCatalog: RecordCatalog {
     func records(since day: Int) async throws(CatalogError) -> [NodeID: NodeRecord] {
         try await look()
         return try await inner.records(since: day)
+    }
+    func dailyRecords(since day: Int) async throws(CatalogError) -> [Int: [NodeID: NodeRecord]] {
+        try await look()
+        return try await inner.dailyRecords(since: day)
+    }
+    func proofs(
+        on node: NodeID, after start: Timestamp, upTo end: Timestamp
+    ) async throws(CatalogError) -> Int {
+        try await look()
+        return try await inner.proofs(on: node, after: start, upTo: end)
     }
 }
 

@@ -6,81 +6,71 @@ struct MountedIndex: ChunkIndex, HeadStore {
     let mount: Mount
     let inner: InMemoryChunkIndex
 
-    private func write(_ change: @escaping Mount.Change) async throws(ChunkIndexError) {
-        switch await mount.write([change], to: .index) {
-        case .done: return
-        case .full: throw .full("disk full")
-        case .degraded: throw .failed("an earlier write failed")
-        case .dead, .failed: throw .failed("device error")
-        }
-    }
-    private func look() async throws(ChunkIndexError) {
-        guard await mount.read() else { throw .failed("device error") }
-    }
-
     var takesChanges: Bool { get async { !mount.isDegraded(.index) } }
     func commit(_ holdings: [Holding]) async throws(ChunkIndexError) {
         let inner = inner
-        try await write { try? await inner.commit(holdings) }
+        try await mount.changeIndex { try? await inner.commit(holdings) }
     }
     func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError) {
         let inner = inner
-        try await write { try? await inner.remove(keys) }
+        try await mount.changeIndex { try? await inner.remove(keys) }
     }
     func holdings(of chunks: [ChunkID]) async throws(ChunkIndexError) -> [ChunkID: [Holding]] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.holdings(of: chunks)
     }
     func hasGroup(_ tag: [UInt8], otherThan chunk: ChunkID) async throws(ChunkIndexError) -> Bool {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.hasGroup(tag, otherThan: chunk)
     }
     func usageByMember() async throws(ChunkIndexError) -> [[UInt8]: MemberUsage] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.usageByMember()
     }
     func usage() async throws(ChunkIndexError) -> HolderUsage {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.usage()
     }
     func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.expired(before: moment, limit: limit)
     }
     func stock(
         of member: [UInt8], after chunk: ChunkID?, before moment: Timestamp, limit: Int
     ) async throws(ChunkIndexError) -> [Holding] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.stock(of: member, after: chunk, before: moment, limit: limit)
     }
     func stockRecord(of member: [UInt8]) async throws(ChunkIndexError) -> [UInt8]? {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.stockRecord(of: member)
     }
     func keep(stockRecord: [UInt8], of member: [UInt8]) async throws(ChunkIndexError) {
-        try await look()
+        try await mount.lookAtIndex()
         try await inner.keep(stockRecord: stockRecord, of: member)
     }
     func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.holdings(after: key, limit: limit)
     }
     func keep(
         _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
-        try await look()
+        try await mount.lookAtIndex()
         guard try await inner.head(for: key) == old else { return false }
         let inner = inner
-        try await write { _ = try? await inner.keep(record, for: key, vouchedBy: holdings, replacing: old, at: moment) }
+        try await mount.changeIndex {
+            _ = try? await inner.keep(record, for: key, vouchedBy: holdings, replacing: old, at: moment)
+        }
         return try await inner.head(for: key) == record
     }
     func earlierHeads(for key: HeadKey) async throws(ChunkIndexError) -> [[UInt8]] {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.earlierHeads(for: key)
     }
     func head(for key: HeadKey) async throws(ChunkIndexError) -> [UInt8]? {
-        try await look()
+        try await mount.lookAtIndex()
         return try await inner.head(for: key)
     }
 }
@@ -137,5 +127,20 @@ struct MountedBlobs: BlobStore {
     func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
         try await look("list")
         return try await inner.names(after: name, limit: limit)
+    }
+}
+
+extension Mount {
+    func changeIndex(_ change: @escaping Change) async throws(ChunkIndexError) {
+        switch await write([change], to: .index) {
+        case .done: return
+        case .full: throw .full("disk full")
+        case .degraded: throw .failed("an earlier write failed")
+        case .dead, .failed: throw .failed("device error")
+        }
+    }
+
+    func lookAtIndex() async throws(ChunkIndexError) {
+        guard await read() else { throw .failed("device error") }
     }
 }

@@ -11,6 +11,7 @@ struct HolderStores: Sendable {
     let index: any ChunkIndex
     let heads: any HeadStore
     let blobs: any BlobStore
+    let witnessing: any WitnessStore
 }
 
 /// A holder's disk, which outlives its processes.
@@ -57,6 +58,7 @@ final class MemoryHolderStorage: HolderStorage {
     private struct State {
         var index = InMemoryChunkIndex()
         var blobs: InMemoryBlobStore
+        var witnessing = InMemoryWitnessStore()
         var isIndexLost = false
         var mount: Mount?
         var late: [Mount.Change] = []
@@ -90,7 +92,8 @@ final class MemoryHolderStorage: HolderStorage {
             let index = MountedIndex(mount: mount, inner: state.index)
             return HolderStores(
                 isIndexLost: state.isIndexLost, mayLackRows: state.isIndexLost, index: index, heads: index,
-                blobs: MountedBlobs(mount: mount, inner: state.blobs))
+                blobs: MountedBlobs(mount: mount, inner: state.blobs),
+                witnessing: MountedWitness(mount: mount, inner: state.witnessing))
         }
     }
     /// Whatever is under way when it is killed counts as such a call.
@@ -123,6 +126,7 @@ final class MemoryHolderStorage: HolderStorage {
     func wipe() {
         state.withLock { state in
             state.index = InMemoryChunkIndex()
+            state.witnessing = InMemoryWitnessStore()
             state.blobs = InMemoryBlobStore(totalBytes: totalBytes)
             state.late = []
             state.isIndexLost = false
@@ -131,6 +135,7 @@ final class MemoryHolderStorage: HolderStorage {
     func loseIndex() {
         state.withLock { state in
             state.index = InMemoryChunkIndex()
+            state.witnessing = InMemoryWitnessStore()
             state.late = []
             state.isIndexLost = true
         }

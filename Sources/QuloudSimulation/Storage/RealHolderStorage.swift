@@ -54,7 +54,7 @@ final class RealHolderStorage: HolderStorage {
             }
             return HolderStores(
                 isIndexLost: directory.isRebuilding, mayLackRows: found.mayLackRows, index: index, heads: heads,
-                blobs: SizedBlobs(inner: blobs, disk: disk, totalBytes: totalBytes))
+                blobs: SizedBlobs(inner: blobs, disk: disk, totalBytes: totalBytes), witnessing: index)
         } catch {
             try? await index.close()
             throw error

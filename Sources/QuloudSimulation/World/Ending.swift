@@ -19,6 +19,9 @@ struct Ending: Sendable {
         guard let unrecoverable = await converge() else { return }
         await checkReplicas(besides: unrecoverable)
         await checkPromises()
+        await checkCustody()
+        await checkWitnesses()
+        await story.checkEvents()
         let isWhole = unrecoverable.isEmpty
         await checkSnapshots(isWhole: isWhole)
         await checkRecovery(isWhole: isWhole)
@@ -81,7 +84,9 @@ struct Ending: Sendable {
                 world.tally.state("rounds to rest", round)
                 if backup?.isProtected == false, unrecoverable.isEmpty {
                     let last = await story.backup(owner)
-                    if last?.isProtected != true { world.oracle.violate(.converges, "at rest, and not protected") }
+                    if last?.isProtected != true {
+                        world.oracle.violate(.converges, "at rest, and not protected\(await missing())")
+                    }
                 }
                 await checkUnrecoverable(unrecoverable)
                 return unrecoverable
@@ -92,10 +97,22 @@ struct Ending: Sendable {
             try? await world.scheduler.sleep(for: .seconds(60))
         }
         if isPossible {
-            world.oracle.violate(.converges, "not at rest after \(Self.rounds) rounds")
+            world.oracle.violate(.converges, "not at rest after \(Self.rounds) rounds\(await missing())")
         }
         world.tally.state("no room to converge")
         return nil
+    }
+
+    /// A chunk that is on too few nodes, and what the catalog says of it.
+    private func missing() async -> String {
+        let catalog = await owner.context().catalog
+        guard let chunk = (try? await catalog.chunksBelowQuorum(after: nil, limit: 1))?.first else { return "" }
+        let pieces = (try? await catalog.pieces(of: [chunk.id]))?[chunk.id]?.map(\.id) ?? [chunk.id]
+        let replicas = (try? await catalog.replicas(of: pieces)) ?? [:]
+        let places = pieces.map { piece in
+            replicas[piece, default: []].map { "\($0.node.short) \($0.state)" }.joined(separator: ", ")
+        }
+        return ": \(chunk.purpose) \(chunk.id.short) is on [\(places.joined(separator: " | "))]"
     }
 
     /// Disks so small that the holders cannot take everything.
@@ -119,6 +136,30 @@ struct Ending: Sendable {
             if world.oracle.harm == 0, world.profile.liars.isEmpty {
                 world.oracle.violate(.converges, "\(chunk.short) is lost, and nothing happened to any holder")
             }
+        }
+    }
+
+    /// 9: the custody log is what was signed of it.
+    private func checkCustody() async {
+        guard let result = try? await VerifyCustody(await owner.context()).run() else { return }
+        for place in result.places { world.oracle.violate(.historyKept, "custody log: \(place)") }
+    }
+
+    /// 11: every witness signs the log as it is, unless one has shown that there was another.
+    private func checkWitnesses() async {
+        let context = await owner.context()
+        let log = CatalogLog(context.catalog)
+        guard (try? await log.newestCheckpoint()) != nil, let round = try? await AskWitnesses(context, log: log).run(),
+            let known = try? await context.catalog.nodes().map(\.id),
+            let evidence = try? await context.catalog.forkEvidence(), evidence.isEmpty
+        else { return }
+        world.tally.state("log cosigned", round.cosigned.count)
+        let silent = world.holders.map(\.id).filter {
+            known.contains($0) && $0 != context.ownNode && !round.cosigned.contains($0)
+        }
+        // Over a slow line an answer may come too late.
+        if !silent.isEmpty, !world.profile.hasSlowLines {
+            world.oracle.violate(.oneHistory, "\(silent.map(\.short)) sign nothing, and show nothing")
         }
     }
 

@@ -9,6 +9,7 @@ final class Files: Sendable {
 
     let tree = InMemoryTree()
     private let draw: SharedDraw
+    private let pages: SharedDraw
     private struct State {
         var paths: [String] = []
         var next = 0
@@ -24,6 +25,7 @@ final class Files: Sendable {
     init(seed: UInt64, hasLarge: Bool = false, told: @escaping @Sendable (Set<String>) -> Void) {
         self.told = told
         draw = SharedDraw(seed: seed, stream: 6)
+        pages = SharedDraw(seed: seed, stream: 66)
         tree.makeDirectory("/home/\(Self.name) empty folder")
         tree.makeDirectory("/home/folder \(Self.name)")
         tree.write("/home/\(Self.name) empty", [])
@@ -35,13 +37,18 @@ final class Files: Sendable {
             tree.writeSparse(
                 "/home/\(Self.name) sparse", size: 60_000, pieces: [(4096, content(9000)), (50_000, [1, 2])])
         }
+        // A stream of its own: what else there is does not depend on it.
+        if pages({ $0.chance(0.5) }) {
+            write(Self.database, InMemoryDatabases.header + content(40 * 4096 - 16, by: pages))
+        }
         if draw({ $0.chance(0.5) }), let first = state.withLock({ $0.paths.first }) {
             tree.link("/home/\(Self.name) hard link", to: first)
         }
     }
 
     /// Marked at the start and every half kilobyte; incompressible otherwise, mostly.
-    private func content(_ count: Int) -> [UInt8] {
+    private func content(_ count: Int, by other: SharedDraw? = nil) -> [UInt8] {
+        let draw = other ?? draw
         var bytes: [UInt8] = []
         bytes.reserveCapacity(count + 512)
         let isText = draw { $0.chance(0.2) }
@@ -166,6 +173,7 @@ final class Files: Sendable {
     func change() {
         let count = changes
         defer { told(changed(since: count)) }
+        changePages()
         for _ in 0..<draw({ $0.int(1...3) }) {
             let path = state.withLock { state in draw { $0.one(of: state.paths) } }
             switch (draw { $0.index(4) }, path) {
@@ -176,6 +184,19 @@ final class Files: Sendable {
                 write(path, content(draw { $0.int(1...20_000) }))
             }
         }
+    }
+
+    private static let database = "/home/\(name) database"
+
+    /// Some pages of the database are others, here and there.
+    private func changePages() {
+        guard var bytes = tree.content(of: Self.database) else { return }
+        for _ in 0..<pages({ $0.int(0...3) }) {
+            let start = pages { $0.int(0...39) } * InMemoryDatabases.pageSize + 100
+            let end = start + InMemoryDatabases.pageSize - 100
+            bytes.replaceSubrange(start..<end, with: content(end - start, by: pages))
+        }
+        write(Self.database, bytes)
     }
 
     /// How many changes there were so far.

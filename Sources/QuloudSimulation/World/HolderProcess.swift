@@ -15,6 +15,8 @@ final class HolderProcess: Sendable {
     private struct State {
         var running: Running?
         var life = 0
+        /// A rebuild could not read some blobs, and the oracle does not know yet.
+        var leftUnread = false
         var lie: Lie?
         var isOwn: @Sendable (MailboxID) async -> Bool = { _ in false }
     }
@@ -69,8 +71,8 @@ final class HolderProcess: Sendable {
                     guard isLife(life) else { return }
                     // They lie where they were, and come into the index when the disk gives them back.
                     if unread > 0 {
-                        let rows = try await stores.index.holdings(after: nil, limit: .max)
-                        world.oracle.leavesUnread(besides: Set(rows.map(\.key)), at: id)
+                        state.withLock { $0.leftUnread = true }
+                        tellOfUnread(besides: try await stores.index.holdings(after: nil, limit: .max))
                     }
                 }
                 if stores.isIndexLost {
@@ -89,7 +91,14 @@ final class HolderProcess: Sendable {
     private func compare(_ stores: HolderStores) async throws {
         let rows = try await stores.index.holdings(after: nil, limit: .max)
         let blobs = try await stores.blobs.names(after: nil, limit: .max)
+        if !stores.isIndexLost { tellOfUnread(besides: rows) }
         world.oracle.finds(stores.isIndexLost ? nil : rows, Set(blobs), at: id)
+    }
+
+    /// The disk that kept blobs from a rebuild may keep the rows from the oracle, too: then it is told at the next start.
+    private func tellOfUnread(besides rows: [Holding]) {
+        guard state.withLock({ exchange(&$0.leftUnread, with: false) }) else { return }
+        world.oracle.leavesUnread(besides: Set(rows.map(\.key)), at: id)
     }
 
     private func context(_ stores: HolderStores, _ connection: SimulatedConnection, life: Int) -> HolderContext {
@@ -112,6 +121,7 @@ final class HolderProcess: Sendable {
                 ? connection
                 : LyingFabric(inner: connection, liar: liar, lie: { [weak self] in self?.lie }, world: world),
             time: clock, entropy: world.freshEntropy(), settings: settings, isOwn: isOwn,
+            witnessing: ObservedWitness(inner: stores.witnessing, onlooker: onlooker),
             note: { [number] note in
                 world.oracle.sees([Array(note.subject.utf8), Array(note.text.utf8)], in: "a holder's log")
                 world.log("holder \(number): \(note.subject) \(note.text)")

@@ -8,6 +8,7 @@ final class Liar: Sendable {
     private struct Memory {
         var proof: [UInt8]?
         var head: [UInt8]?
+        var checkpoint: [UInt8]?
         var others: [ProofAnswer] = []
         var envelopes: [(mailbox: MailboxID, bytes: [UInt8])] = []
     }
@@ -74,8 +75,28 @@ final class Liar: Sendable {
             }
             return HeadHeld(node: keys.id, time: held.time, head: head ?? []).signed(
                 by: keys.identity, request: request)
+        case (.staleHead, .witness): return await staleCheckpoint(question, honest, world)
         default: return await honest(question)
         }
+    }
+
+    /// It cosigns the first state of the log that it saw, whatever came since.
+    private func staleCheckpoint(
+        _ question: Question, _ honest: (Question) async -> [UInt8]?, _ world: World
+    ) async -> [UInt8]? {
+        let request = SHA256.hash(question.request)
+        guard let answer = await honest(question),
+            let response = try? WitnessResponse.verified(answer, from: keys.id, request: request),
+            !response.latest.isEmpty
+        else { return nil }
+        let latest = memory.withLock { memory in
+            let first = memory.checkpoint ?? response.latest
+            memory.checkpoint = first
+            return first
+        }
+        if latest != response.latest { world.tally.state("stale checkpoint shown") }
+        return WitnessResponse(node: keys.id, time: response.time, key: response.key, latest: latest).signed(
+            by: keys.identity, request: request)
     }
 
     private func signed(_ question: Question, _ answer: (Int) -> ProofAnswer) -> [UInt8]? {

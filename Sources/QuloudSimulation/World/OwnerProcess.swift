@@ -26,6 +26,8 @@ final class OwnerProcess: Sendable {
     private let ownNode: NodeID?
     private let world: World
     private let disk: Mutex<any OwnerStorage>
+    /// On the same machine, in a database of its own.
+    private let events = Mutex(InMemoryLogSpool())
     private let state = Mutex(State())
 
     init(
@@ -47,7 +49,23 @@ final class OwnerProcess: Sendable {
     /// What is being done now.
     var operation: String? { state.withLock { $0.operation?.name } }
     /// Everything on the owner's machine is lost, but the keys.
-    func replaceDisk(_ storage: any OwnerStorage) { disk.withLock { $0 = storage } }
+    func replaceDisk(_ storage: any OwnerStorage) {
+        disk.withLock { $0 = storage }
+        events.withLock { $0 = InMemoryLogSpool() }
+    }
+
+    /// As the process that runs now has it.
+    var spool: any LogSpool {
+        let life = state.withLock(\.life)
+        return ProcessSpool(inner: events.withLock { $0 }) { [weak self] in self?.state.withLock(\.life) != life }
+    }
+
+    private static let logRules = {
+        var rules = LogRules()
+        // What holders have is nowhere else.
+        rules.keepMax = 0
+        return rules
+    }()
 
     /// What the process works with; starts it if it does not run.
     func service() async -> OwnerService {
@@ -60,18 +78,23 @@ final class OwnerProcess: Sendable {
             do {
                 let context = try await open()
                 let connection = world.fabric.owner(over: line)
-                let service = OwnerService(context(connection), tree: tree)
+                let logger = Logger(level: .info, style: .text(time: false)) { [world, name] in
+                    world.log("\(name): \($0)")
+                }
+                var service = OwnerService(context(connection), tree: tree, logger: logger)
+                service.logs = .success(EventLogs(spool, Self.logRules, time: clock))
+                let made = service
                 let isCurrent = state.withLock { state in
                     guard state.life == life else { return false }
-                    state.service = service
+                    state.service = made
                     state.connection = connection
                     return true
                 }
                 if isCurrent {
                     world.log("\(name) runs")
-                    if state.withLock(\.isDaemon) { schedule(service) }
+                    if state.withLock(\.isDaemon) { schedule(made) }
                 }
-                return isCurrent ? service : await self.service()
+                return isCurrent ? made : await self.service()
             } catch {
                 world.log("\(name) cannot start: \(error)")
                 try? await clock.sleep(for: .seconds(5))
@@ -90,13 +113,13 @@ final class OwnerProcess: Sendable {
             provesStock: { oracle.provesStock($0) }, opens: { oracle.opens($0, of: keys) },
             givesUp: { oracle.givesUp($0, silentFor: $1 - jumps) },
             signs: { oracle.signs($0, after: $1) }, letsGo: { oracle.letsGo($0, of: $1) },
-            keepsRing: { oracle.keepsRing($0) })
+            keepsRing: { oracle.keepsRing($0) }, finds: { oracle.finds($0) })
         let catalog = try await storage.open(watch)
         let entropy = world.freshEntropy()
         return { [self] connection in
             OwnerContext(
                 keys: keys, catalog: catalog, fabric: connection, time: clock, entropy: entropy, settings: settings,
-                ownNode: ownNode)
+                ownNode: ownNode, databases: InMemoryDatabases(tree))
         }
     }
 
@@ -121,8 +144,7 @@ final class OwnerProcess: Sendable {
     }
 
     private func schedule(_ service: OwnerService) {
-        let logger = Logger(level: .info, style: .text(time: false)) { [world, name] in world.log("\(name): \($0)") }
-        let task = world.spawn { await OwnerSchedule(service, plan: .init(), logger: logger).run() }
+        let task = world.spawn { await OwnerSchedule(service).run() }
         state.withLock { $0.schedule = task }
     }
 

@@ -24,6 +24,7 @@ extension Story {
 
     func recover(withoutList: Bool) async -> Result<RecoverResult, any Error> {
         let observer = observer(Notes())
+        world.oracle.mayHaveForked()
         // As whoever recovers has to: the node is stopped first.
         let isDaemon = owner.endSchedule()
         if isDaemon { owner.crash() }
@@ -40,7 +41,10 @@ extension Story {
         world.tally.fault("owner's machine lost")
         owner.crash()
         owner.replaceDisk(world.ownerStorage())
-        state.withLock { $0.needsRecovery = true }
+        state.withLock { state in
+            state.needsRecovery = true
+            state.trail.taken = state.trail.kept
+        }
         _ = await recover()
     }
 
@@ -63,6 +67,7 @@ extension Story {
 
     /// Two owners who do not know of each other: what one prunes, the other may build upon.
     func noteFork() {
+        world.oracle.mayHaveForked()
         let hasPruned = state.withLock { state in
             state.hasForked = true
             return state.hasPruned
@@ -106,6 +111,7 @@ extension Story {
             _ = await backup(copy)
         }
         world.setHeadsAreSlow(false)
+        _ = await copy.perform("witness") { try await $0.askWitnesses() }
         copy.crash()
     }
 }

@@ -37,6 +37,7 @@ final class Story: Sendable {
         var hasPruned = false
         /// The owner's disk as it was some time ago.
         var oldDisk: (any OwnerStorage)?
+        var trail = Trail()
     }
 
     let world: World
@@ -100,6 +101,7 @@ final class Story: Sendable {
         for number in 0..<world.profile.actions {
             await act()
             if world.trees({ $0.chance(0.2) }) { await treeTrouble() }
+            if world.events({ $0.chance(0.3) }) { await writeEvents() }
             if number == world.profile.actions / 2, world.profile.hasVigil { await vigil() }
             world.oracle.checkPromises()
         }
@@ -316,6 +318,7 @@ final class Story: Sendable {
     func renew() async {
         let given = await owner.perform("publish") { try await $0.publishHead() }
         ended("publish", given)
+        ended("witness", await owner.perform("witness") { try await $0.askWitnesses() })
         let result = await owner.perform("renew") { try await $0.renewLeases() }
         ended("renew", result)
         world.tally.state("renew: renewed", (try? result.get()) ?? 0)

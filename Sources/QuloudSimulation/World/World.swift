@@ -16,6 +16,7 @@ final class World: Sendable {
     let lines: SharedDraw
     let trees: SharedDraw
     let vigils: SharedDraw
+    let events: SharedDraw
     /// Nodes keep their things in files, as they do outside, on disks that lose what was not synced.
     let isReal: Bool
     private let network: SharedDraw
@@ -45,6 +46,7 @@ final class World: Sendable {
         lines = SharedDraw(seed: seed, stream: 8)
         trees = SharedDraw(seed: seed, stream: 9)
         vigils = SharedDraw(seed: seed, stream: 10)
+        events = SharedDraw(seed: seed, stream: 11)
         network = SharedDraw(seed: seed, stream: 5)
         var kind = Draw(seed: seed, stream: 6)
         isReal = kind.chance(0.25)

@@ -6,6 +6,8 @@ import Synchronization
 /// the time, and a mailbox that grows.
 final class Household: Sendable {
     static let sets = ["documents", "photos", "projects", "mail"]
+    /// How they lie; the others are copied three times.
+    static let pieces = ["photos": "3 of 5", "mail": "1 of 3"]
 
     let tree = InMemoryTree()
     private let draw: SharedDraw

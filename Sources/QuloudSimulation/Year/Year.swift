@@ -4,8 +4,9 @@ import QuloudServices
 import QuloudTestKit
 import Synchronization
 
-/// A year of a household in simulated time, on real databases: four backup sets a day with a rule that forgets, two friends' nodes that are
-/// lost and replaced, a file that is a month old restored each week, drills, and the loss of the household's own machine.
+/// A year of a household in simulated time, on real databases: four backup sets a day with a rule that forgets, of which two are copied, one lies in
+/// pieces and one in copies that all differ; friends who switch their machines off for days, two whose nodes are lost and replaced; a file that is
+/// a month old restored each week, drills, and the loss of the household's own machine.
 /// Machines are awake for some minutes twice a day, and stand still in between.
 package final class Year: Sendable {
     package struct Month: Sendable {
@@ -30,7 +31,7 @@ package final class Year: Sendable {
         package var problems: [String] = []
     }
 
-    private static let friends = 5
+    private static let friends = 7
     /// Seconds, twice a day.
     private static let awake: Int64 = 300
     private let days: Int
@@ -39,6 +40,7 @@ package final class Year: Sendable {
     private let clock: NodeClock
     private let fabric: SimulatedFabric
     private let household: Household
+    private let draw: SharedDraw
     private let state = Mutex(Outcome())
 
     /// - Parameter folder: empty.
@@ -51,18 +53,12 @@ package final class Year: Sendable {
         rules.hurries = false
         fabric = SimulatedFabric(time: clock, rules: rules)
         household = Household(seed: seed)
+        draw = SharedDraw(seed: seed, stream: 13)
     }
 
     /// On the thread that called `Simulation.prepare`.
     package func run() -> Outcome {
-        JobHook.current.withLock { $0 = scheduler }
-        defer { JobHook.current.withLock { $0 = nil } }
-        let ending = scheduler.run { [self] in
-            do { try await live() } catch { complain("it ended early: \(error)") }
-        }
-        if ending != .done { complain("it did not come to its end: \(ending)") }
-        fabric.close()
-        _ = scheduler.drain(steps: 500_000)
+        if let problem = scheduler.play(over: fabric, live) { complain(problem) }
         return state.withLock { $0 }
     }
 
@@ -77,6 +73,7 @@ package final class Year: Sendable {
         var meter = Meter()
         for day in 1...days {
             household.live(day: day)
+            churn(friends, day: day)
             if day == days / 4 || day == days / 2 {
                 // A disk dies; the friend buys another one a week later.
                 friends.removeFirst().end()
@@ -102,6 +99,13 @@ package final class Year: Sendable {
         running.cancel()
         for friend in friends { friend.end() }
         await owner.end()
+    }
+
+    /// Now and then one of them is away for three days: that is no loss.
+    private func churn(_ friends: [YearHolder], day: Int) {
+        guard day % 3 == 0 else { return }
+        for friend in friends { friend.setAway(false) }
+        if draw({ $0.chance(0.4) }), day + 3 < days { draw { $0.one(of: friends) }?.setAway(true) }
     }
 
     private func friend(_ number: Int) async throws -> YearHolder {

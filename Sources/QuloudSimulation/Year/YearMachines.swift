@@ -30,6 +30,9 @@ struct YearHolder: Sendable {
         work = Task { _ = await service.run {} }
     }
 
+    /// Whether its machine is switched off.
+    func setAway(_ isAway: Bool) { connection.setCut(isAway) }
+
     /// Bytes on its disk.
     var stored: Int64 { get async throws { try await index.usage().storedBytes } }
 
@@ -67,7 +70,7 @@ struct YearOwner: Sendable {
     private static var settings: OwnerSettings {
         var settings = OwnerSettings()
         settings.compressionLevel = 1
-        settings.memoryMax = 8 << 20
+        (settings.memoryMax, settings.cutFrom) = (8 << 20, 16 << 10)
         settings.chunkSizes = ChunkSizes(least: 16 << 10, average: 64 << 10, most: 256 << 10, bundled: 4096)
         settings.grace = .seconds(86_400)
         settings.drillWithin = .seconds(30 * 86_400)
@@ -79,6 +82,7 @@ struct YearOwner: Sendable {
         guard let schedule = Schedule("daily 02:30") else { throw YearError.schedule }
         set.schedule = schedule
         set.keep = keep
+        set.pieces = Household.pieces[name].flatMap { PieceCounts($0) }
         return set
     }
 
@@ -90,7 +94,7 @@ struct YearOwner: Sendable {
     }
 
     /// Does by itself what a node does that runs, until cancelled.
-    func runs() -> Task<Void, Never> { Task { await OwnerSchedule(service, plan: .init(), logger: .silent).run() } }
+    func runs() -> Task<Void, Never> { Task { await OwnerSchedule(service).run() } }
 
     func end() async {
         connection.setCut(true)

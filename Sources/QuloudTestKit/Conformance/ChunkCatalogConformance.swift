@@ -83,6 +83,14 @@ package enum ChunkCatalogConformance: String, ConformanceRule {
         try await catalog.record([Sample.accepted(Sample.replica(11, on: 6))])
         try await catalog.overwrite([Sample.replica(10, on: 6, .lost(.silent, at: Timestamp(seconds: 300)))])
         try await there(1, below: 1, gone: 1, pending: 2)
+        // A node that has the same piece as another one is free for a piece that nobody has.
+        try await catalog.record([Sample.accepted(Sample.replica(12, on: 6))])
+        try await catalog.record([Sample.accepted(Sample.replica(10, on: 6))])
+        try await there(2, below: 1, gone: 0, pending: 1)
+        try require(
+            try await catalog.replicas(of: [.numbered(12)]).values.joined().count, is: 1, "nodes that count for a piece"
+        )
+        try await catalog.overwrite([Sample.replica(10, on: 6, .lost(.silent, at: Timestamp(seconds: 300)))])
         try await catalog.setQuorum(to: 3)
         try await catalog.raiseQuorum(of: [whole.id], to: 8)
         try await there(1, below: 1, gone: 1, pending: 2)

@@ -104,7 +104,7 @@ package enum FabricConformance: String, ConformanceRule {
         /// Bytes and the name that belongs to them.
         func chunk(size: Int = 1000) -> (bytes: [UInt8], id: ChunkID) {
             let bytes = entropy.bytes(size)
-            return (bytes, ChunkID(SHA256.hash(bytes)))
+            return (bytes, SealedChunk.id(of: bytes))
         }
 
         func tickets(_ count: Int, to address: TicketAddress) -> [Ticket] {

@@ -1,4 +1,5 @@
 package import QuloudCore
+import QuloudCrypto
 
 /// The contract of `FileCache`, rule by rule.
 package enum FileCacheConformance: String, ConformanceRule {
@@ -85,6 +86,18 @@ package enum FileCacheConformance: String, ConformanceRule {
             let big = CachedFile(name: [1], stamp: stamp, content: SeededEntropy(seed: 2).bytes(3 << 20))
             try await apply([big], in: cache)
             try require(try await cache.cached(in: Self.folder) == [big], "the content is another")
+            try require(try await cache.pages(of: [1], in: Self.folder).isEmpty, "pages that nobody gave")
+            var database = big
+            database.database = SHA256.hash([7])
+            database.pages = SeededEntropy(seed: 3).bytes(200_000)
+            try await apply([database], in: cache)
+            var told = big
+            told.database = database.database
+            try require(try await cache.cached(in: Self.folder) == [told], "pages are told apart")
+            try require(try await cache.pages(of: [1], in: Self.folder) == database.pages, "the pages are others")
+            try require(try await cache.pages(of: [2], in: Self.folder).isEmpty, "pages of no file")
+            try await apply([big], in: cache)
+            try require(try await cache.pages(of: [1], in: Self.folder).isEmpty, "pages of what was there before")
         default:
             // `/`, its neighbours in order, and a path that is not UTF-8.
             let directories: [SystemPath] = [[], Self.folder, Self.folder + [0x2F, 0x61], [0x2F, 0xFF], [0x2F]]

@@ -107,6 +107,8 @@ extension ReplicaCatalogConformance {
         try await catalog.note([one: record(10)], on: 101)
         try require(try await catalog.records(since: 100), is: [one: record(13), other: record(7)], "all days")
         try require(try await catalog.records(since: 101), is: [one: record(10)], "the last day")
+        let days = [100: [one: record(3), other: record(7)], 101: [one: record(10)]]
+        try require(try await catalog.dailyRecords(since: 100), is: days, "day by day")
         try await catalog.note([:], on: 100 + RecordRule.days)
         try require(try await catalog.records(since: 0), is: [one: record(10)], "what is not too old")
     }

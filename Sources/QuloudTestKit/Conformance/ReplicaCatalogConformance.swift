@@ -8,6 +8,7 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
     case aSlowReaderUndoesNoJudgement, replicasOfEveryState, dueMostOverdueFirst, dueLeavesOutWhatDoesNotCount
     case pagesInOrder, pagesOfOneNode, pagesLeaveOutWhatDoesNotCount, pagesFromAnyPosition
     case drawingReachesEveryReplica, drawingFromNothing, drawingLeavesOutWhatDoesNotCount, drawingSurvivesOddPositions
+    case drawingIsEven
     case expiringFirst, expiringPages, sawUpdatesNodes, nodesInOrder
     case silencesGrow, answersEndSilences, silentNodesAreGivenUp, lostBySilencePages
     case recordsAddUp
@@ -30,6 +31,7 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
         case .drawingReachesEveryReplica, .drawingFromNothing, .drawingLeavesOutWhatDoesNotCount,
             .drawingSurvivesOddPositions:
             try await checkDrawing(catalog)
+        case .drawingIsEven: try await checkEvenDrawing(catalog)
         case .expiringFirst, .expiringPages: try await checkExpiring(catalog)
         case .silencesGrow, .answersEndSilences, .silentNodesAreGivenUp, .lostBySilencePages:
             try await checkSilence(catalog)
@@ -282,6 +284,32 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
         try require(try await catalog.replicas(at: [0.5]).count, is: 1, "replicas drawn by one position")
     }
 
+    /// Ids that lie close together, far apart, and on more or fewer nodes: none may be a safe one to lose.
+    private func checkEvenDrawing(_ catalog: any OwnerCatalog) async throws {
+        let chunks = [1, 2, 3, 40, 250].map { Sample.spread($0) }
+        try await catalog.prepare(chunks.map { PreparedChunk(chunk: $0, source: []) })
+        for (index, chunk) in chunks.enumerated() {
+            for node in [10, 20, 30].prefix(index % 3 + 1) {
+                let some = Sample.replica(1, on: UInt64(node))
+                try await catalog.record([
+                    Sample.accepted(
+                        Replica(
+                            chunk: chunk.id, node: some.node, state: .valid, since: some.since,
+                            provenAt: some.provenAt, nextAudit: some.nextAudit, leaseUntil: some.leaseUntil))
+                ])
+            }
+        }
+        let entropy = SeededEntropy(seed: 12)
+        var counts: [ReplicaID: Int] = [:]
+        for _ in 0..<1800 {
+            for replica in try await catalog.replicas(at: [entropy.unit()]) { counts[replica.id, default: 0] += 1 }
+        }
+        // 200 of each; 13 more or fewer is what chance makes of it.
+        try require(counts.count, is: 9, "copies that were drawn")
+        try require(
+            counts.values.allSatisfy { (130...270).contains($0) }, "some are drawn more often: \(counts.values)")
+    }
+
     private func checkNodes(_ catalog: any OwnerCatalog) async throws {
         try await catalog.saw([Sample.node(3), Sample.node(1), Sample.node(2)])
         try require(try await catalog.nodes().map(\.id), is: [1, 2, 3].map { .numbered($0) }, "nodes")
@@ -330,6 +358,14 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
             node(7, (1, 0, 0, 0), 1101, 100),
         ]
         try require(try await catalog.summary(), is: expected, "the summary")
+        func proofs(on node: UInt64, after start: Int64, upTo end: Int64) async throws -> Int {
+            try await catalog.proofs(
+                on: .numbered(node), after: Timestamp(seconds: start), upTo: Timestamp(seconds: end))
+        }
+        try require(try await proofs(on: 5, after: 99, upTo: 100), is: 2, "proofs until a moment")
+        try require(try await proofs(on: 6, after: 80, upTo: 100), is: 1, "proofs after a moment")
+        try require(try await proofs(on: 6, after: 0, upTo: 1000), is: 2, "proofs of all that count")
+        try require(try await proofs(on: 9, after: 0, upTo: 1000), is: 0, "proofs of a stranger")
         // What is lost and replaced is history; what is lost of a whole chunk never was missing.
         try await catalog.record([Sample.accepted(Sample.replica(3, on: 6)), Sample.accepted(Sample.replica(3, on: 7))])
         try require(try await catalog.summary().replicas.lost, is: 1, "lost while one is missing")

@@ -5,7 +5,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
     case nothingAtFirst, addKeepsSnapshotAndHead, addAgainKeepsOne, inOrderOfNumbers, rootsKeepTheirOrder
     case onlyTheNewestHeadIsFollowed, whatIsForgottenIsRemembered, theRingIsReplaced
     case replaceForgetsTheRest, greatestSequenceIsKept, historyKeepsEveryHead, headKeepersAreOfTheNewest
-    case mailboxesNewestFirst, mailboxAgainKeepsOne, lastAuditIsTheNewest, lastDrillOfEachSet
+    case mailboxesNewestFirst, mailboxAgainKeepsOne, lastAuditIsTheNewest, lastDrillOfEachSet, lastDrillOfEachDatabase
     case nextAuditFollowsReplicas, survivesReopen
 
     /// Checks this rule against a fresh catalog. Throws `ConformanceFailure`, or whatever the catalog throws.
@@ -26,6 +26,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         case .mailboxesNewestFirst, .mailboxAgainKeepsOne: try await checkMailboxes(catalog)
         case .lastAuditIsTheNewest: try await checkAudits(catalog)
         case .lastDrillOfEachSet: try await checkDrills(catalog)
+        case .lastDrillOfEachDatabase: try await checkDatabaseDrills(catalog)
         case .nextAuditFollowsReplicas: try await checkNextAudit(catalog)
         case .survivesReopen: try await checkReopening(subject)
         }
@@ -99,7 +100,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         func advance(after previous: HeadMark?, _ number: UInt64) async throws -> Bool {
             try await catalog.advance(
                 to: HeadRecord(sequence: number, bytes: [1]), after: previous, adding: [], forgetting: [], ring: [4],
-                at: Timestamp(seconds: 1))
+                custody: nil, at: Timestamp(seconds: 1))
         }
         try require(try await advance(after: nil, 1), "the first head is refused")
         try await catalog.keepRing([5])
@@ -226,6 +227,16 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try require(try await catalog.drills(), is: [], "drills")
         for drill in [note("photos", 1), note("", 2), note("photos", 3)] { try await catalog.note(drill) }
         try require(try await catalog.drills(), is: [note("", 2), note("photos", 3)], "drills")
+    }
+
+    private func checkDatabaseDrills(_ catalog: any OwnerCatalog) async throws {
+        func note(_ path: String, _ second: Int64, _ problem: String = "") -> DatabaseDrillNote {
+            DatabaseDrillNote(path: SystemPath(path.utf8), finishedAt: Timestamp(seconds: second), problem: problem)
+        }
+        for drill in [note("/b", 1, "gone"), note("/a", 2), note("/b", 3)] { try await catalog.note(drill) }
+        try require(try await catalog.databaseDrills(), is: [note("/a", 2), note("/b", 3)], "drills of databases")
+        try await catalog.forgetDrills(of: [SystemPath("/b".utf8), SystemPath("/c".utf8)])
+        try require(try await catalog.databaseDrills(), is: [note("/a", 2)], "drills after forgetting")
     }
 
     private func checkNextAudit(_ catalog: any OwnerCatalog) async throws {

@@ -18,4 +18,18 @@ extension InMemoryOwnerCatalog: RecordCatalog {
             return sums
         }
     }
+
+    package func dailyRecords(since day: Int) async throws(CatalogError) -> [Int: [NodeID: NodeRecord]] {
+        state.withLock { state in state.records.filter { $0.key >= day && !$0.value.isEmpty } }
+    }
+
+    package func proofs(
+        on node: NodeID, after start: Timestamp, upTo end: Timestamp
+    ) async throws(CatalogError) -> Int {
+        state.withLock { state in
+            state.replicas.values.flatMap(\.values).count {
+                $0.node == node && $0.state.counts && $0.provenAt > start && $0.provenAt <= end
+            }
+        }
+    }
 }

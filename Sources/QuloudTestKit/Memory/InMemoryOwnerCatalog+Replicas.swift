@@ -6,6 +6,7 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
         state.withLock { state in
             for one in accepted {
                 Self.learn(one.node, &state)
+                state.forgetSurplus(besides: one.replica.id)
                 guard state.chunks[one.replica.chunk] != nil, state.nodes[one.replica.node] != nil,
                     !state.hasAnotherPiece(one.replica.id)
                 else { continue }

@@ -33,6 +33,8 @@ package final class InMemoryOwnerCatalog: Sendable {
         var settled = 0
         var releases: [ReplicaID: Release] = [:]
         var stockRuns: [NodeID: [UInt8]] = [:]
+        var witnessWords: [NodeID: WitnessWord] = [:]
+        var evidence: [ForkEvidence] = []
         var snapshots: [SnapshotID: Snapshot] = [:]
         var forgotten: [SnapshotID: ForgottenSnapshot] = [:]
         var unlearnt: Set<SnapshotID> = []
@@ -43,7 +45,9 @@ package final class InMemoryOwnerCatalog: Sendable {
         var mailboxes: [MailboxID: MailboxRecord] = [:]
         var lastAudit: AuditNote?
         var drills: [String: DrillNote] = [:]
+        var databaseDrills: [SystemPath: DatabaseDrillNote] = [:]
         var files: [SystemPath: [[UInt8]: CachedFile]] = [:]
+        var custody = CustodyRows()
 
         struct Release {
             var epoch: EpochID
@@ -69,6 +73,14 @@ package final class InMemoryOwnerCatalog: Sendable {
             guard let whole = chunks[copy.chunk]?.piece?.chunk else { return false }
             return pieces[whole, default: []].contains { piece in
                 piece != copy.chunk && replicas[piece]?[copy.node]?.state.counts == true
+            }
+        }
+
+        /// A node counts for the piece that it got last, if others have the one before, too.
+        mutating func forgetSurplus(besides copy: ReplicaID) {
+            guard let whole = chunks[copy.chunk]?.piece?.chunk else { return }
+            for piece in pieces[whole, default: []] where piece != copy.chunk && counting(piece).count > 1 {
+                if replicas[piece]?[copy.node]?.state.counts == true { replicas[piece]?[copy.node] = nil }
             }
         }
 
@@ -208,11 +220,12 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
 extension InMemoryOwnerCatalog: SnapshotCatalog {
     package func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
-        at moment: Timestamp
+        custody: CustodyAddition?, at moment: Timestamp
     ) async throws(CatalogError) -> Bool {
         state.withLock { state in
             guard state.head == head || state.head?.mark == previous else { return false }
             if let ring { state.ring = ring }
+            if let custody { state.custody.append(custody) }
             for snapshot in adding {
                 state.snapshots[snapshot.id] = snapshot
                 state.forgotten[snapshot.id] = nil
@@ -246,7 +259,8 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
     package func history() async throws(CatalogError) -> [HeadMark] { state.withLock { $0.history.sorted() } }
 
     package func replace(
-        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
+        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark],
+        custody: CustodyAddition?
     ) async throws(CatalogError) {
         state.withLock { state in
             state.unlearnt = unlearnt
@@ -259,6 +273,7 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
             state.head = head
             state.history = Set(history + [head.mark])
             state.headKeepers = [:]
+            if let custody { state.custody.begin(with: custody) }
         }
     }
 
@@ -307,13 +322,30 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
     package func drills() async throws(CatalogError) -> [DrillNote] {
         state.withLock { $0.drills.values.sorted { $0.set < $1.set } }
     }
+    package func note(_ drill: DatabaseDrillNote) async throws(CatalogError) {
+        state.withLock { $0.databaseDrills[drill.path] = drill }
+    }
+    package func databaseDrills() async throws(CatalogError) -> [DatabaseDrillNote] {
+        state.withLock { $0.databaseDrills.values.sorted { $0.path.lexicographicallyPrecedes($1.path) } }
+    }
+    package func forgetDrills(of databases: [SystemPath]) async throws(CatalogError) {
+        state.withLock { state in for path in databases { state.databaseDrills[path] = nil } }
+    }
 }
 
 extension InMemoryOwnerCatalog: FileCache {
     package func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile] {
         state.withLock { state in
-            (state.files[directory] ?? [:]).values.sorted { $0.name.lexicographicallyPrecedes($1.name) }
+            (state.files[directory] ?? [:]).values.sorted { $0.name.lexicographicallyPrecedes($1.name) }.map {
+                var file = CachedFile(name: $0.name, stamp: $0.stamp, content: $0.content)
+                file.database = $0.database
+                return file
+            }
         }
+    }
+
+    package func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8] {
+        state.withLock { $0.files[directory]?[name]?.pages ?? [] }
     }
 
     package func directories(after directory: SystemPath?, limit: Int) async throws(CatalogError) -> [SystemPath] {

@@ -82,6 +82,16 @@ package struct InMemoryRestoreTree: RestoreTree {
         return []
     }
 
+    package func setAsideLogs(of path: TreePath) async -> [String] {
+        let log = system(path) + Array("-wal".utf8)
+        guard let inode = tree.state.withLock({ $0.inode(at: log) }) else { return [] }
+        if overwrites {
+            tree.remove(log)
+            tree.put(log + Array(".before-restore".utf8), inode)
+        }
+        return ["a log"]
+    }
+
     package func makeSymlink(
         _ path: TreePath, target: [UInt8], attributes: EntryAttributes
     ) async throws(TreeError) -> [String] {

@@ -200,6 +200,10 @@ package final class InMemoryTree: Sendable {
         state.withLock { state in state.names[Self.path(path)].flatMap { state.inodes[$0]?.content.count } }
     }
 
+    package func content(of path: String) -> [UInt8]? {
+        state.withLock { $0.inode(at: Self.path(path))?.content }
+    }
+
     /// Changes the content, and nothing that tells of it.
     package func tamper(_ path: String, _ content: [UInt8]) {
         state.withLock { state in

@@ -18,12 +18,19 @@ struct CommandDefinition: Sendable {
         BackupCommand.definition, SnapshotsCommand.definition, ListCommand.definition, FindCommand.definition,
         StatisticsCommand.definition, PlanCommand.definition,
         DiffCommand.definition, RestoreCommand.definition, DumpCommand.definition, MountCommand.definition,
+        DatabaseCommand.definition,
+        ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
+        VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition,
         ForgetCommand.definition, UndeleteCommand.definition, PruneCommand.definition, AuditCommand.definition,
-        HealCommand.definition, DrillCommand.definition, PauseCommand.definition, PauseCommand.resumeDefinition,
-        StatusCommand.definition, HoldingsCommand.definition, ScrubCommand.definition, ReloadCommand.definition,
+        HealCommand.definition, DrillCommand.definition, LogCommand.definition, PauseCommand.definition,
+        PauseCommand.resumeDefinition,
+        StatusCommand.definition, PageCommand.definition, EventsCommand.definition, MetricsCommand.definition,
+        NotifyCommand.definition, CustodyCommand.definition, PointerCommand.definition,
+        HoldingsCommand.definition,
+        ScrubCommand.definition, ReloadCommand.definition,
         ExportCommand.definition, ImportCommand.definition,
         DoctorCommand.definition,
-        VersionCommand.definition, HelpCommand.definition,
+        VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition,
     ]
 
     static func named(_ name: String) -> CommandDefinition? { all.first { $0.name == name } }

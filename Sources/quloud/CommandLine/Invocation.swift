@@ -8,8 +8,14 @@ struct Invocation: Sendable {
 
 /// A command with its arguments.
 protocol Command: Sendable, Equatable {
+    /// As the user to whom the node belongs, when root calls it.
+    var worksAsNode: Bool { get }
     /// - Throws: whatever failed, or fell short; `Failure(explaining:)` tells the exit status.
     func run(_ session: Session) async throws
+}
+
+extension Command {
+    var worksAsNode: Bool { true }
 }
 
 /// The options that every command takes.

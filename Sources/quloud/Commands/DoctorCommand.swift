@@ -27,11 +27,7 @@ struct DoctorCommand: Command {
 extension DoctorCommand {
     func run(_ session: Session) async throws {
         let findings = await findings(session)
-        if session.options.json {
-            for finding in findings { session.output.result(finding, text: "") }
-        } else {
-            session.output.text(findings.text)
-        }
+        session.output.list(findings, text: findings.text)
         try session.conclude(findings.shortfall)
     }
 

@@ -1,14 +1,31 @@
+import QuloudPresentation
 import QuloudSystem
 
 /// `quloud help`
 struct HelpCommand: Command {
     /// The name of a command; nil: the whole program.
     var topic: String?
+    /// A manual page instead, as man(1) reads it.
+    var manual: ManualPage?
+
+    var worksAsNode: Bool { false }
 
     func run(_ session: Session) async throws {
+        if let manual { return session.output.result(["manual": .string(manual.text)], text: manual.text) }
         let text = Self.text(on: topic)
-        session.output.result(["help": .string(text)], text: text)
+        let manuals = ManualPage.all.map { JSONValue.string($0.file) }
+        session.output.result(["help": .string(text), "manuals": .array(manuals)], text: text)
     }
+
+    /// What the program is for.
+    static let description = """
+        Backs up folders onto holders that need not be trusted, and keeps sealed chunks for others.
+        """
+
+    static let examples = [
+        "quloud init --broker tls://nas.example:4222", "quloud backup ~/Documents",
+        "quloud restore latest --to /srv/restored", "quloud help backup",
+    ]
 
     /// The help on a command, or on the whole program.
     static func text(on topic: String?) -> String {
@@ -23,8 +40,7 @@ struct HelpCommand: Command {
         return """
             Usage: quloud COMMAND [arguments] [options]
 
-            Backs up folders onto holders that need not be trusted, and keeps sealed chunks for
-            others.
+            \(description)
 
             Commands:
             \(commands.joined(separator: "\n"))
@@ -32,15 +48,10 @@ struct HelpCommand: Command {
             \(globalOptions)
 
             Exit status:
-              0 done, 1 failed, 2 wrong usage or configuration, 3 partly done, 4 audit found loss,
-              10 no such store or snapshot, 11 locked, 12 wrong key, 13 another history,
-              20 fabric unreachable, 130 interrupted
+              \(ExitStatus.lines(width: 90).joined(separator: "\n  "))
 
             Examples:
-              quloud init --broker tls://nas.example:4222
-              quloud backup ~/Documents
-              quloud restore latest --to /srv/restored
-              quloud help backup
+              \(examples.joined(separator: "\n  "))
 
             """
     }
@@ -60,19 +71,28 @@ struct HelpCommand: Command {
 
     static let definition = CommandDefinition(
         name: "help", summary: "show the help on a command",
-        options: [],
+        options: [Option("man", value: "PAGE")],
         help: """
             Usage: quloud help [COMMAND]
+                   quloud help --man PAGE
 
             Shows the list of commands, or how to call one of them.
+
+            Options:
+              --man PAGE          a manual page as man(1) reads it; with --json, help lists them all
 
             Examples:
               quloud help
               quloud help restore
+              quloud help --man quloud-restore.1 | man -l -
             """
     ) { arguments throws(UsageError) in
         let topic = try arguments.nextIfAny("COMMAND")
         if let topic, CommandDefinition.named(topic) == nil { throw CommandLineParser.unknownCommand(topic) }
-        return HelpCommand(topic: topic)
+        guard let name = arguments.value("man") else { return HelpCommand(topic: topic) }
+        guard topic == nil, let page = ManualPage.all.first(where: { $0.file == name }) else {
+            throw UsageError("there is no manual page \(name)", hint: "write for example --man quloud-backup.1")
+        }
+        return HelpCommand(manual: page)
     }
 }

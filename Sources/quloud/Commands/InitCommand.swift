@@ -89,6 +89,9 @@ extension InitCommand {
         let made = NewNode(
             configuration: node.file, dataDirectory: node.configuration.node.dataDirectory, words: words)
         session.output.result(
-            made, text: session.options.quiet ? made.grid : made.text(flag: session.flag(for: node.file)))
+            made,
+            text: session.options.quiet
+                ? made.grid
+                : made.text(flag: session.flag(for: node.file), start: session.startCommand(for: node.file)))
     }
 }

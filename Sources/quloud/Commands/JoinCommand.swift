@@ -87,7 +87,10 @@ struct JoinCommand: Command {
             configuration: found.file, dataDirectory: found.configuration.node.dataDirectory, words: joined.words,
             host: joined.welcome.hostName)
         session.output.result(
-            made, text: session.options.quiet ? made.grid : made.text(flag: session.flag(for: found.file)))
+            made,
+            text: session.options.quiet
+                ? made.grid
+                : made.text(flag: session.flag(for: found.file), start: session.startCommand(for: found.file)))
         // A node that runs goes over to the new broker.
         do {
             _ = try await session.perform(ReloadRequest())

@@ -35,13 +35,17 @@ extension KeyShowCommand {
     }
 
     private func sheet(_ words: [String], _ configuration: Configuration) throws -> String {
-        let label = configuration.node.label
-        let host = label.isEmpty ? QuloudNode.hostName : "\(label) (\(QuloudNode.hostName))"
         let sheet = RecoverySheet(
-            words: words, options: Self.options(configuration), host: host,
+            words: words, options: Self.options(configuration), host: Self.host(configuration),
             date: TimeText.current.date(TimeText.current.now))
         guard let html = sheet.html else { throw Failure(.failed, "the words cannot be shown as a code") }
         return html
+    }
+
+    /// Whose words they are, on paper.
+    static func host(_ configuration: Configuration) -> String {
+        let label = configuration.node.label
+        return label.isEmpty ? QuloudNode.hostName : "\(label) (\(QuloudNode.hostName))"
     }
 
     /// As another machine needs them. What only this one reaches is left to be filled in.

@@ -31,6 +31,9 @@ struct MountCommand: Command {
 }
 
 extension MountCommand {
+    /// The kernel shows a mount to whoever made it, and to nobody else.
+    var worksAsNode: Bool { false }
+
     func run(_ session: Session) async throws {
         let folder = session.absolute(folder)
         let output = session.output

@@ -68,7 +68,7 @@ extension NodeCommand {
             for await signal in signals.stops {
                 if isStopping { Signals.exitInterrupted() }
                 isStopping = true
-                logger.debug("signal received", ["signal": .integer(Int(signal.number))])
+                logger.tell(.nodeSignalled, "signal received", [.signal: .integer(Int(signal.number))])
                 stopping.yield()
             }
         }
@@ -80,7 +80,8 @@ extension NodeCommand {
                         _ in
                     }
                 } catch {
-                    logger.error("cannot reload", ["error": .string(Failure(explaining: error).message)])
+                    logger.tell(
+                        .configurationRefused, "cannot reload", [.error: .string(Failure(explaining: error).message)])
                 }
             }
         }
@@ -111,7 +112,11 @@ extension Session {
     fileprivate func showReady(_ lines: [String], _ logger: Logger) {
         guard !options.quiet, lines.contains(where: { !$0.isEmpty }) else { return }
         for line in lines {
-            if logger.style == .json { logger.info("ready", ["text": .string(line)]) } else { output.side(line) }
+            if logger.style == .json {
+                logger.tell(.nodeReady, "ready", [.text: .string(line)])
+            } else {
+                output.side(line)
+            }
         }
     }
 }

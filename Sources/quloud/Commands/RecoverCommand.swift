@@ -153,6 +153,10 @@ extension RecoverCommand {
         session.output.result(report, text: report.text(.current))
         session.output.note(
             "now \"quloud snapshots\(session.flag(for: node.file))\" lists what can be restored")
+        if !isReadOnly, node.configuration.backups.isEmpty {
+            session.output.note(
+                "\(node.file) has no [[backup]]: write there again what to back up from now on, and whom to tell")
+        }
         try session.conclude(report.shortfall)
     }
 }

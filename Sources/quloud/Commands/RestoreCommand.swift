@@ -47,7 +47,7 @@ extension RestoreCommand {
         let request = RestoreRequest(
             snapshot: snapshot.text, paths: paths, directory: session.workingDirectory, target: session.absolute(to),
             overwrite: overwrite)
-        let report = try await session.perform(request)
+        let report = try await session.performWithRightsOfRoot(request)
         try session.conclude(report, text: report.text(.current), report.shortfall)
     }
 }

@@ -19,11 +19,26 @@ extension Session {
         }
     }
 
+    /// The same in this process where root asks for it, who may write where the running node may not.
+    func performWithRightsOfRoot<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
+        guard ProcessUser.hasRightsOfRoot else { return try await perform(operation) }
+        let configuration = try existingNode().configuration
+        return try await watching { reporter in
+            try await QuloudNode.performBeside(operation, configuration: configuration, logger: reporter.logger()) {
+                reporter.show($0)
+            }
+        }
+    }
+
     /// Lets `work` ask the node one thing after the other.
-    func asking(_ work: @escaping @Sendable (any OperationRunner) async throws -> Void) async throws {
+    /// - Parameter withFabric: whether that takes the broker where no node runs.
+    func asking(
+        withFabric: Bool = true, _ work: @escaping @Sendable (any OperationRunner) async throws -> Void
+    ) async throws {
         let configuration = try existingNode().configuration
         try await watching { reporter in
-            try await QuloudNode.asking(configuration, logger: reporter.logger(), work)
+            try await QuloudNode.asking(
+                configuration, withFabric: withFabric, logger: reporter.logger(), work)
         }
     }
 

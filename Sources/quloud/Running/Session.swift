@@ -30,6 +30,12 @@ struct Session: Sendable {
         self.workingDirectory = workingDirectory
     }
 
+    /// What is in a small text file.
+    func text(in file: RawText) throws(FileReadError) -> String {
+        let path = String(decoding: absolute(file).bytes, as: UTF8.self)
+        return String(decoding: try SmallFile.read(path, sizeMax: 64 << 10), as: UTF8.self)
+    }
+
     /// `path` from the working directory, without "." in it. ".." stays: only the file system knows what it means.
     func absolute(_ path: RawText) -> RawText {
         let slash = UInt8(ascii: "/")
@@ -88,7 +94,7 @@ extension Session {
 
     /// Where a configuration is put when nothing is said.
     var usualFile: String {
-        paths.isRoot ? "/etc/quloud/node.toml" : paths.absolute("~/.config/quloud/node.toml", from: "/")
+        paths.isOfMachine ? ConfigurationPaths.machineFile : paths.absolute("~/.config/quloud/node.toml", from: "/")
     }
 
     /// " --config FILE" where a command called from here would otherwise use another file, or none.

@@ -26,11 +26,13 @@ enum WordsInput {
         }
     }
 
-    /// Asks until there are 24 words. Each line is checked at once, and a word that is not in the list asked for again.
-    static func asking(_ ask: (String) throws -> String) throws -> [String] {
+    /// Asks until there are so many words. Each line is checked at once, and a word that is not in the list asked for again.
+    static func asking(
+        for name: String = "recovery words", count: Int = TypedWords.count, _ ask: (String) throws -> String
+    ) throws -> [String] {
         var words: [String] = []
-        while words.count < TypedWords.count {
-            words += TypedWords.parse(try ask("recovery words, from word \(words.count + 1) on: "))
+        while words.count < count {
+            words += TypedWords.parse(try ask("\(name), from word \(words.count + 1) on: "))
             while let (position, nearest) = TypedWords.unknown(in: words) {
                 let guess = nearest.isEmpty ? "" : " (\(nearest.joined(separator: ", "))?)"
                 let again = TypedWords.parse(try ask("word \(position) is not in the list\(guess); once more: "))

@@ -62,6 +62,40 @@ extension ForceOnData {
             }
         }
 
+        /// What was taken is there, and what was not can be sent again.
+        @Test(.timeLimit(.minutes(5))) func theDiskOfALogIsFull() async throws {
+            try await Trial.run { trial in
+                try await Fleet.with(holders: 1, quorum: 1) { fleet in
+                    let owner = fleet.owner
+                    await owner.stop()
+                    let disk = try SmallDisk(at: owner.data, megabytes: 48)
+                    try await owner.start()
+                    let text = String(repeating: "x", count: 100_000)
+                    func append(_ number: Int) async throws -> Outcome {
+                        let event = "{\"n\":\(number),\"text\":\"\(text)\"}"
+                        return try await owner.run("log", "append", "trail", event, "--json")
+                    }
+                    try require(try await append(1).exit == .code(0), "the first event is not taken")
+                    try disk.fill(leaving: 300_000 + trial.number(below: 500_000))
+                    var (taken, answer) = (1, try await append(2))
+                    while answer.exit == .code(0), taken < 30 {
+                        taken += 1
+                        answer = try await append(taken + 1)
+                    }
+                    let complaint: Complaint = try answer.object()
+                    try require(complaint.hint?.contains("room") == true, "it does not say what to do: \(answer)")
+                    try require(owner.isAlive, "the daemon ended: \(owner.log)")
+                    disk.makeRoom()
+                    try require(try await append(taken + 1).exit == .code(0), "there is room, and it is not taken")
+                    let found = try await owner.run("log", "query", "trail", "--json").lines(LogTests.Line.self)
+                    try require(found.compactMap(\.event.n) == Array(1...taken + 1), "\(found.count) of \(taken + 1)")
+                    let sent = try await owner.run("log", "append", "trail", "{}", "--send")
+                    try require(sent.exit == .code(0), "\(sent)")
+                    await owner.stop()
+                }
+            }
+        }
+
         @Test(.timeLimit(.minutes(5))) func theDiskToRestoreToIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 1, quorum: 1) { fleet in

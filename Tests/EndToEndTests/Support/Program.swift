@@ -13,7 +13,7 @@ enum Program {
 
     /// What it finds: nothing of the environment that the tests run in.
     static func environment(home: String, _ settings: [String: String]) -> [String] {
-        ["PATH=/usr/bin:/bin:/usr/sbin", "HOME=\(home)", "TZ=UTC"] + settings.map { "\($0)=\($1)" }
+        ["PATH": "/usr/bin:/bin:/usr/sbin", "HOME": home, "TZ": "UTC"].merging(settings) { $1 }.map { "\($0)=\($1)" }
     }
 
     /// Starts it; its output, both kinds together, goes to a file.

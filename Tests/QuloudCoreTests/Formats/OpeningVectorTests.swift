@@ -21,7 +21,7 @@ import Testing
         var file = VectorFile()
         file.note("a compressed sealed chunk of the owner 00 … 1f")
         let chunk = try ChunkSealer(keys: owner.own, proofs: owner.ownership.proofs, compressionLevel: 3).seal(
-            Self.plaintext, fingerprint: owner.own.fingerprint(of: SHA256.hash(Self.plaintext)))
+            Self.plaintext, fingerprint: owner.own.fingerprint(of: SHA256.tree(Self.plaintext)))
         file.put("chunk_plaintext", Self.plaintext)
         file.put("chunk_sealed", chunk.bytes)
         file.put("chunk_id", chunk.id.value.bytes)

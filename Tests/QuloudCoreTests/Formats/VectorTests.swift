@@ -22,7 +22,7 @@ import Testing
         file.note("fingerprint of a plaintext")
         let plaintext = Array("plaintext".utf8)
         file.put("plaintext", plaintext)
-        file.put("fingerprint", keys.own.fingerprint(of: SHA256.hash(plaintext)).value.bytes)
+        file.put("fingerprint", keys.own.fingerprint(of: SHA256.tree(plaintext)).value.bytes)
         file.note("the keys of a chunk: scalars little-endian, points encoded")
         file.put("chunk", Fixture.chunk.value.bytes)
         for (name, claim) in [
@@ -99,7 +99,7 @@ import Testing
             ("empty", []), ("one", [7]), ("text", Array("The quick brown fox jumps over the lazy dog".utf8)),
             ("longer", (0..<200).map { UInt8(truncatingIfNeeded: $0 * 7) }),
         ] {
-            let sealed = try sealer.seal(plaintext, fingerprint: keys.own.fingerprint(of: SHA256.hash(plaintext)))
+            let sealed = try sealer.seal(plaintext, fingerprint: keys.own.fingerprint(of: SHA256.tree(plaintext)))
             file.put("\(name)_plaintext", plaintext)
             file.put("\(name)_content_key", sealed.contentKey.bytes)
             file.put("\(name)_sealed", sealed.bytes)
@@ -112,7 +112,7 @@ import Testing
         let keys = try Fixture.owner()
         let sealer = try ChunkSealer(keys: keys.own, proofs: keys.ownership.proofs, compressionLevel: 0)
         let plaintext = Array("The quick brown fox jumps over the lazy dog".utf8)
-        let sealed = try sealer.seal(plaintext, fingerprint: keys.own.fingerprint(of: SHA256.hash(plaintext)))
+        let sealed = try sealer.seal(plaintext, fingerprint: keys.own.fingerprint(of: SHA256.tree(plaintext)))
         let counts = try #require(PieceCounts(needed: 2, total: 3))
         let cutter = PieceCutter(counts, contentKey: sealed.contentKey, size: sealed.bytes.count)
         let pieces = cutter.cut(sealed.bytes, into: [0, 1, 2], proofs: keys.ownership.proofs)
@@ -128,6 +128,31 @@ import Testing
             to: &writer)
         file.put("list", writer.bytes)
         try file.check("pieces.txt")
+    }
+
+    @Test func sums() throws {
+        let (keys, node) = (try Fixture.owner(), try Fixture.node())
+        let sealer = try ChunkSealer(keys: keys.own, proofs: keys.ownership.proofs, compressionLevel: 0)
+        let seed = Bytes32([UInt8](repeating: 9, count: 32)) ?? Bytes32()
+        var (file, sums) = (VectorFile(), ProofSums())
+        file.note("sums over two chunks of so many bytes, byte i being i mod 251: owner 00 … 1f, node 20 … 3f")
+        file.put("seed", seed.bytes)
+        for size in [20_000, 3000] {
+            let plaintext = (0..<size).map { UInt8($0 % 251) }
+            let sealed = try sealer.seal(plaintext, fingerprint: keys.own.fingerprint(of: SHA256.tree(plaintext)))
+            let count = ChunkTags.count(forSealed: sealed.bytes.count)
+            let weights = ProofSums.weights(sealed.id, count: count, seed: seed, node: node.id)
+            file.put("chunk_\(size)", sealed.id.value.bytes)
+            file.put("tags_\(size)", sealed.bytes.suffix(8 * count))
+            file.put("weights_\(size)", text: weights.map { String($0) }.joined(separator: " "))
+            _ = sealed.bytes.withUnsafeBytes { sums.add($0, sealed.id, seed: seed, node: node.id) }
+        }
+        file.put("first_sum", sums.sums[0])
+        file.put("total", sums.tag)
+        file.note("all of them, in answer to a request whose hash is the seed")
+        let response = StockResponse(node: node.id, time: Fixture.now, .sums(sums))
+        file.put("stock_response", response.signed(by: node.identity, request: seed))
+        try file.check("sums.txt")
     }
 
     @Test func storageProofs() throws {
@@ -191,7 +216,9 @@ import Testing
         }
         let refs = [ChunkRef(id: Fixture.chunk, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000)]
         file.note("a manifest's root, the content of a head, a list of snapshots")
-        file.put("root", ManifestRoot(parts: [refs]).encoded)
+        let database = SavedDatabase(
+            path: try #require(TreePath(Array("a/b".utf8))), size: 4096, digest: SHA256.hash([4]))
+        file.put("root", ManifestRoot(parts: [refs], databases: [database]).encoded)
         file.put("head_content", HeadContent(list: refs).encoded)
         let snapshot = Snapshot(
             id: .numbered(1), number: 7, createdAt: Fixture.now, label: "label", host: "host",
@@ -201,5 +228,68 @@ import Testing
         let history = [5, 6].map { HeadMark(sequence: $0, hash: SHA256.hash([UInt8($0)])) }
         file.put("snapshot_list", SnapshotList(snapshots: [snapshot], history: history, ring: [1, 2, 3]).encoded)
         try file.check("manifests.txt")
+    }
+
+    @Test func sharing() throws {
+        let owner = try Fixture.owner()
+        var file = VectorFile()
+        file.note("what the head of a share leads to, the words that open it, and the key that signs that head")
+        let start = ChunkRef(
+            id: Fixture.chunk, epoch: EpochID(7), contentKey: SHA256.hash([3]), plainSize: 300)
+        let content = ShareContent(
+            epoch: EpochID(7), secret: SecretBytes(copying: [UInt8](repeating: 0x0b, count: 32)), start: start)
+        file.put("content", content.encoded)
+        file.put("words", text: content.code.words.joined(separator: " "))
+        file.put("head_key", try content.code.keys().headKey.value.bytes)
+        file.note("a record of a manifest, with the key of one chunk of the owner")
+        file.put("chunk", Fixture.chunk.value.bytes)
+        var writer = WireWriter()
+        ReadKeyList.write([ReadKey(Fixture.chunk, try owner.own.retrievalKeys(of: Fixture.chunk))], to: &writer)
+        file.put("keys_record", writer.bytes)
+        file.note("a contact card, and its words")
+        let (card, text) = owner.contact.card(of: "Ada")
+        file.put("card", text: text)
+        file.put("card_words", text: card.words.joined(separator: " "))
+        try file.check("sharing.txt")
+    }
+
+    @Test func trustees() throws {
+        let (seed, secret) = (SecretBytes(copying: [UInt8](repeating: 3, count: 32)), [UInt8](0..<32))
+        let (label, transcript) = (Array("a vault".utf8), Array("a request".utf8))
+        let (key, parts) = try ThresholdKey.deal(from: seed, needed: 2, total: 3)
+        let box = try ThresholdBox.seal(SecretBytes(copying: secret), to: key, label: label, from: seed)
+        var file = VectorFile()
+        file.note("a key of which two of three parts are needed: its commitments, and the parts")
+        file.put("seed", [UInt8](repeating: 3, count: 32))
+        file.put("commitments", key.commitments.flatMap(\.encoded.bytes))
+        file.put("parts", parts.flatMap { part in part.withUnsafeBytes { Array($0) } })
+        file.note("a secret that is sealed to it")
+        file.put("secret", secret)
+        file.put("label", label)
+        file.put("base", box.base.encoded.bytes)
+        file.put("sealed", box.sealed)
+        file.note("what parts 1 and 3 give for a request, each with its proof")
+        file.put("transcript", transcript)
+        for place in [1, 3] {
+            let hedge = [UInt8](repeating: UInt8(place), count: 32)
+            let given = try box.contribution(of: parts[place - 1], transcript: transcript, hedge: hedge)
+            file.put("contribution_\(place)", given.encoded)
+        }
+        try file.check("trustees.txt")
+    }
+
+    @Test func custody() throws {
+        var file = VectorFile()
+        file.note("an entry of each kind; the hash of the last one as a leaf; the log with all of them")
+        var log = CustodyLog()
+        for entry in CustodyEntryTests.entries {
+            let leaf = CustodyLeaf(index: log.size, entry)
+            file.put("entry_\(log.size)", leaf.bytes)
+            _ = log.append(leaf)
+            if log.size == UInt64(CustodyEntryTests.entries.count) { file.put("leaf_hash", leaf.hash.bytes) }
+        }
+        file.put("root", log.root.bytes)
+        file.put("log", log.encoded)
+        try file.check("custody.txt")
     }
 }

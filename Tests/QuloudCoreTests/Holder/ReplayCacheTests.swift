@@ -33,6 +33,17 @@ import Testing
         }
     }
 
+    @Test func aFloodIsTheAffairOfWhoeverSendsIt() throws {
+        let cache = ReplayCache(capacity: 3000)
+        for number in 0..<1500 {
+            try cache.admit(context(number, at: Fixture.now), by: [mine], from: .numbered(1), now: Fixture.now)
+        }
+        #expect(throws: MessageError.replayed) {
+            try cache.admit(context(5000, at: Fixture.now), by: [mine], from: .numbered(1), now: Fixture.now)
+        }
+        try cache.admit(context(5001, at: Fixture.now), by: [mine], from: .numbered(2), now: Fixture.now)
+    }
+
     @Test func aFullMemoryRefusesOnlyUntilWhatItHoldsHasExpired() throws {
         let cache = ReplayCache(capacity: 3000)
         for number in 0..<3000 { try cache.admit(context(number, at: Fixture.now), by: [mine], now: Fixture.now) }

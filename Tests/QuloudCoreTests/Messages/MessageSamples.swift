@@ -15,7 +15,7 @@ struct MessageSample: Sendable, CustomTestStringConvertible {
     static func all() throws -> [MessageSample] {
         try ownership() + [
             storeRequest(), receiptEnvelope(), proofRequest(), proofResponse(), standingResponse(),
-            announcement(), outcome(), head(), headHeld(), presence(),
+            announcement(), outcome(), head(), headHeld(), presence(), witnessRequest(), witnessResponse(),
         ] + openRequests()
     }
 
@@ -164,6 +164,42 @@ struct MessageSample: Sendable, CustomTestStringConvertible {
         let bytes = held.signed(by: node.identity, request: hash)
         return MessageSample(name: "headHeld", bytes: bytes) {
             try HeadHeld.verified($0, from: node.id, request: hash) == held
+        }
+    }
+
+    /// A checkpoint of the owner over five entries, and the proof that it extends one over three.
+    private static func checkpoint() throws -> (note: SignedNote, proof: [Bytes32]) {
+        let owner = try Fixture.owner()
+        let tree = MerkleTree((0..<5).map { MerkleHash.leaf([UInt8($0)]) })
+        return (
+            Checkpoint(of: owner.headKey, size: tree.size, root: tree.root).signed(by: owner.head),
+            tree.consistencyProof(from: 3) ?? []
+        )
+    }
+
+    static func witnessRequest() throws -> MessageSample {
+        let (note, proof) = try checkpoint()
+        let request = WitnessRequest(
+            context: Fixture.context(for: try Fixture.node().id), owner: try Fixture.owner().headKey,
+            note: note.encoded,
+            from: 3, proof: proof)
+        return MessageSample(name: "witness_request", bytes: request.signed(by: try Fixture.owner().head)) {
+            try WitnessRequest.verified($0) == request
+        }
+    }
+
+    static func witnessResponse() throws -> MessageSample {
+        let node = try Fixture.node()
+        var (note, _) = try checkpoint()
+        let refused = note.encoded
+        let keys = try node.witness(named: SHA256.hash([3]))
+        note.add(Cosignature.sign(note, at: Fixture.now, as: Cosignature.name(of: node.id), with: keys))
+        let response = WitnessResponse(
+            node: node.id, time: Fixture.now, key: keys.publicKey, latest: note.encoded, refused: refused)
+        let hash = SHA256.hash([1])
+        let bytes = response.signed(by: node.identity, request: hash)
+        return MessageSample(name: "witness_response", bytes: bytes) {
+            try WitnessResponse.verified($0, from: node.id, request: hash) == response
         }
     }
 

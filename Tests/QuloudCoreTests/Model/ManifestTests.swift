@@ -151,7 +151,9 @@ import Testing
         let snapshot = Snapshot(
             id: .numbered(1), number: 3, createdAt: Fixture.now, label: "l", host: "h", base: Array("/home".utf8),
             roots: [try #require(TreePath([0x61]))], manifest: refs[0], files: 1, directories: 2, bytes: 3, problems: 4)
-        let root = ManifestRoot(parts: [refs])
+        let database = SavedDatabase(
+            path: try #require(TreePath(Array("a/b".utf8))), size: 4096, digest: SHA256.hash([4]))
+        let root = ManifestRoot(parts: [refs], databases: [database])
         let head = HeadContent(list: refs)
         #expect(try ManifestRoot(encoded: root.encoded) == root)
         #expect(try HeadContent(encoded: head.encoded) == head)
@@ -173,6 +175,19 @@ import Testing
         var newer = root.encoded
         newer[4] = 2
         #expect(throws: WireError.newerVersion(2)) { try ManifestRoot(encoded: newer) }
+    }
+
+    /// What cannot be named must not cost the snapshot.
+    @Test func aRootNamesAsManyDatabasesAsThereIsRoomFor() throws {
+        let databases = try (0..<20_000).map {
+            SavedDatabase(
+                path: try #require(TreePath(Array("folder/of/a/program/\($0)".utf8))), size: 4096,
+                digest: SHA256.hash([4]))
+        }
+        let root = ManifestRoot.naming(databases, parts: [])
+        #expect(root.databases == Array(databases.prefix(root.databases.count)) && root.databases.count > 3000)
+        #expect(root.encoded.count < 300_000)
+        #expect(ManifestRoot.naming(Array(databases.prefix(10)), parts: []).databases.count == 10)
     }
 
     @Test func countsAreNotBelieved() {

@@ -13,6 +13,18 @@ import Testing
     }
     private let away = FabricError(.unreachable, "gone")
 
+    @Test func aReasonStandsWhereItHelps() {
+        for (error, text) in [
+            (FabricError(.unreachable, "publish to a.b.c"), "the broker is away, waiting"),
+            (FabricError(.unable, "its disk is full"), "the broker cannot work, waiting: its disk is full"),
+        ] {
+            let watch = BrokerWatch()
+            watch.begins(at: .seconds(1))
+            watch.persists(error, at: .seconds(3))
+            #expect(watch.problem == text)
+        }
+    }
+
     /// Whoever waits beside others is told as soon as the broker works, though some of them have yet to ask again.
     @Test func theFirstCallThatIsMendedEndsTheTrouble() {
         let told = notes { watch in

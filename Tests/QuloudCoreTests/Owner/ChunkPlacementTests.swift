@@ -180,9 +180,14 @@ import Testing
     }
 
     @Test func samplesDetectAsComputed() {
-        #expect(abs(AuditSchedule.detection(sample: 460, lostFraction: 0.01) - 0.99) < 0.001)
-        #expect(AuditSchedule.detection(sample: 0, lostFraction: 0.5) == 0)
-        #expect(AuditSchedule.detection(sample: -3, lostFraction: 0.5) == 0)
-        #expect(AuditSchedule.detection(sample: 1, lostFraction: 1) == 1)
+        func detection(_ sample: Int, _ fraction: Double, _ holders: Int) -> Double {
+            AuditSchedule.detection(sample: sample, lostFraction: fraction, holders: holders)
+        }
+        #expect(abs(detection(460, 0.01, 1) - 0.99) < 0.001)
+        // What is drawn from all copies hits one of three holders a third as often.
+        #expect(abs(detection(460, 0.01, 3) - 0.785) < 0.001)
+        #expect(abs(detection(3 * 460, 0.01, 3) - 0.99) < 0.001)
+        #expect(detection(0, 0.5, 1) == 0 && detection(-3, 0.5, 1) == 0)
+        #expect(detection(1, 1, 1) == 1 && detection(1, 1, 0) == 1)
     }
 }

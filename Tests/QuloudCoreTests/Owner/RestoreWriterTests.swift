@@ -196,6 +196,7 @@ private struct HookedTree: RestoreTree {
     func setAttributes(_ attributes: EntryAttributes, of path: TreePath) async throws(TreeError) -> [String] {
         try await tree.setAttributes(attributes, of: path)
     }
+    func setAsideLogs(of path: TreePath) async -> [String] { await tree.setAsideLogs(of: path) }
     func finishDirectory(
         _ path: TreePath, origin: DirectoryOrigin, attributes: EntryAttributes?
     ) async throws(TreeError) -> [String] {

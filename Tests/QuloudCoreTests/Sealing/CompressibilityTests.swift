@@ -39,7 +39,7 @@ import Testing
         #expect(!isTried)
         let keys = try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 3, count: 32)))
         let sealer = try ChunkSealer(keys: keys.own, proofs: keys.ownership.proofs, compressionLevel: 3)
-        let fingerprint = keys.own.fingerprint(of: SHA256.hash(repeated))
+        let fingerprint = keys.own.fingerprint(of: SHA256.tree(repeated))
         let stored = try sealer.seal(repeated, fingerprint: fingerprint)
         let compressed = try sealer.seal(repeated, fingerprint: fingerprint, by: .zstd(level: 3, library: Zstd.version))
         #expect(stored.bytes.count > 280_000)

@@ -7,7 +7,7 @@ import Testing
 @Suite struct SealedChunkTests {
     private func seal(_ plaintext: [UInt8], level: Int = 3, root: [UInt8] = Fixture.root) throws -> SealedChunk {
         let keys = try Fixture.owner(root)
-        let fingerprint = keys.own.fingerprint(of: SHA256.hash(plaintext))
+        let fingerprint = keys.own.fingerprint(of: SHA256.tree(plaintext))
         return try ChunkSealer(keys: keys.own, proofs: keys.ownership.proofs, compressionLevel: level).seal(
             plaintext, fingerprint: fingerprint)
     }

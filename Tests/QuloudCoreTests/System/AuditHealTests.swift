@@ -422,7 +422,7 @@ extension SystemTests {
                 let block = testBytes(70_001)
                 let content = (0..<4).flatMap { _ in block }
                 owner.tree.write("/home/file", content)
-                let fingerprint = keys.own.fingerprint(of: SHA256.hash(content))
+                let fingerprint = keys.own.fingerprint(of: SHA256.tree(content))
                 let sealer = try ChunkSealer(
                     keys: keys.own, proofs: keys.ownership.proofs, compressionLevel: context.settings.compressionLevel)
                 let sealed = try sealer.seal(

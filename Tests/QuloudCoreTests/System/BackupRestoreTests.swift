@@ -201,7 +201,7 @@ extension SystemTests {
                 }
                 let result = try await owner.backup()
                 #expect(result.isProtected)
-                let problems = owner.notes.value.filter { $0.severity == .warning }.map(\.subject)
+                let problems = owner.notes.value.filter { $0.isWarning }.map(\.subject)
                 #expect(problems.contains("/home/medium/3"))
                 #expect(problems.contains { ["/home/large", "/home/small/hard link"].contains($0) })
                 let restored = try await owner.restore(result.snapshot)

@@ -319,6 +319,11 @@ extension SystemTests {
                 let owner = try world.owner { $0.quorum = 1 }
                 owner.tree.write("/home/file", testBytes(200_000))
                 try await owner.backup()
+                // All of them keep the first head, however busy this machine is.
+                let first = try #require(await owner.catalog.head())
+                var settings = owner.context.settings
+                settings.quorum = holders.count
+                try await HeadKeeper(owner.context.with(settings)).spread(first)
                 let before = try await owner.replicaMap()
                 world.fabric.intercept { [id = holders[2].id] crossing in
                     crossing.kind == .question(.keep) && crossing.node == id ? .drop : .pass

@@ -70,6 +70,19 @@ extension SystemTests {
             }
         }
 
+        /// With no friend to spare. Of four of eight `PieceCutterTests` tries all patterns.
+        @Test func everyPatternOfLossesIsSurvived() async throws {
+            try await World.with(holders: 4) { world, holders in
+                let owner = try owner(in: world, "2 of 4")
+                owner.tree.write("/home/file", testBytes(200_000, seed: 5))
+                let snapshot = try await owner.backup().snapshot
+                for lost in 0..<16 where lost.nonzeroBitCount == 2 {
+                    for (place, holder) in holders.enumerated() { holder.connection.setCut(lost >> place & 1 == 1) }
+                    #expect(try await owner.restore(snapshot) == owner.original, "without \(String(lost, radix: 2))")
+                }
+            }
+        }
+
         @Test func lostPiecesAreMadeAgainWithoutTheSource() async throws {
             try await inPieces(holders: 5) { world, holders, owner in
                 let (snapshot, original) = (try await owner.backup().snapshot, owner.original)

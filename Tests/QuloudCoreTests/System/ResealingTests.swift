@@ -60,7 +60,7 @@ extension SystemTests {
                 let content = testText(300_000)
                 owner.tree.write("/home/file", content)
                 let vault = try await owner.context.vaults.current(KeyRing.usual)
-                let fingerprint = vault.fingerprint(of: SHA256.hash(content))
+                let fingerprint = vault.fingerprint(of: SHA256.tree(content))
                 let old = CatalogChunk(
                     id: .numbered(7), epoch: vault.epoch, fingerprint: fingerprint, contentKey: Bytes32(),
                     plainSize: content.count,

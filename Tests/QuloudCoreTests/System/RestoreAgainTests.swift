@@ -13,7 +13,7 @@ extension SystemTests {
             let fetched: Int
             let notes: [Note]
 
-            func names(_ path: String) -> Bool { notes.contains { $0.severity == .warning && $0.subject == path } }
+            func names(_ path: String) -> Bool { notes.contains { $0.isWarning && $0.subject == path } }
         }
 
         /// A backup, and a place to restore it to.

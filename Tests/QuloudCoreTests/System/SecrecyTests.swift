@@ -139,7 +139,9 @@ extension SystemTests {
                         #expect(await holders[0].honest.answer(question) == nil)
                     }
                 }
-                #expect(holders[0].context.counters.values.dropped["malformed"] == 5 * QuestionKind.allCases.count)
+                let dropped = holders[0].context.counters.values.dropped
+                // No request for a key is as long as the longest of them.
+                #expect(dropped["malformed"] == 5 * QuestionKind.allCases.count - 1 && dropped["oversized"] == 1)
                 // Tickets and receipts that are nothing.
                 let connection = world.fabric.owner()
                 try await connection.publish(

@@ -165,16 +165,52 @@ extension SystemTests {
             }
         }
 
+        /// A chunk at a time, each in an answer of its own: that is what a list does better.
+        @Test func tinyWindowsEndTheRun() async throws {
+            try await withStock { _, holders, owner, _ in
+                let (keys, index, asked) = (holders[1].keys, holders[1].index, Shared(0))
+                holders[1].cheat.withLock { cheat in
+                    cheat = { question, honest in
+                        guard let request = try? StockRequest.parse(question.request),
+                            request.wish == .begin || request.wish == .goOn
+                        else { return await honest(question) }
+                        asked.withLock { $0 += 1 }
+                        let held = (try? await index.holdings(after: nil, limit: 100_000)) ?? []
+                        let next = held.filter { $0.state == .stored }.map(\.chunk).sorted().first { chunk in
+                            request.after.map { chunk > $0 } ?? true
+                        }
+                        var window = StockWindow()
+                        if let next {
+                            (window.last, window.count) = (next, 1)
+                            window.digest.add(next)
+                        }
+                        return StockResponse(node: keys.id, time: request.context.issued, .window(window)).signed(
+                            by: keys.identity, request: SHA256.hash(question.request))
+                    }
+                }
+                let audit = try await owner.audit()
+                #expect(audit.lost.isEmpty && audit.slow.isEmpty)
+                #expect(audit.valid == (try await copies(owner)))
+                // On a machine that stands still for seconds some look like honest ones.
+                #expect(asked.value < 30)
+                #expect(try await Audit.runs(in: owner.catalog)[keys.id]?.isPaused(at: owner.time.now) == true)
+            }
+        }
+
         /// A chunk that no book tells of would make every sum wrong.
         @Test func straysAreLetGo() async throws {
             try await withStock { _, holders, owner, _ in
                 let stray = try #require(
                     try await owner.catalog.replicas(after: nil, on: holders[0].id, limit: 1).first)
                 owner.catalog.forget(stray.id)
-                let audit = try await owner.audit()
-                #expect(audit.lost.isEmpty)
-                let held = try await holders[0].holdings().first { $0.chunk == stray.chunk }
-                #expect(held?.state == .trashed)
+                func isTrashed() async throws -> Bool {
+                    try await holders[0].holdings().first { $0.chunk == stray.chunk }?.state == .trashed
+                }
+                #expect(try await owner.audit().lost.isEmpty)
+                #expect(try await !isTrashed(), "its receipt may be on its way")
+                owner.live(.seconds(2 * 86_400))
+                #expect(try await owner.audit().lost.isEmpty)
+                #expect(try await isTrashed())
                 owner.pass(.seconds(60))
                 let again = try await owner.audit()
                 #expect(again.bySums == again.valid)
@@ -195,6 +231,9 @@ extension SystemTests {
                 let run = try StockRun(encoded: kept)
                 let rows = try await owner.catalog.replicas(after: nil, on: slow.id, limit: 10_000)
                 #expect(run.chunks > 0 && run.chunks < rows.count)
+                let progress = try #require(try await Audit.progress(in: owner.context)[slow.id])
+                #expect(abs(progress.share - Double(run.chunks) / Double(rows.count)) < 0.2)
+                #expect(progress.timeLeft ?? .zero > .zero)
                 #expect(try await owner.catalog.stockRuns()[holders[0].id] == nil, "the fast one is done")
                 for _ in 0..<9 where try await !owner.catalog.stockRuns().isEmpty { _ = try await owner.audit(.due) }
                 let proved = try await owner.catalog.replicas(after: nil, on: slow.id, limit: 10_000)

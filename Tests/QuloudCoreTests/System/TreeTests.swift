@@ -49,6 +49,16 @@ extension SystemTests {
             }
         }
 
+        @Test func aFileThatIsMadeAnewWhileItIsLookedAtIsFound() async throws {
+            let tree = InMemoryTree()
+            tree.makeDirectory("/d")
+            tree.afterLook { [weak tree] _ in tree?.write("/d/journal", [1]) }
+            let found = try await tree.steadyEntries([Array("gone".utf8), Array("journal".utf8)], in: Array("/d".utf8))
+            let gone = #expect(throws: TreeError.self) { try found[0].get() }
+            #expect(gone?.kind == .vanished)
+            #expect(try found[1].get().stamp.size == 1)
+        }
+
         @Test(arguments: [true, false]) func whatIsLeftOutIsNotTouched(tellsKinds: Bool) async throws {
             try await with { owner in
                 if !tellsKinds { owner.tree.hideKinds() }

@@ -68,6 +68,8 @@ final class TestHolder: Sendable {
     typealias Answer = @Sendable (Question) async -> [UInt8]?
     let keys: NodeKeys
     let index = InMemoryChunkIndex()
+    let witnessing = InMemoryWitnessStore()
+    let deeds = InMemoryDeedStore()
     let blobs = InMemoryBlobStore()
     let connection: SimulatedConnection
     let context: HolderContext
@@ -94,7 +96,8 @@ final class TestHolder: Sendable {
         context = HolderContext(
             keys: keys, index: index, heads: index, blobs: blobs, fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
-            isOwn: { await isOwn.value($0) }, note: { _ in })
+            isOwn: { await isOwn.value($0) }, witnessing: witnessing, trustee: Trustee(keys, over: deeds) { _ in },
+            note: { _ in })
         let (context, connection, cheat, id) = (context, connection, cheat, keys.id)
         let honest = AnswerQuestions(context)
         self.honest = honest
@@ -130,6 +133,7 @@ struct TestOwner: Sendable {
     let tree: InMemoryTree
     let notes = Shared<[Note]>([])
     let time: TestTime
+    let databases: InMemoryDatabases
 
     fileprivate init(
         _ root: UInt8, _ catalog: InMemoryOwnerCatalog, in world: World, ownNode: NodeID?,
@@ -143,10 +147,11 @@ struct TestOwner: Sendable {
         self.catalog = catalog
         connection = world.fabric.owner()
         tree = InMemoryTree()
+        databases = InMemoryDatabases(tree)
         time = world.time
         context = OwnerContext(
             keys: try Fixture.owner([UInt8](repeating: root, count: 32)), catalog: catalog, fabric: connection,
-            time: world.time, entropy: SystemEntropy(), settings: settings, ownNode: ownNode)
+            time: world.time, entropy: SystemEntropy(), settings: settings, ownNode: ownNode, databases: databases)
     }
 
     private var observer: Observer {

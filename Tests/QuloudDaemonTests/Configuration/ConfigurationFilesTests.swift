@@ -36,7 +36,7 @@ private final class Folder: Sendable {
 
     init() throws {
         folder = try Folder()
-        paths = ConfigurationPaths(home: "/nonexistent", workingDirectory: folder.path, isRoot: false)
+        paths = ConfigurationPaths(home: "/nonexistent", workingDirectory: folder.path, isOfMachine: false)
     }
 
     @Test func theFileInTheWorkingDirectoryIsFound() throws {
@@ -44,6 +44,22 @@ private final class Folder: Sendable {
         let loaded = try ConfigurationLoader.load(config: nil, environment: [:], paths: paths)
         #expect(loaded.file == path)
         #expect(loaded.configuration.node.dataDirectory == folder.path + "/d")
+    }
+
+    /// `sudo quloud status` in somebody's folder must not run that somebody's commands.
+    @Test(.enabled(if: geteuid() == 0)) func rootTakesNoFileThatOthersLaidOut() throws {
+        let path = try folder.write("", to: "node.toml")
+        #expect(try ConfigurationLoader.locate(config: nil, environment: [:], paths: paths) == path)
+        let refused = FileReadError(path: path, reason: .notOfRoot)
+        func isRefused() {
+            #expect(throws: refused) { try ConfigurationLoader.locate(config: nil, environment: [:], paths: paths) }
+        }
+        try #require(chown(path, 65534, 0) == 0)
+        isRefused()
+        // Others can put another in its place.
+        try #require(chown(path, 0, 0) == 0 && chown(folder.path, 65534, 0) == 0)
+        isRefused()
+        #expect(try ConfigurationLoader.locate(config: path, environment: [:], paths: paths) == path)
     }
 
     @Test func aNamedFileWinsOverTheVariableWinsOverTheSearch() throws {

@@ -25,27 +25,28 @@ import Testing
     @Test func theExampleHasExactlyTheKeysOfTheTableWithTheirDefaults() throws {
         let text = String(decoding: try SmallFile.read(Self.example, sizeMax: 1 << 20), as: UTF8.self)
         let entries = try TOMLDocument.entries(of: Array(uncommented(text).utf8)).filter {
-            $0.value != .table && $0.path != "backup"
+            entry in entry.value != .table && !ConfigurationList.all.contains { $0.section == entry.path }
         }
-        let ofSets = ConfigurationKey.backupKeys.map { "backup[0].\($0.name)" }
-        #expect(entries.map(\.path) == ConfigurationKey.all.map(\.path) + ofSets)
-        let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isRoot: false)
+        let ofLists = ConfigurationList.all.flatMap { list in list.keys.map { "\(list.section)[0].\($0.name)" } }
+        #expect(entries.map(\.path) == ConfigurationKey.all.map(\.path) + ofLists)
+        let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isOfMachine: false)
         let file = ConfigurationFile(name: "node.example.toml", directory: "/", bytes: Array(uncommented(text).utf8))
         var configuration = try Configuration.resolve(file: file, paths: paths)
         #expect(configuration.backups.map(\.name) == ["documents"])
-        configuration.backups = []
+        #expect(configuration.notifies.map(\.mail) == ["ada@example.org"])
+        (configuration.backups, configuration.notifies) = ([], [])
         #expect(try configuration == Configuration.resolve(paths: paths))
     }
 
     @Test func theCommentedTemplateChangesNothing() throws {
-        let paths = ConfigurationPaths(home: "/root", workingDirectory: "/", isRoot: true)
+        let paths = ConfigurationPaths(home: "/root", workingDirectory: "/", isOfMachine: true)
         let bytes = Array(ConfigurationTemplate.render().utf8)
         let file = ConfigurationFile(name: "node.toml", directory: "/", bytes: bytes)
         #expect(try Configuration.resolve(file: file, paths: paths) == Configuration.resolve(paths: paths))
     }
 
     @Test func givenValuesStandInTheTemplateUncommented() throws {
-        let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/srv", isRoot: false)
+        let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/srv", isOfMachine: false)
         let overrides = [
             ConfigurationOverride(key: "node.data_dir", value: "a\"b", flag: "--data-dir"),
             ConfigurationOverride(key: "owner.quorum", value: "2", flag: "--quorum"),
@@ -61,7 +62,7 @@ import Testing
     @Test func everySectionIsDescribedAndUsed() {
         let used = Set(ConfigurationKey.all.map(\.section))
         #expect(used == Set(ConfigurationKey.sections.map(\.name)))
-        for key in ConfigurationKey.all + ConfigurationKey.backupKeys {
+        for key in ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys) {
             #expect(key.documentation.hasSuffix("."), "\(key.title)")
         }
     }

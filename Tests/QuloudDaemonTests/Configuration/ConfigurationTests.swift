@@ -3,7 +3,7 @@ import QuloudSystem
 import Testing
 
 @Suite struct ConfigurationTests {
-    static let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/srv", isRoot: false)
+    static let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/srv", isOfMachine: false)
 
     private func resolve(
         _ text: String? = nil, environment: [String: String] = [:], overrides: [ConfigurationOverride] = []
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func rootKeepsItsDataInVar() throws {
-        let paths = ConfigurationPaths(home: "/root", workingDirectory: "/", isRoot: true)
+        let paths = ConfigurationPaths(home: "/root", workingDirectory: "/", isOfMachine: true)
         #expect(try Configuration.resolve(paths: paths).node.dataDirectory == "/var/lib/quloud")
     }
 
@@ -133,6 +133,8 @@ import Testing
         ("[holder]\nzzzzzzzz = 1", "2: [holder] zzzzzzzz: unknown key"),
         ("\nquorum = 1", "2: quorum: unknown key; did you mean [owner] quorum?"),
         ("[holdr]\na = 1\nb = 2", "1: [holdr]: unknown section; did you mean [holder]?"),
+        ("[notfy]\ncommand = \"a\"", "1: [notfy]: unknown section; did you mean [[notify]]?"),
+        ("[[notfy]]\ncommand = \"a\"", "1: notfy: unknown key; did you mean [[notify]]?"),
         ("owner = 1", "1: [owner] is a section; write it on a line of its own"),
         ("[[owner]]\nquorum = 1", "1: [owner] is a section; write it on a line of its own"),
         ("[owner]\nquorum = 9", "2: [owner] quorum: 9 is out of range; allowed are 1 to 8"),

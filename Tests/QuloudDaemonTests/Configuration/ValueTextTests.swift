@@ -43,6 +43,10 @@ import Testing
         #expect(Suggestion.nearest(to: text, among: ConfigurationKey.all.map(\.name)) == word)
     }
 
+    @Test func lettersChangePlacesRatherThanGetLost() {
+        #expect(Suggestion.nearest(to: "stauts", among: ["stats", "status", "start"]) == "status")
+    }
+
     @Test func wordsThatAreFarFromAllFindNone() {
         #expect(Suggestion.nearest(to: "zzzzzz", among: ConfigurationKey.all.map(\.name)) == nil)
         #expect(Suggestion.nearest(to: "", among: ["abc"]) == nil)

@@ -1,4 +1,6 @@
 import Glibc
+import QuloudCore
+import QuloudServices
 import Synchronization
 import Testing
 
@@ -14,39 +16,54 @@ import Testing
 
     private let lines = Lines()
 
-    private func logger(_ style: Logger.Style, level: Logger.Level = .info) -> Logger {
-        Logger(level: level, style: style) { [lines] in lines.add($0) }
+    private func logger(_ style: Logger.Style, level: Logger.Level = .info, showsPriority: Bool = false) -> Logger {
+        Logger(level: level, style: style, showsPriority: showsPriority) { [lines] in lines.add($0) }
     }
 
     @Test func textLinesQuoteWhatIsNotOneWord() {
-        logger(.text(time: false)).info("chunk stored", ["bytes": 12, "name": "a b", "empty": "", "line": "x\ny"])
-        #expect(lines.all == ["INFO    chunk stored bytes=12 name=\"a b\" empty=\"\" line=\"x\\ny\"\n"])
+        let fields = [
+            JSONValue.Field("bytes", 12), .init("name", "a b"), .init("empty", ""), .init("line", "x\ny"),
+        ]
+        logger(.text(time: false)).log(.init(.info, "chunk.stored", "a chunk\nis stored", fields))
+        #expect(
+            lines.all
+                == ["INFO    chunk.stored a chunk\\nis stored bytes=12 name=\"a b\" empty=\"\" line=\"x\\ny\"\n"])
     }
 
-    @Test func metadataOfTheParentComesFirst() {
-        logger(.text(time: false)).with(["node": "n1"]).with(["lane": 2]).warning("late", ["ms": 3])
-        #expect(lines.all == ["WARNING late node=n1 lane=2 ms=3\n"])
+    @Test func eventsBringTheirNamesLevelsAndFields() {
+        let logger = logger(.text(time: false))
+        logger.tell(.backupFailed, "it failed", [.set: "mail", .error: "no room"])
+        logger.tell(.nodeSignalled, "too unimportant", [.signal: 15])
+        logger.noting(Note(.fileUnread, subject: "/a", "vanished"))
+        logger.noting(Note(.brokerBack, "the link is back"))
+        #expect(
+            lines.all == [
+                "WARNING backup.failed it failed set=mail error=\"no room\"\n",
+                "WARNING file.unread vanished subject=/a\n", "INFO    broker.back the link is back\n",
+            ])
     }
 
-    @Test func lessImportantLinesAreNotWrittenNorTheirMetadataMade() {
-        var made = 0
-        func metadata() -> Logger.Metadata {
-            made += 1
-            return [:]
-        }
-        let logger = logger(.text(time: false), level: .warning)
-        logger.info("no", metadata())
-        logger.error("yes", metadata())
-        #expect(lines.all == ["ERROR   yes\n"])
-        #expect(made == 1)
+    @Test func everyEventIsRecordedWhateverItsLevel() {
+        let recorded = Lines()
+        let logger = logger(.text(time: false), level: .error).recording { recorded.add($0.event) }
+        logger.tell(.nodeSignalled, "a", [.signal: 15])
+        logger.tell(.configurationRefused, "b")
+        #expect(recorded.all == ["node.signalled", "configuration.refused"])
+        #expect(lines.all == ["ERROR   configuration.refused b\n"])
     }
 
-    @Test func jsonLinesAreOneObjectWithTimeLevelAndMessage() throws {
-        logger(.json).error(
-            "it \"broke\"", ["level": "x", "bad": .string(String(decoding: [0xFF, 0x01], as: UTF8.self))])
+    @Test func linesForTheJournalBeginWithTheirPriority() {
+        let logger = logger(.text(time: false), level: .debug, showsPriority: true)
+        for level in Logger.Level.allCases { logger.log(.init(level, "e", "m")) }
+        #expect(lines.all.map { String($0.prefix(3)) } == ["<7>", "<6>", "<4>", "<3>"])
+    }
+
+    @Test func jsonLinesAreOneObjectWithTimeLevelEventAndMessage() throws {
+        let bad = JSONValue.string(String(decoding: [0xFF, 0x01], as: UTF8.self))
+        logger(.json).log(.init(.error, "e", "it \"broke\"", [.init("level", "x"), .init("bad", bad)]))
         let line = try #require(lines.all.first)
         #expect(line.hasPrefix("{\"time\":\"20"))
-        let rest = #""level":"error","message":"it \"broke\"","_level":"x","bad":"\#u{FFFD}\u0001"}"#
+        let rest = #""level":"error","event":"e","message":"it \"broke\"","_level":"x","bad":"\#u{FFFD}\u0001"}"#
         #expect(line.hasSuffix(rest + "\n"))
     }
 
@@ -57,14 +74,24 @@ import Testing
 
     @Test func theFormatFollowsWhereLinesGo() {
         var log = Configuration.Log()
-        let journal = ["JOURNAL_STREAM": "8:1"]
-        #expect(log.style(environment: [:], isTerminal: true) == .text(time: true))
-        #expect(log.style(environment: [:], isTerminal: false) == .json)
-        #expect(log.style(environment: journal, isTerminal: false) == .text(time: false))
+        #expect(log.style(isJournal: false, isTerminal: true) == .text(time: true))
+        #expect(log.style(isJournal: false, isTerminal: false) == .json)
+        #expect(log.style(isJournal: true, isTerminal: false) == .text(time: false))
         log.format = .text
-        #expect(log.style(environment: [:], isTerminal: false) == .text(time: true))
+        #expect(log.style(isJournal: false, isTerminal: false) == .text(time: true))
         log.format = .json
-        #expect(log.style(environment: journal, isTerminal: true) == .json)
+        #expect(log.style(isJournal: true, isTerminal: true) == .json)
+    }
+
+    /// A program that the service starts inherits the variable, and may write elsewhere.
+    @Test func theJournalIsKnownByItsFile() throws {
+        var status = stat()
+        try #require(fstat(STDERR_FILENO, &status) == 0)
+        let own = "\(status.st_dev):\(status.st_ino)"
+        #expect(StandardStream.error.isJournal(["JOURNAL_STREAM": own]))
+        #expect(!StandardStream.error.isJournal(["JOURNAL_STREAM": own + "1"]))
+        #expect(!StandardStream.error.isJournal(["JOURNAL_STREAM": "8"]))
+        #expect(!StandardStream.error.isJournal([:]))
     }
 
     @Test func jsonValuesKeepTheirOrderAndEscapeWhatHurts() {

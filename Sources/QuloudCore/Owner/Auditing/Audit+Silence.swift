@@ -8,12 +8,14 @@ extension Audit {
         take(roll)
         let waiting = unanswered
         unanswered = [:]
+        isPatient = true
         for (node, replicas) in waiting.sorted(by: { $0.key < $1.key }) {
             result.challenged -= replicas.count
             progress.update { $0.challenged -= replicas.count }
             if roll.present.contains(node) { silent.remove(node) }
             try await audit(replicas)
         }
+        isPatient = false
         for (node, replicas) in unanswered where answering.contains(node) {
             unanswered[node] = nil
             try await single(out: replicas, at: node)

@@ -9,6 +9,23 @@ extension Audit {
         case nothing
     }
 
+    /// Tells whoever watches how much there is to do, and what was done of it in an earlier run.
+    func foresee(on one: NodeID?) async throws(CatalogError) {
+        let runs = try await Self.runs(in: context.catalog)
+        var (total, done) = (0, 0)
+        for node in try await context.catalog.summary().byNode
+        where !silent.contains(node.node.id) && (one == nil || one == node.node.id) {
+            total += node.replicas.counting
+            guard let run = runs[node.node.id], !run.wasPaused else { continue }
+            done += Int(run.share * Double(node.replicas.counting))
+        }
+        progress.update { [total, done] in
+            $0.total = total
+            $0.challenged += done
+            $0.answered += done
+        }
+    }
+
     /// Nodes that keep so much that they prove it in windows.
     func largeNodes(_ one: NodeID?) async throws -> [KnownNode] {
         let summary = try await context.catalog.summary().byNode
@@ -33,12 +50,15 @@ extension Audit {
                 // Nothing of it is asked for one by one until this has come to an end, or should have.
                 try await context.catalog.note(
                     stockAt: node.id, after: nil, upTo: nil, placedBefore: now, provenAt: nil,
-                    next: now.advanced(by: context.settings.coverWithin / 10))
+                    next: now.advanced(by: stockWithin))
             }
             wanted.append(node)
         }
         _ = try await takeStock(at: wanted, windows: 1)
     }
+
+    /// What a node may take for everything that it keeps.
+    private var stockWithin: Duration { context.settings.coverWithin / 10 }
 
     /// - Parameter windows: how many at most; nodes are gone on with from there later.
     /// - Returns: nodes that need no other challenges now.
@@ -49,41 +69,64 @@ extension Audit {
             runs[node.id] = kept[node.id].flatMap { $0.wasPaused ? nil : $0 } ?? freshRun()
         }
         var (open, done) = (nodes.filter { runs[$0.id] != nil }, Set<NodeID>())
+        var first = runs.mapValues(\.share)
+        let start = context.time.uptime
         var number = 0
         while !open.isEmpty, number < windows {
             try Task.checkCancellation()
             number += 1
-            let (asked, now) = (runs, context.clock.now)
-            let answers = try await withThrowingTaskGroup(of: (KnownNode, Answer).self) { group in
-                for node in open {
-                    guard let run = asked[node.id] else { continue }
-                    group.addTask { (node, try await self.ask(node.id, run.isBegun ? .goOn : .begin, run)) }
-                }
-                var answers: [(KnownNode, Answer)] = []
-                for try await answer in group { answers.append(answer) }
-                return answers
-            }
+            let now = context.clock.now
+            let answers = try await nextWindows(of: open, runs)
             open = []
-            for (node, answer) in answers {
-                guard let run = runs[node.id] else { continue }
+            for (node, answer, took) in answers {
+                guard var run = runs[node.id] else { continue }
+                if case .content(let content) = answer, StockPace.isIdle(content, after: took) { run.noteIdle() }
                 switch try await take(answer, of: node, run, askedAt: now) {
                 case .goesOn(let next):
                     runs[node.id] = next
+                    first[node.id] = min(first[node.id] ?? 0, next.share)
                     open.append(node)
                 case .isDone: done.insert(node.id)
                 case .isImpossible: break
                 }
             }
+            // Nobody waits for days on end: the schedule goes on with these.
+            let elapsed = context.time.uptime - start
+            for (node, share) in open.map({ ($0.id, runs[$0.id]?.share ?? 0) })
+            where StockPace.isHopeless(from: first[node] ?? 0, to: share, in: elapsed, within: stockWithin) {
+                result.slow[node] = share
+                done.insert(node)
+            }
+            open.removeAll { done.contains($0.id) }
         }
         return done.union(open.map(\.id))
+    }
+
+    /// Asks all at once. With each answer, how long it took.
+    private func nextWindows(
+        of nodes: [KnownNode], _ runs: [NodeID: StockRun]
+    ) async throws -> [(KnownNode, Answer, Duration)] {
+        try await withThrowingTaskGroup(of: (KnownNode, Answer, Duration).self) { group in
+            for node in nodes {
+                guard let run = runs[node.id] else { continue }
+                group.addTask { [time = context.time] in
+                    let start = time.uptime
+                    let answer = try await self.ask(node.id, run.isBegun ? .goOn : .begin, run)
+                    return (node, answer, time.uptime - start)
+                }
+            }
+            var answers: [(KnownNode, Answer, Duration)] = []
+            for try await answer in group { answers.append(answer) }
+            return answers
+        }
     }
 
     static func runs(in catalog: any StockCatalog) async throws(CatalogError) -> [NodeID: StockRun] {
         try await catalog.stockRuns().compactMapValues { try? StockRun(encoded: $0) }
     }
 
-    private func freshRun(behind start: ChunkID? = nil) -> StockRun {
-        StockRun(seed: context.entropy.bytes32(), began: context.clock.now, behind: start)
+    private func freshRun(behind start: ChunkID? = nil, after run: StockRun? = nil) -> StockRun {
+        StockRun(seed: context.entropy.bytes32(), began: context.clock.now, behind: start, idle: run?.idle ?? 0)
     }
 
     private enum Step {
@@ -98,7 +141,8 @@ extension Audit {
         }
         answering.insert(node.id)
         try await rolls.note(answered: [node.id], challenge: true)
-        guard case .window(let window) = content else { return try await keep(freshRun(), of: node.id) }
+        guard run.idle <= StockPace.idleMax else { return try await askForLists(run, at: node) }
+        guard case .window(let window) = content else { return try await keep(freshRun(after: run), of: node.id) }
         // One that leads nowhere would go on for ever.
         guard window.isEnd || run.isBefore(window.last) else { return try await askForLists(run, at: node) }
         let part = try await expected(of: node.id, window, run, askedAt: askedAt)
@@ -112,7 +156,7 @@ extension Audit {
             guard try await close(run, at: node) else { return try await askForLists(run, at: node) }
             try await audit(windowOf: node.id, behind: run.position, upTo: window.isEnd ? nil : end)
             try await releaseStrays(at: node.id, behind: run.position, upTo: window.isEnd ? nil : end)
-            return window.isEnd ? .isDone : try await keep(freshRun(behind: end), of: node.id)
+            return window.isEnd ? .isDone : try await keep(freshRun(behind: end, after: run), of: node.id)
         }
         if !window.troubles.isEmpty { try await audit(window.troubles.map(\.chunk), at: node.id) }
         var next = run
@@ -128,7 +172,7 @@ extension Audit {
             return try await keep(next, of: node.id)
         }
         guard try await close(next, at: node) else { return try await askForLists(run, at: node) }
-        return window.isEnd ? .isDone : try await keep(freshRun(behind: end), of: node.id)
+        return window.isEnd ? .isDone : try await keep(freshRun(behind: end, after: run), of: node.id)
     }
 
     /// What a node cannot or will not prove by sums is challenged chunk by chunk: nothing escapes that way.
@@ -212,22 +256,32 @@ extension Audit {
 
     /// What the node keeps and no book tells of it may go.
     private func releaseStrays(at node: NodeID, behind start: ChunkID?, upTo end: ChunkID?) async throws {
-        var position = start
+        var (position, strangers) = (start, 0)
         while case .content(.names(let names, let isAll)) = try await ask(node, .names, freshRun(behind: position)) {
             let here = names.filter { name in end.map { name <= $0 } ?? true }
             let replicas = try await context.catalog.replicas(of: here)
             let released = try await context.catalog.stock(
                 at: node, after: position, before: Timestamp(milliseconds: .min), limit: Self.pageOfStock)
             let known = Set(released.map(\.chunk)).union(replicas.filter { $0.value.contains { $0.node == node } }.keys)
-            let strays = here.filter { !known.contains($0) }
+            let unknown = here.filter { !known.contains($0) }
+            let strays = try await settled(unknown)
             if !strays.isEmpty, strays.count <= Limits.batchMax {
                 try await ReleaseChunks(context).release(strays, at: node)
             }
-            guard !isAll, here.count == names.count, let last = names.last, position.map({ last > $0 }) ?? true else {
-                return
-            }
-            position = last
+            strangers += strays.count
+            guard here.count == names.count,
+                StockPace.leadOn(names, isAll: isAll, behind: position, strangers: strangers)
+            else { return }
+            position = names.last
         }
+    }
+
+    /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.
+    private func settled(_ strays: [ChunkID]) async throws(CatalogError) -> [ChunkID] {
+        let longAgo = context.time.now.advanced(by: .seconds(-86_400))
+        let isQuiet = try await context.catalog.mailboxes().first.map { $0.createdAt < longAgo } ?? true
+        let wanted = try await context.catalog.chunks(strays)
+        return strays.filter { wanted[$0].map { isQuiet && $0.createdAt < longAgo } ?? true }
     }
 
     private func ask(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> Answer {

@@ -21,6 +21,8 @@ package actor Audit {
     var silent: Set<NodeID> = []
     /// Of nodes that are there and let a challenge go by: asked once more at the end.
     var unanswered: [NodeID: [Replica]] = [:]
+    /// Whether those that are asked now get all the time that a node may read.
+    var isPatient = false
     /// Nodes that answered a challenge in this run.
     var answering: Set<NodeID> = []
     /// How nodes did in this round.
@@ -51,6 +53,7 @@ package actor Audit {
         for node in try await context.catalog.nodes() { nodes[node.id] = node }
         switch scope {
         case .all(let node):
+            if wanted == nil { try await foresee(on: node) }
             let done = wanted == nil ? try await takeStock(at: try await largeNodes(node)) : []
             var position: (chunk: ChunkID, node: NodeID)?
             while true {
@@ -175,12 +178,12 @@ package actor Audit {
 
     /// Asks all nodes at once. Returns what is to be asked for in smaller parts.
     private func ask(_ challenges: [Challenge], _ replicas: [ReplicaID: Replica]) async throws -> [Challenge] {
-        let time = context.time
+        let (time, isPatient) = (context.time, isPatient)
         return try await withThrowingTaskGroup(of: (Challenge, Challenge.Answered, took: Duration).self) { group in
             for challenge in challenges {
                 group.addTask {
                     let asked = time.uptime
-                    return (challenge, try await challenge.ask(), time.uptime - asked)
+                    return (challenge, try await challenge.ask(isPatient: isPatient), time.uptime - asked)
                 }
             }
             var smaller: [Challenge] = []

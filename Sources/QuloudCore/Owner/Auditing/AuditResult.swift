@@ -22,6 +22,8 @@ package struct AuditResult: Sendable, Equatable {
     /// By what their nodes said or proved; see `silent` for those of nodes that say nothing.
     package var lost: [Finding] = []
     package var silent: [NodeID: SilentNode] = [:]
+    /// How far nodes came that take days for all that they keep: they go on without anybody waiting for them.
+    package var slow: [NodeID: Double] = [:]
     /// Surplus of nodes that had been given up and came back: they may let it go.
     package var released = 0
     /// Reference copies made again from the owner's files, and fetched from a holder.

@@ -14,10 +14,12 @@ package enum AuditSchedule {
     }
     private static let firstWithin: Duration = .seconds(600)
 
-    /// The chance that a random sample of `count` replicas of a node hits one of the lost ones: 1 − (1 − f)^s.
-    package static func detection(sample count: Int, lostFraction: Double) -> Double {
+    /// The chance that a random sample of `count` replicas hits one that a holder lost which keeps its part of them: 1 − (1 − f/h)^s. They are drawn
+    /// from all that any holder keeps.
+    package static func detection(sample count: Int, lostFraction: Double, holders: Int) -> Double {
+        let fraction = lostFraction / Double(max(holders, 1))
         var missed = 1.0
-        for _ in 0..<max(0, count) { missed *= 1 - lostFraction }
+        for _ in 0..<max(0, count) { missed *= 1 - fraction }
         return 1 - missed
     }
 }

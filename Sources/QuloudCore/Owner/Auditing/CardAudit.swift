@@ -42,22 +42,23 @@ package struct CardAudit: Sendable {
         var waiting = Dictionary(grouping: copies, by: \.chunk.epoch).values.flatMap(Self.batches)
         while let batch = waiting.popLast() {
             try Task.checkCancellation()
-            guard let (response, seed) = try await answer(of: node, to: batch), let sums = response.sums else {
+            let question = Self.question(to: node, for: batch, seed: context.entropy.bytes32())
+            guard let answer = try await question.ask(by: context), let sums = answer.sums else {
                 outcome.open += batch.count + waiting.reduce(0) { $0 + $1.count }
                 break
             }
-            let answered = zip(batch, response.answers)
-            let proved = answered.filter { if case .proof = $0.1 { true } else { false } }.map(\.0)
-            let isRight = card.factors(of: batch[0].chunk).hold(sums, of: proved.map(\.part), seed: seed, node: node)
+            let proved = batch.filter { answer.isProof(of: $0.part.id) }
+            let isRight = card.factors(of: batch[0].chunk).hold(
+                sums, of: proved.map(\.part), seed: question.seed, node: node)
             guard isRight || batch.count == 1 else {
                 let middle = batch.count / 2
                 waiting += [Array(batch[..<middle]), Array(batch[middle...])]
                 continue
             }
-            for (copy, answer) in answered {
-                switch answer {
+            for copy in batch {
+                switch answer.given[copy.part.id] {
                 case .proof where isRight: outcome.proved += 1
-                case .busy: outcome.open += 1
+                case nil, .busy: outcome.open += 1
                 case .proof, .unknown, .damaged, .missing: outcome.lost.append(copy.part.id)
                 }
             }
@@ -77,29 +78,10 @@ package struct CardAudit: Sendable {
         return batches
     }
 
-    /// nil when the node does not answer.
-    private func answer(of node: NodeID, to copies: [Copy]) async throws -> (ProofResponse, seed: Bytes32)? {
-        let (context, sent, seed) = (context, Captured(), context.entropy.bytes32())
-        let keys = Dictionary(copies.map { ($0.part.id, $0.key) }, uniquingKeysWith: { $1 })
-        let bytes = copies.reduce(0) { $0 + $1.part.sealedSize }
-        do throws(FabricError) {
-            let response = try await context.fabric.ask(
-                node, .prove, timeout: .seconds(20) + .milliseconds(bytes / 4000)
-            ) { address in
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                return sent.keep {
-                    ProofRequest(context: head, seed: seed, chunks: copies.map(\.part.id), wantsSums: true)
-                        .tagged { keys[$0, default: []] }
-                }
-            } accept: {
-                try? ProofResponse.verified(
-                    Array($0), from: node, request: sent.hash, count: copies.count, withSums: true)
-            }
-            return (response, seed)
-        } catch {
-            guard !error.isOfBroker else { throw error }
-            return nil
-        }
+    private static func question(to node: NodeID, for copies: [Copy], seed: Bytes32) -> ProofQuestion {
+        ProofQuestion(
+            node: node, seed: seed, chunks: copies.map(\.part.id),
+            keys: Dictionary(copies.map { ($0.part.id, $0.key) }, uniquingKeysWith: { $1 }), wantsSums: true,
+            patience: ProofQuestion.longPatience)
     }
 }

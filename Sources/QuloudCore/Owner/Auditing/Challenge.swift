@@ -61,11 +61,6 @@ struct Challenge: Sendable {
         digests[chunk] = StorageProof.digest(seed: seed, chunk: chunk, sealed: sealed)
     }
 
-    /// Long enough for a slow disk to read it all.
-    private var patience: Duration {
-        .seconds(10) + .milliseconds(chunks.reduce(0) { $0 + $1.sizeToRead } / 4000)
-    }
-
     enum Answered: Sendable {
         case answers([ChunkID: ProofAnswer], expires: Timestamp)
         /// Sums that are not those of the chunks, several or one.
@@ -73,40 +68,21 @@ struct Challenge: Sendable {
         case silent
     }
 
-    func ask() async throws -> Answered {
-        let ids = chunks.map(\.id)
-        let (context, node, seed, keys, wantsSums) = (context, node, seed, keys, proofs != nil)
-        let sent = Captured()
-        let expires = Latest(Timestamp(milliseconds: 0))
-        do {
-            let response = try await context.fabric.ask(node.id, .prove, timeout: patience) { address in
-                let head = RequestContext.fresh(
-                    for: node.id, returnAddress: address, time: context.clock, entropy: context.entropy)
-                expires.set(head.expires)
-                return sent.keep {
-                    ProofRequest(context: head, seed: seed, chunks: ids, wantsSums: wantsSums).tagged {
-                        keys[$0, default: []]
-                    }
-                }
-            } accept: {
-                try? ProofResponse.verified(
-                    Array($0), from: node.id, request: sent.hash, count: ids.count, withSums: wantsSums)
-            }
-            let answers = Dictionary(zip(ids, response.answers), uniquingKeysWith: { first, _ in first })
-            guard holds(response, answers) else { return .wrongSums(answers, expires: expires.value) }
-            return .answers(answers, expires: expires.value)
-        } catch {
-            try Task.checkCancellation()
-            // Our own broker is away: that says nothing about the node.
-            guard !error.isOfBroker else { throw error }
-            return .silent
-        }
+    /// - Parameter isPatient: waits as long as a node may read.
+    func ask(isPatient: Bool = false) async throws -> Answered {
+        let bytes = chunks.reduce(0) { $0 + $1.sizeToRead }
+        let question = ProofQuestion(
+            node: node.id, seed: seed, chunks: chunks.map(\.id), keys: keys, wantsSums: proofs != nil,
+            patience: isPatient ? ProofQuestion.longPatience : ProofQuestion.patience(forReading: bytes))
+        guard let answer = try await question.ask(by: context) else { return .silent }
+        return holds(answer)
+            ? .answers(answer.given, expires: answer.expires) : .wrongSums(answer.given, expires: answer.expires)
     }
 
     /// Whether sums, if there are any, are those of the chunks that the node says it has.
-    private func holds(_ response: ProofResponse, _ answers: [ChunkID: ProofAnswer]) -> Bool {
-        guard let proofs, let sums = response.sums else { return true }
-        let proved = chunks.filter { if case .proof = answers[$0.id] { true } else { false } }
+    private func holds(_ answer: ProofQuestion.Answer) -> Bool {
+        guard let proofs, let sums = answer.sums else { return true }
+        let proved = chunks.filter { answer.isProof(of: $0.id) }
         return proofs.factors.hold(sums, of: proved.map(proofs.part), seed: seed, node: node.id)
     }
 

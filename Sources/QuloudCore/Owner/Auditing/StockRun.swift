@@ -13,6 +13,8 @@ struct StockRun: Sendable, Equatable {
     private(set) var bytes: Int64 = 0
     /// Chunks that the node left out of its sums.
     private(set) var skipped: [ChunkID] = []
+    /// Windows that only made it longer.
+    private(set) var idle = 0
     /// Until then the node is asked for lists: this cannot be done with it.
     private(set) var pausedUntil = Timestamp(milliseconds: 0)
     private static let pause: Duration = .seconds(86_400)
@@ -28,9 +30,19 @@ struct StockRun: Sendable, Equatable {
 
     var isBegun: Bool { chunks > 0 || position != start }
 
-    init(seed: Bytes32, began: Timestamp, behind start: ChunkID? = nil) {
-        (self.seed, self.began, self.start, position) = (seed, began, start, start)
+    /// - Parameter idle: of the runs that this one goes on from.
+    init(seed: Bytes32, began: Timestamp, behind start: ChunkID? = nil, idle: Int = 0) {
+        (self.seed, self.began, self.start, position, self.idle) = (seed, began, start, start, idle)
     }
+
+    /// How much of everything is behind it, 0 to 1: ids are spread evenly.
+    var share: Double { Self.share(position) }
+    var firstShare: Double { Self.share(start) }
+    private static func share(_ place: ChunkID?) -> Double {
+        place?.value.withUnsafeBytes { Double(UInt64(bigEndian: $0.loadUnaligned(as: UInt64.self))) * 0x1p-64 } ?? 0
+    }
+
+    mutating func noteIdle() { idle += 1 }
 
     /// Whether something comes after what was gone through.
     func isBefore(_ place: ChunkID?) -> Bool {
@@ -60,6 +72,7 @@ struct StockRun: Sendable, Equatable {
         writer.put(masks)
         writer.put(UInt64(clamping: chunks))
         writer.put(bytes)
+        writer.put(UInt8(clamping: idle))
         writer.put(pausedUntil)
         writer.put(UInt32(clamping: skipped.count))
         for chunk in skipped { writer.put(chunk) }
@@ -72,7 +85,8 @@ struct StockRun: Sendable, Equatable {
         let places = (try reader.id(ChunkID.self), try reader.id(ChunkID.self))
         (start, position) = (places.0.value.isZero ? nil : places.0, places.1.value.isZero ? nil : places.1)
         (masks, chunks) = (try reader.integer(), Int(clamping: try reader.integer(UInt64.self)))
-        (bytes, pausedUntil) = (try reader.integer(), try reader.timestamp())
+        (bytes, idle) = (try reader.integer(), Int(try reader.integer(UInt8.self)))
+        pausedUntil = try reader.timestamp()
         for _ in 0..<(try reader.integer(UInt32.self)) { skipped.append(try reader.id()) }
         try reader.finish()
     }

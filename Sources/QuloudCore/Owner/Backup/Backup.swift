@@ -41,6 +41,8 @@ package struct BackupTask: Sendable {
     package var own: [SystemPath] = []
     /// Reads every file, whatever the cache says.
     package var forcesReading = false
+    /// SQLite databases are taken from a copy of one moment, where this owner can make one.
+    package var copiesDatabases = true
     /// Looks ahead of what is read, so that progress knows a total.
     package var countsAhead = false
 
@@ -70,7 +72,7 @@ package struct Backup: Sendable {
         let manifest = ManifestWriter(stage: stage, catalog: context.catalog)
         let exceptions = TreeWalk.Exceptions(
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
-            forcesReading: task.forcesReading)
+            forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases)
         let walk = TreeWalk(
             context, tree: tree, stage: stage, manifest: manifest,
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
@@ -82,12 +84,12 @@ package struct Backup: Sendable {
         // Chunks that are known already are to be on as many nodes as those of this run.
         try await context.catalog.setQuorum(to: context.settings.usualQuorum ?? context.settings.quorum)
         let previous = try await context.catalog.snapshots()
-        let createdAt = context.time.now
+        let createdAt = try await context.retentionTime()
         let id = SnapshotID(context.entropy.bytes32())
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let made = try await beside(history, run) {
             try await count.during(task.countsAhead) { try await walk.run(roots: survey.roots, named: survey.named) }
-            let root = try await manifest.finish()
+            let root = try await manifest.finish(naming: await walk.databases)
             warnOfEmptiness(survey.roots.map(\.path), previous, progress)
             let counts = progress.value
             let snapshot = Snapshot(
@@ -95,7 +97,8 @@ package struct Backup: Sendable {
                 base: [], roots: survey.roots.map(\.path), manifest: root,
                 files: counts.files, directories: counts.directories, bytes: counts.bytes, problems: counts.problems,
                 notes: task.notes)
-            return try await writer.draft(.add(snapshot), through: stage)
+            let pointers = pointers(of: task, to: root, await manifest.digest, await walk.newVersions)
+            return try await writer.draft(.add(snapshot, moving: pointers), through: stage)
         }
         progress.finish()
         for note in made.placement.notes { observer(.note(note)) }
@@ -118,6 +121,18 @@ package struct Backup: Sendable {
             snapshot: snapshot, progress: progress.value, placement: made.placement, headCopies: copies,
             chunksBelowQuorum: below, isProtected: below == 0 && !hasEnded && copies >= context.settings.copies,
             idleExcludes: await walk.idleExcludes)
+    }
+
+    /// Names that lead to something new from now on.
+    private func pointers(
+        of task: BackupTask, to manifest: ChunkRef, _ digest: Bytes32, _ databases: [SavedDatabase]
+    ) -> [Pointer] {
+        guard !task.notes.set.isEmpty else { return [] }
+        return [Pointer(name: task.notes.set, content: manifest.id.value, digest: digest)]
+            + databases.map {
+                Pointer(
+                    name: PathText.text(SystemPath().appending($0.path)), content: manifest.id.value, digest: $0.digest)
+            }
     }
 
     /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
@@ -160,7 +175,7 @@ package struct Backup: Sendable {
         observer(
             .note(
                 Note(
-                    .warning,
+                    .backupDoubtful,
                     "no file was found where the last backup found \(last.files): is the disk mounted? Earlier snapshots "
                         + "have them")))
     }
@@ -173,7 +188,8 @@ package struct Backup: Sendable {
             throw error
         } catch {
             try Task.checkCancellation()
-            observer(.note(Note(.warning, "what earlier runs left on too few nodes is not complete yet: \(error)")))
+            observer(
+                .note(Note(.placingBehind, "what earlier runs left on too few nodes is not complete yet: \(error)")))
         }
     }
 

@@ -21,7 +21,7 @@ actor BundleBuilder {
         }
         let segment = PendingSegment(
             fileOffset: 0, length: content.count, slot: slot, chunkOffset: bytes.count,
-            digest: SHA256.hash(content))
+            digest: SHA256.tree(content))
         bytes += content
         source.append(SourcePart(path: path, offset: 0, length: content.count))
         if content.withUnsafeBytes({ rule.ends(size: bytes.count, with: $0) }) { try await close() }

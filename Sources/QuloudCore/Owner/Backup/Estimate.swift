@@ -42,7 +42,7 @@ package struct Estimate: Sendable {
                 result.changedFiles += 1
                 result.changedBytes += entry.stamp.size
                 let path = PathText.text(TreeWalk.join(folder, entry.name))
-                observer(.note(Note(.info, subject: path, cached == nil ? "new" : "changed")))
+                observer(.note(Note(.fileListed, subject: path, cached == nil ? "new" : "changed")))
             }
         }
         return result

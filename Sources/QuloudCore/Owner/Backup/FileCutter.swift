@@ -25,12 +25,20 @@ struct FileCutter {
     ///   - bytes: those of `rest`, then what follows them.
     ///   - offset: where in the file that lies which follows.
     mutating func take(_ bytes: [UInt8], at offset: Int64) {
-        let count = bytes.count - rest.count
+        take(bytes, of: [offset..<offset + Int64(bytes.count - rest.count)])
+    }
+
+    /// - Parameters:
+    ///   - bytes: those of `rest`, then those of all ranges.
+    ///   - ranges: of the file, ascending.
+    mutating func take(_ bytes: [UInt8], of ranges: [Range<Int64>]) {
         rest = bytes[...]
-        if let last = pieces.last, last.offset + Int64(last.length) == offset {
-            pieces[pieces.count - 1].length += count
-        } else {
-            pieces.append((offset, count))
+        for range in ranges {
+            if let last = pieces.last, last.offset + Int64(last.length) == range.lowerBound {
+                pieces[pieces.count - 1].length += range.count
+            } else {
+                pieces.append((range.lowerBound, range.count))
+            }
         }
     }
 

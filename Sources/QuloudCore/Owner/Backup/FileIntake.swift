@@ -9,6 +9,7 @@ struct TakenFile: Sendable {
     let stamp: FileStamp?
     /// About the attributes.
     var note: String?
+    var database: DatabaseTraces?
 
     /// Its stamp tells the next run whether it has changed: not where the file system makes sizes up.
     var hasTrueSize: Bool { stamp?.size == size }
@@ -17,12 +18,14 @@ struct TakenFile: Sendable {
 /// Reads files for a backup, so that content and attributes are those of one moment, or the change is told.
 struct FileIntake: Sendable {
     /// Bytes read of a large file at a time: what the cutter leaves over is copied once for each.
-    private static let readSize = 2 << 20
+    static let readSize = 2 << 20
 
     let tree: any SourceTree
     let stage: SealingStage
     let bundle: BundleBuilder
     let cutter: Cutter
+    /// Files up to this many bytes are bundled.
+    let bundledMax: Int
     let progress: ProgressMeter<BackupProgress>
 
     /// - Parameter content: read ahead, with the stamp of the entry before and after.
@@ -90,14 +93,14 @@ struct FileIntake: Sendable {
         return content
     }
 
-    private func submit(_ cut: FileCutter.Cut, into runs: inout [PendingSegment]) async throws {
+    func submit(_ cut: FileCutter.Cut, into runs: inout [PendingSegment]) async throws {
         let slot = try await stage.submit(cut.plaintext, source: cut.source, purpose: .data)
         var offset = 0
         for run in cut.runs {
             let start = cut.plaintext.startIndex + offset
             let digest =
                 cut.runs.count == 1
-                ? nil : cut.plaintext[start..<start + run.length].withUnsafeBytes { SHA256.hash($0) }
+                ? nil : cut.plaintext[start..<start + run.length].withUnsafeBytes { SHA256.tree($0) }
             runs.append(
                 PendingSegment(
                     fileOffset: run.offset, length: run.length, slot: slot, chunkOffset: offset,
@@ -106,7 +109,7 @@ struct FileIntake: Sendable {
         }
     }
 
-    private func count(_ bytes: Int) {
+    func count(_ bytes: Int) {
         progress.update {
             $0.bytes += Int64(bytes)
             $0.readBytes += Int64(bytes)

@@ -31,10 +31,13 @@ actor ManifestWriter {
         let directory: SystemPath
         let name: [UInt8]
         let stamp: FileStamp
+        var database: DatabaseTraces?
     }
 
     private let stage: SealingStage
     private let catalog: any ChunkCatalog & FileCache
+    /// What others are given who read it.
+    private let grant: ReadGrant?
     private let cutter: Cutter
     private static let listsMax = 32
     private var pending: [Item] = []
@@ -44,7 +47,7 @@ actor ManifestWriter {
     /// The path of each of them, but of those that go on with a file.
     private var paths: [TreePath?] = []
     /// The chunks that they lead to, each with the end of its record.
-    private var chunks: [(end: Int, id: ChunkID)] = []
+    private var chunks: [(end: Int, chunk: ChunkHandle)] = []
     /// Of chunks that this run cut into pieces, until they are written.
     private var cutNow: [ChunkID: PieceList] = [:]
     private var parts: [[ChunkSlot]] = []
@@ -52,10 +55,13 @@ actor ManifestWriter {
     private var lists: [(part: ChunkSlot, paths: [UInt8])] = []
     private var changes: [SystemPath: (changed: [CachedFile], removed: [[UInt8]])] = [:]
     private var changeCount = 0
+    /// SHA-256 of the root chunk's plaintext, once it is finished.
+    private(set) var digest = Bytes32()
 
-    init(stage: SealingStage, catalog: any ChunkCatalog & FileCache) {
+    init(stage: SealingStage, catalog: any ChunkCatalog & FileCache, grant: ReadGrant? = nil) {
         self.stage = stage
         self.catalog = catalog
+        self.grant = grant
         cutter = Cutter(.content, gear: GearTable(key: stage.vault.chunking))
     }
 
@@ -78,7 +84,8 @@ actor ManifestWriter {
     }
 
     /// Writes what is left and returns the reference of the root chunk.
-    func finish() async throws -> ChunkRef {
+    /// - Parameter databases: those among the entries, in their order.
+    func finish(naming databases: [SavedDatabase]) async throws -> ChunkRef {
         try await write(pending.count)
         try await cut(isEnd: true)
         try await applyChanges()
@@ -88,8 +95,9 @@ actor ManifestWriter {
             refs.append([])
             for chunk in part { refs[refs.count - 1].append(try await chunk.value().ref) }
         }
-        let root = ManifestRoot(parts: refs).encoded
+        let root = ManifestRoot.naming(databases, parts: refs).encoded
         guard root.count <= SealedChunk.plainSizeMax else { throw ManifestError.tooLarge }
+        digest = SHA256.hash(root)
         return try await stage.submit(root[...], source: [], purpose: .metadata).value().ref
     }
 
@@ -145,12 +153,14 @@ actor ManifestWriter {
     private func write(_ record: ManifestRecord) {
         record.write(to: &stream)
         ends.append(stream.bytes.count)
-        for segment in record.segments { chunks.append((stream.bytes.count, segment.chunk.id)) }
+        for segment in record.segments { chunks.append((stream.bytes.count, segment.chunk.handle)) }
         paths.append(record.path)
     }
 
     private func remember(_ target: CacheTarget, _ segments: [Segment]) {
-        let file = CachedFile(name: target.name, stamp: target.stamp, content: FileContent.encode(segments))
+        var file = CachedFile(name: target.name, stamp: target.stamp, content: FileContent.encode(segments))
+        file.database = target.database?.digest
+        file.pages = target.database?.pages.encoded ?? []
         changes[target.directory, default: ([], [])].changed.append(file)
         changeCount += 1
     }
@@ -194,7 +204,7 @@ actor ManifestWriter {
             }
         }
         ends = rest.map { $0 - start }
-        chunks = chunks.map { ($0.end - start, $0.id) }
+        chunks = chunks.map { ($0.end - start, $0.chunk) }
         paths.removeFirst(paths.count - ends.count)
         if lists.count >= Self.listsMax { try await keepLists() }
         stream.put(raw: bytes[start...])
@@ -202,7 +212,8 @@ actor ManifestWriter {
 
     /// Where the chunks lie that the records up to there lead to, as far as they lie in pieces.
     private func pieceLists(upTo end: Int) async throws -> [UInt8] {
-        let named = Set(chunks.prefix { $0.end <= end }.map(\.id))
+        let led = Set(chunks.prefix { $0.end <= end }.map(\.chunk))
+        let named = Set(led.map(\.id))
         chunks.removeFirst(chunks.prefix { $0.end <= end }.count)
         var lists = cutNow.filter { named.contains($0.key) }
         let earlier = named.filter { lists[$0] == nil }
@@ -213,11 +224,14 @@ actor ManifestWriter {
             }
         }
         if !cutNow.isEmpty {
-            let waiting = Set(chunks.map(\.id))
+            let waiting = Set(chunks.map(\.chunk.id))
             cutNow = cutNow.filter { waiting.contains($0.key) || !named.contains($0.key) }
         }
         var writer = WireWriter()
         for list in lists.values.sorted(by: { $0.chunk < $1.chunk }) { list.write(to: &writer) }
+        if let grant {
+            ReadKeyList.write(try await grant.keys(of: led, in: Array(lists.values)), to: &writer)
+        }
         return writer.bytes
     }
 

@@ -9,7 +9,7 @@ package struct RootUnreadable: Error, Sendable {
     }
 
     var note: Note {
-        Note(.warning, subject: PathText.text(path.isEmpty ? [UInt8(ascii: "/")] : path), error.description)
+        Note(.fileUnread, subject: PathText.text(path.isEmpty ? [UInt8(ascii: "/")] : path), error.description)
     }
 }
 

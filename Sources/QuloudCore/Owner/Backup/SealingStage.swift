@@ -69,7 +69,7 @@ package final class SealingStage: Sendable {
     }
 
     private func process(_ job: Job, with sealer: ChunkSealer) async throws {
-        let digest = job.plaintext.withUnsafeBytes { SHA256.hash($0) }
+        let digest = job.plaintext.withUnsafeBytes { SHA256.tree($0) }
         let fingerprint = job.vault.fingerprint(of: digest)
         let first = sealing.withLock { sealing -> ChunkSlot? in
             if let slot = sealing[fingerprint] { return slot }

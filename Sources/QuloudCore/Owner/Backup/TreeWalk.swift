@@ -17,6 +17,8 @@ actor TreeWalk {
         var own: Set<FileIdentity> = []
         /// Files are read whatever is remembered of them.
         var forcesReading = false
+        /// Databases are taken from a copy of one moment.
+        var copiesDatabases = true
 
         /// A file of size 0 may be one whose content the file system makes up: its stamp promises nothing.
         func isUnchanged(_ entry: SourceEntry, _ cached: CachedFile?) -> Bool {
@@ -25,20 +27,26 @@ actor TreeWalk {
         }
     }
 
-    private let context: OwnerContext
+    let context: OwnerContext
     private let tree: any SourceTree
-    private let manifest: ManifestWriter
-    private let progress: ProgressMeter<BackupProgress>
+    let manifest: ManifestWriter
+    let progress: ProgressMeter<BackupProgress>
     private let note: @Sendable (Note) -> Void
-    private let exceptions: Exceptions
+    let exceptions: Exceptions
     private let bundle: BundleBuilder
-    private let intake: FileIntake
+    let intake: FileIntake
     /// What is remembered of a file counts if it was sealed in one of these: the epochs of the vault.
-    private let epochs: Set<EpochID>
-    private var items: [Item] = []
+    let epochs: Set<EpochID>
+    var items: [Item] = []
     /// Chunks that the catalog has been seen to have on holders.
-    private var stored: Set<ChunkID> = []
-    private var links = LinkTable()
+    var stored: Set<ChunkID> = []
+    var links = LinkTable()
+    /// Those that are in the snapshot as they were at one moment, in order.
+    var databases: [SavedDatabase] = []
+    /// Those of them that are not what the last backup had.
+    var newVersions: [SavedDatabase] = []
+    /// What was named was looked at just before.
+    private let beganAt: Timestamp
     /// Directories above what was named that have been recorded.
     private var announced: Set<TreePath> = []
     /// All paths that were named, also those in other ones.
@@ -51,6 +59,7 @@ actor TreeWalk {
         epochs: Set<EpochID>, exceptions: Exceptions, progress: ProgressMeter<BackupProgress>,
         note: @escaping @Sendable (Note) -> Void
     ) {
+        beganAt = context.time.now
         self.epochs = epochs
         self.context = context
         self.tree = tree
@@ -64,7 +73,8 @@ actor TreeWalk {
             rule: BundleRule(key: stage.vault.chunking, sizes: sizes), stage: stage)
         intake = FileIntake(
             tree: tree, stage: stage, bundle: bundle,
-            cutter: Cutter(context.settings.cutting, gear: gear, sizes: sizes), progress: progress)
+            cutter: Cutter(context.settings.cutting, gear: gear, sizes: sizes), bundledMax: sizes.bundled,
+            progress: progress)
     }
 
     /// Backs up the roots.
@@ -89,7 +99,7 @@ actor TreeWalk {
         let path = Self.system(root.path)
         let parent = Folder(
             path: root.path.parent, system: Self.parent(of: path), root: outer, device: root.entry.stamp.device)
-        try await visit([root.entry], in: parent, listed: nil)
+        try await visit([root.entry], in: parent, listed: nil, seenAt: beganAt)
     }
 
     /// Directories above a root are recorded, so that a restore can make them.
@@ -129,7 +139,7 @@ actor TreeWalk {
         progress.update { $0.directories += 1 }
         let isNamed = named.contains(system)
         if context.settings.oneFileSystem, entry.stamp.device != folder.device, !isNamed {
-            note(Note(.info, subject: Self.text(system), "on another file system, left out"))
+            note(Note(.fileLeftOut, subject: Self.text(system), "on another file system, left out"))
             return try await visitNamed(in: path, of: folder.root)
         }
         let device = isNamed ? entry.stamp.device : folder.device
@@ -166,27 +176,27 @@ actor TreeWalk {
         let names = listed.filter { name in
             guard !RestoreLeftover.isOne(name.bytes) else {
                 let path = Self.text(Self.join(folder.system, name.bytes))
-                note(Note(.info, subject: path, "left by an interrupted restore, left out"))
+                note(Note(.fileLeftOut, subject: path, "left by an interrupted restore, left out"))
                 return false
             }
             guard !exceptions.rules.isEmpty else { return true }
             return isKept(Self.join(folder.system, name.bytes), in: folder, isDirectory: name.isDirectory)
         }
-        guard !names.isEmpty else { return try await visit([], in: folder, listed: []) }
+        let seenAt = context.time.now
+        guard !names.isEmpty else { return try await visit([], in: folder, listed: [], seenAt: seenAt) }
         let looked: [Result<SourceEntry, TreeError>]
-        do { looked = try await tree.entries(names.map(\.bytes), in: folder.system) } catch {
+        do { looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system) } catch {
             return report(folder.system, error.description)
         }
-        let entries = try await entries(names, looked, in: folder)
-        try await visit(entries, in: folder, listed: Set(names.map(\.bytes)))
+        let entries = entries(names, looked, in: folder)
+        try await visit(entries, in: folder, listed: Set(names.map(\.bytes)), seenAt: seenAt)
     }
 
     /// What can be backed up of what was looked at; the rest is reported.
     private func entries(
         _ names: [DirectoryNames.Name], _ looked: [Result<SourceEntry, TreeError>], in folder: Folder
-    ) async throws -> [SourceEntry] {
+    ) -> [SourceEntry] {
         var entries: [SourceEntry] = []
-        var vanished: [[UInt8]] = []
         for (name, result) in zip(names, looked) {
             let system = Self.join(folder.system, name.bytes)
             switch result {
@@ -199,18 +209,14 @@ actor TreeWalk {
                     continue
                 }
                 if isDirectory, exceptions.own.contains(entry.stamp.identity) {
-                    note(Note(.info, subject: Self.text(system), "this node's own data, left out"))
+                    note(Note(.fileLeftOut, subject: Self.text(system), "this node's own data, left out"))
                 } else {
                     entries.append(entry)
                 }
-            case .failure(let error) where error.kind == .vanished: vanished.append(name.bytes)
+            // What was removed meanwhile is nobody's loss.
+            case .failure(let error) where error.kind == .vanished: break
             case .failure(let error): report(system, error.description)
             }
-        }
-        guard !vanished.isEmpty, let again = try? await tree.names(in: folder.system) else { return entries }
-        // What was removed meanwhile is nobody's loss; what is still listed, and cannot be had, is.
-        for name in again.names where vanished.contains(name.bytes) {
-            report(Self.join(folder.system, name.bytes), "it is listed, but the file system does not know it")
         }
         return entries
     }
@@ -226,12 +232,19 @@ actor TreeWalk {
     // MARK: Entries
 
     /// Entries of one directory, in order.
-    /// - Parameter listed: all names in it that are not left out; nil when it was not listed.
-    private func visit(_ entries: [SourceEntry], in folder: Folder, listed: Set<[UInt8]>?) async throws {
+    /// - Parameters:
+    ///   - listed: all names in it that are not left out; nil when it was not listed.
+    ///   - seenAt: before they were looked at.
+    private func visit(
+        _ entries: [SourceEntry], in folder: Folder, listed: Set<[UInt8]>?, seenAt: Timestamp
+    ) async throws {
         let cached = try await cachedFiles(in: folder.system, listed: listed)
         let contents = SmallFileReader(
             tree: tree, directory: folder.system, entries: entries, sizeMax: context.settings.chunkSizes.bundled,
             unchanged: Set(entries.indices.filter { exceptions.isUnchanged(entries[$0], cached[entries[$0].name]) }))
+        let companions = DatabaseCompanions(exceptions.copiesDatabases && context.databases != nil ? entries : [])
+        // Databases whose companions are in them.
+        var complete: Set<[UInt8]> = []
         for (index, entry) in entries.enumerated() {
             try Task.checkCancellation()
             let system = Self.join(folder.system, entry.name)
@@ -248,97 +261,20 @@ actor TreeWalk {
                 items.append(Item(content: .record(.symlink(path, entry.attributes, target: target))))
             case .directory: try await visitDirectory(entry, path: path, system: system, in: folder)
             case .file:
-                try await visitFile(entry, path: path, system: system, in: folder, cached: cached[entry.name]) {
-                    await contents.content(at: index)
+                if let database = DatabaseCompanions.database(of: entry.name), complete.contains(database) {
+                    progress.update { $0.countedBytes -= entry.stamp.size }
+                    continue
                 }
+                let file = File(
+                    entry: entry, path: path, system: system, directory: folder.system, cached: cached[entry.name],
+                    hasMore: companions.holdMore(than: entry.name), seenAt: seenAt)
+                var isDatabase = try await visitFile(file) { await contents.content(at: index) }
+                guard companions.isInUse(entry.name) else { continue }
+                if isDatabase == nil { isDatabase = await intake.isDatabase(at: system) }
+                if isDatabase == true { complete.insert(entry.name) }
             }
             if items.count >= 128 { try await flush(all: false) }
         }
-    }
-
-    private func visitFile(
-        _ entry: SourceEntry, path: TreePath, system: SystemPath, in folder: Folder, cached: CachedFile?,
-        small: () async -> Result<[UInt8], TreeError>
-    ) async throws {
-        if let original = links.original(of: entry.stamp) {
-            items.append(Item(content: .record(.hardLink(path, original: original))))
-            return
-        }
-        progress.update { $0.files += 1 }
-        let size = entry.stamp.size
-        if let cached, exceptions.isUnchanged(entry, cached), let segments = try await storedSegments(of: cached) {
-            links.note(path, read: entry.stamp)
-            items.append(Item(content: .cached(path, entry.attributes, size: size, segments)))
-            progress.update {
-                $0.unchangedFiles += 1
-                $0.bytes += size
-                $0.securedBytes += size
-            }
-            return
-        }
-        do {
-            let taken =
-                size <= context.settings.chunkSizes.bundled
-                ? try await intake.small(entry, await small(), at: system) : try await intake.large(entry, at: system)
-            links.note(path, read: taken.stamp)
-            // Holes were counted with it.
-            let content = taken.runs.reduce(0) { $0 + Int64($1.length) }
-            if content != size { progress.update { $0.countedBytes += content - size } }
-            if taken.size == 0, let cached, cached.stamp == taken.stamp { progress.update { $0.unchangedFiles += 1 } }
-            let record = Item.Content.file(
-                path, taken.attributes, size: taken.size, taken.runs,
-                cache: cacheTarget(taken, name: entry.name, in: folder.system))
-            items.append(Item(content: record))
-            if let text = taken.note { report(system, text) }
-            if taken.stamp == nil { report(system, "changed while it was read; kept as read") }
-        } catch let error as TreeError {
-            progress.update { $0.countedBytes -= size }
-            report(system, error.description)
-        }
-    }
-
-    // MARK: Cache
-
-    private func cachedFiles(in directory: SystemPath, listed: Set<[UInt8]>?) async throws -> [[UInt8]: CachedFile] {
-        let cached = try await context.catalog.cached(in: directory)
-        guard !cached.isEmpty else { return [:] }
-        if let listed {
-            let gone = cached.map(\.name).filter { !listed.contains($0) }
-            if !gone.isEmpty { await manifest.forget(gone, in: directory) }
-        }
-        return Dictionary(cached.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
-    }
-
-    /// The content of an unchanged file, if holders have all of its chunks.
-    private func storedSegments(of file: CachedFile) async throws -> [Segment]? {
-        guard let segments = try? FileContent.decode(file.content),
-            segments.allSatisfy({ epochs.contains($0.chunk.epoch) })
-        else { return nil }
-        // Nearly always none: small files share their chunks.
-        let unknown = Set(segments.lazy.map(\.chunk.id).filter { [stored] in !stored.contains($0) })
-        if !unknown.isEmpty {
-            let known = try await context.catalog.chunks(Array(unknown))
-            guard known.count == unknown.count, known.values.allSatisfy(\.isThere) else { return nil }
-            stored.formUnion(unknown)
-        }
-        return segments
-    }
-
-    /// A file that changed a moment ago may change again without its times telling: it is read again next time.
-    private func cacheTarget(
-        _ taken: TakenFile, name: [UInt8], in directory: SystemPath
-    ) -> ManifestWriter.CacheTarget? {
-        guard let stamp = taken.stamp, taken.hasTrueSize else { return nil }
-        let coarse = stamp.modifiedNanoseconds == 0 && stamp.changedNanoseconds == 0
-        let newest = max(
-            Self.moment(stamp.modifiedSeconds, stamp.modifiedNanoseconds),
-            Self.moment(stamp.changedSeconds, stamp.changedNanoseconds))
-        guard context.time.now.since(newest) > (coarse ? .seconds(2) : .milliseconds(100)) else { return nil }
-        return ManifestWriter.CacheTarget(directory: directory, name: name, stamp: stamp)
-    }
-
-    private static func moment(_ seconds: Int64, _ nanoseconds: UInt32) -> Timestamp {
-        Timestamp(seconds: seconds).advanced(by: .nanoseconds(Int64(nanoseconds)))
     }
 
     // MARK: Paths and reports
@@ -354,9 +290,9 @@ actor TreeWalk {
         }
     }
 
-    private func report(_ path: SystemPath, _ text: String) {
+    func report(_ path: SystemPath, _ text: String) {
         progress.update { $0.problems += 1 }
-        note(Note(.warning, subject: Self.text(path), text))
+        note(Note(.fileUnread, subject: Self.text(path), text))
     }
 
     private static func text(_ path: SystemPath) -> String {

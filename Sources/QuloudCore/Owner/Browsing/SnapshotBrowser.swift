@@ -29,6 +29,11 @@ package actor SnapshotBrowser {
         return record
     }
 
+    /// The databases that are in the snapshot as they were at one moment.
+    package func databases(in snapshot: Snapshot) async throws -> [SavedDatabase] {
+        try await root(of: snapshot).databases
+    }
+
     /// What each path means in the snapshot: the first of its readings that is there; nil where none is.
     package func find(_ paths: [SnapshotPath], in snapshot: Snapshot) async throws -> [TreePath?] {
         var found: [TreePath?] = []
@@ -120,10 +125,15 @@ package actor SnapshotBrowser {
 
     // MARK: What is kept for a while
 
-    private func manifest(of snapshot: Snapshot) async throws -> ManifestIndex {
+    private func root(of snapshot: Snapshot) async throws -> ManifestRoot {
         forgetLater()
         let reader = ManifestReader(context.forNewWork())
-        let root = try await roots.value(snapshot.manifest.id, size: 1) { try await reader.root(of: snapshot) }
+        return try await roots.value(snapshot.manifest.id, size: 1) { try await reader.root(of: snapshot) }
+    }
+
+    private func manifest(of snapshot: Snapshot) async throws -> ManifestIndex {
+        let root = try await root(of: snapshot)
+        let reader = ManifestReader(context.forNewWork())
         return ManifestIndex(parts: root.parts.count) { [parts] number in
             let part = root.parts[number]
             guard let first = part.first else { return [] }

@@ -14,8 +14,12 @@ package struct HeadCopies: Sendable, Equatable {
 /// The catalog head and where it lives: on the holders, so that the recovery words and a broker are enough to find it.
 package struct HeadKeeper: Sendable {
     private let context: OwnerContext
+    private let signing: Ed25519.KeyPair
 
-    package init(_ context: OwnerContext) { self.context = context }
+    /// - Parameter keys: of another head than that of the owner's history.
+    package init(_ context: OwnerContext, signing keys: Ed25519.KeyPair? = nil) {
+        (self.context, signing) = (context, keys ?? context.keys.head)
+    }
 
     /// Signs the head that follows the newest known one.
     /// - Throws: `HistoryError.ended` when none can follow.
@@ -153,22 +157,39 @@ package struct HeadKeeper: Sendable {
         }
     }
 
-    /// Chunks that the node holds, by what this owner knows: some, in case that a few are gone.
+    /// Chunks that the node holds, by what this owner knows: some, in case that a few are gone. Those of shares vouch for the heads of these.
     private func vouchers(at node: NodeID) async throws -> [ChunkHandle] {
-        let position = (ChunkID(context.entropy.bytes32()), NodeID(Bytes32()))
-        var replicas = try await context.catalog.replicas(after: position, on: node, limit: Limits.headVouchersMax)
-        if replicas.count < Limits.headVouchersMax {
-            replicas += try await context.catalog.replicas(after: nil, on: node, limit: Limits.headVouchersMax)
+        let shares = try await context.vaults.all().shares
+        var found: Set<ChunkHandle> = []
+        // From anywhere to the end, then from the beginning.
+        let anywhere = (chunk: ChunkID(context.entropy.bytes32()), node: NodeID(Bytes32()))
+        for start in [anywhere, nil] {
+            var position = start
+            for _ in 0..<Self.pagesMax where found.count < Limits.headVouchersMax {
+                let page = try await context.catalog.replicas(after: position, on: node, limit: Self.page)
+                found.formUnion(try await context.handles(of: page.map(\.chunk)).filter { !shares.contains($0.epoch) })
+                guard page.count == Self.page, let last = page.last else { break }
+                position = (last.chunk, last.node)
+            }
         }
-        let some = Set(replicas.map(\.chunk)).sorted().prefix(Limits.headVouchersMax)
-        return try await context.handles(of: Array(some))
+        return Array(found.sorted { $0.id < $1.id }.prefix(Limits.headVouchersMax))
     }
+    private static let (page, pagesMax) = (32, 256)
 
     /// The head that the node keeps then; `nil` for none.
     private func ask(
         _ head: HeadRecord, replacing replaced: Bytes32, at node: NodeID, _ vouchers: [ChunkHandle]
     ) async throws -> HeadMark? {
-        let (context, sent, chunks) = (context, Captured(), vouchers.map(\.id))
+        try await offer(head, replacing: replaced, at: node, vouchers).map { kept in
+            HeadMark(sequence: kept.head.sequence, hash: SHA256.hash(kept.bytes))
+        }
+    }
+
+    /// The same, with all that it says.
+    func offer(
+        _ head: HeadRecord, replacing replaced: Bytes32, at node: NodeID, _ vouchers: [ChunkHandle]
+    ) async throws -> (head: CatalogHead, bytes: [UInt8])? {
+        let (context, sent, chunks, signing) = (context, Captured(), vouchers.map(\.id), signing)
         let right = try await context.vaults.claims(to: vouchers)
         let held = try await sent.checked { () throws(FabricError) in
             try await context.fabric.ask(node, .keep, timeout: context.settings.placement.headPatience) { address in
@@ -176,7 +197,7 @@ package struct HeadKeeper: Sendable {
                     for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
                 return sent.keep {
                     let put = HeadPut.signed(
-                        head.bytes, replacing: replaced, context: request, chunks: chunks, by: context.keys.head)
+                        head.bytes, replacing: replaced, context: request, chunks: chunks, by: signing)
                     return try OwnershipRequest(.keepHead(put), context: request, chunks: chunks).signed(
                         with: right.keys, entropy: context.entropy)
                 }
@@ -184,8 +205,10 @@ package struct HeadKeeper: Sendable {
                 try? HeadHeld.verified(Array($0), from: node, request: sent.hash)
             }
         }
-        guard let kept = try? CatalogHead.verified(held.head), kept.key == context.keys.headKey else { return nil }
-        return HeadMark(sequence: kept.sequence, hash: SHA256.hash(held.head))
+        guard let kept = try? CatalogHead.verified(held.head), kept.key == HeadKey(signing.publicKey) else {
+            return nil
+        }
+        return (kept, held.head)
     }
 }
 

@@ -25,9 +25,12 @@ final class HeadSurvey: Sendable {
 
     /// Nodes are to tell of heads, too, that others took the place of.
     private let wantsEarlier: Bool
+    private let key: HeadKey
 
-    init(_ context: OwnerContext, wantsEarlier: Bool = false) {
+    /// - Parameter key: of other heads than those that the context's keys sign.
+    init(_ context: OwnerContext, of key: HeadKey? = nil, wantsEarlier: Bool = false) {
         self.context = context
+        self.key = key ?? context.keys.headKey
         self.wantsEarlier = wantsEarlier
     }
 
@@ -117,7 +120,7 @@ final class HeadSurvey: Sendable {
     private func request(for node: NodeID?, at address: ReturnAddress, _ sent: Captured) -> [UInt8] {
         let head = RequestContext.fresh(
             for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-        let body = context.keys.headKey.value.bytes + (wantsEarlier ? [1] : [])
+        let body = key.value.bytes + (wantsEarlier ? [1] : [])
         return sent.keep { OpenRequest(.headGet, context: head, body: body).encoded }
     }
 
@@ -140,7 +143,7 @@ final class HeadSurvey: Sendable {
 
     /// A head that this owner signed.
     private func own(_ bytes: [UInt8]) -> Found? {
-        guard let head = try? CatalogHead.verified(bytes), head.key == context.keys.headKey else { return nil }
+        guard let head = try? CatalogHead.verified(bytes), head.key == key else { return nil }
         return Found(head: head, record: HeadRecord(sequence: head.sequence, bytes: bytes), nodes: [])
     }
 }

@@ -2,8 +2,8 @@
 /// through here, side by side: who finds that somebody else was faster begins anew with what that one wrote.
 package struct HistoryWriter: Sendable {
     package enum Change: Sendable {
-        /// A new snapshot gets the next number.
-        case add(Snapshot)
+        /// A new snapshot gets the next number, and names lead to what it has.
+        case add(Snapshot, moving: [Pointer] = [])
         case forget(Set<SnapshotID>)
         /// One that was forgotten comes back to its place.
         case bringBack(Snapshot)
@@ -22,6 +22,7 @@ package struct HistoryWriter: Sendable {
         let adding: [Snapshot]
         let forgetting: Set<SnapshotID>
         let list: [ChunkRef]
+        let custody: CustodyAddition?
     }
 
     package struct Written: Sendable {
@@ -62,7 +63,7 @@ package struct HistoryWriter: Sendable {
         var snapshots = try await context.catalog.snapshots()
         var (adding, forgetting): ([Snapshot], Set<SnapshotID>) = ([], [])
         switch change {
-        case .add(let snapshot):
+        case .add(let snapshot, _):
             // Heads are counted, too, so that no number of a forgotten snapshot is given again.
             let last = max(previous?.sequence ?? 0, snapshots.map(\.number).max() ?? 0)
             guard last < .max else { throw HistoryError.ended(at: last) }
@@ -72,13 +73,32 @@ package struct HistoryWriter: Sendable {
         case .forget(let ids): forgetting = ids
         case .keep, .keys: break
         }
+        let facts = facts(of: change, among: snapshots)
+        let custody = try await CustodyWriter(context).draft(facts) { try await place($0[...], through: stage) }
         let leaving = forgetting.union(adding.map(\.id))
         snapshots = snapshots.filter { !leaving.contains($0.id) } + adding
         let list = SnapshotList(
-            snapshots: snapshots, history: try await context.catalog.history(), ring: try await context.vaults.sealed())
+            snapshots: snapshots, history: try await context.catalog.history(), ring: try await context.vaults.sealed(),
+            custody: custody.part)
         return Draft(
             change: change, previous: previous, adding: adding, forgetting: forgetting,
-            list: try await submit(list, to: stage))
+            list: try await submit(list, to: stage), custody: custody.addition)
+    }
+
+    /// What the custody log says of a change.
+    private func facts(of change: Change, among snapshots: [Snapshot]) -> [CustodyFact] {
+        switch change {
+        case .add(let snapshot, let pointers):
+            [.snapshotMade(SnapshotRecord(snapshot))] + pointers.map { .pointerMoved($0) }
+        case .bringBack(let snapshot): [.snapshotReturned(SnapshotRecord(snapshot))]
+        case .replace(let snapshot):
+            // Notes are no concern of the log.
+            snapshots.contains { $0.id == snapshot.id && $0.manifest != snapshot.manifest }
+                ? [.snapshotResealed(SnapshotRecord(snapshot))] : []
+        case .forget(let ids): snapshots.filter { ids.contains($0.id) }.map { .snapshotForgotten(SnapshotRecord($0)) }
+        case .keep: []
+        case .keys: [.rootChanged(context.keys.headKey)]
+        }
     }
 
     private func submit(_ list: SnapshotList, to stage: SealingStage) async throws -> [ChunkRef] {
@@ -86,11 +106,14 @@ package struct HistoryWriter: Sendable {
         var refs: [ChunkRef] = []
         for start in stride(from: 0, to: bytes.count, by: SealedChunk.plainSizeMax) {
             let part = bytes[start..<min(start + SealedChunk.plainSizeMax, bytes.count)]
-            let slot = try await stage.submit(part, source: [], purpose: .metadata, in: context.keys.own)
-            refs.append(try await slot.value().ref)
+            refs.append(try await place(part, through: stage))
         }
         guard refs.count <= HeadContent.chunksMax else { throw ManifestError.tooLarge }
         return refs
+    }
+
+    private func place(_ part: ArraySlice<UInt8>, through stage: SealingStage) async throws -> ChunkRef {
+        try await stage.submit(part, source: [], purpose: .metadata, in: context.keys.own).value().ref
     }
 
     /// `nil` when somebody else wrote history since the draft was begun.
@@ -100,7 +123,7 @@ package struct HistoryWriter: Sendable {
         if case .keys = draft.change { ring = try await context.vaults.sealed() }
         let isNewest = try await context.catalog.advance(
             to: head, after: draft.previous?.mark, adding: draft.adding, forgetting: draft.forgetting, ring: ring,
-            at: context.time.now)
+            custody: draft.custody, at: context.time.now)
         return isNewest ? Written(head: head, added: draft.adding) : nil
     }
 }

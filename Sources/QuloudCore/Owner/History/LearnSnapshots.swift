@@ -1,5 +1,5 @@
-/// Reads the manifests that a recovery could not have, as soon as their holders are back: until then nobody knows which chunks
-/// those snapshots need, and none of them is proved, renewed or healed.
+/// Reads the manifests, and the custody log, that a recovery could not have, as soon as their holders are back: until then nobody knows which
+/// chunks those snapshots need, and none of them is proved, renewed or healed.
 package struct LearnSnapshots: Sendable {
     private let context: OwnerContext
 
@@ -7,8 +7,13 @@ package struct LearnSnapshots: Sendable {
 
     package func run() async throws {
         let unlearnt = try await context.catalog.unlearnt()
-        guard !unlearnt.isEmpty else { return }
+        let isLogLearnt = try await context.catalog.custody().isLearnt
+        guard !unlearnt.isEmpty || !isLogLearnt else { return }
         let holders = Set(try await Discovery(context).holders().map(\.node))
+        if !isLogLearnt {
+            let learner = ChunkLearner(context, holders: holders, isForNews: true)
+            do { try await LearnCustody(context, learner).run() } catch is ChunkUnavailable {}
+        }
         for snapshot in try await context.catalog.snapshots() where unlearnt.contains(snapshot.id) {
             do {
                 try await ChunkLearner(context, holders: holders, isForNews: true).learn(snapshot)

@@ -134,7 +134,7 @@ package struct Recover: Sendable {
     }
 
     private func warn(_ found: HeadSurvey.Found, _ text: String) {
-        observer(.note(Note(.warning, subject: "head \(found.head.sequence)", text)))
+        observer(.note(Note(.recoveryGap, subject: "head \(found.head.sequence)", text)))
     }
 
     /// - Parameter known: every head that what is signed next comes after, whichever the snapshots are from.
@@ -154,7 +154,7 @@ package struct Recover: Sendable {
                 observer(
                     .note(
                         Note(
-                            .warning, subject: "snapshot \(snapshot.id.short)",
+                            .recoveryGap, subject: "snapshot \(snapshot.id.short)",
                             "its manifest cannot be read (chunk \(error.chunk.short))")))
             }
         }
@@ -165,13 +165,61 @@ package struct Recover: Sendable {
         let snapshots = isOutdated ? found : SnapshotList.joining([found, try await context.catalog.snapshots()])
         let history = known.union(try await context.catalog.history())
         try await context.catalog.replace(
-            snapshots: snapshots, unlearnt: unlearnt, head: newest.record, history: history.sorted())
+            snapshots: snapshots, unlearnt: unlearnt, head: newest.record, history: history.sorted(),
+            custody: try await custody(of: branches.map(\.list.custody)))
         try await context.catalog.noteHead(newest.record.sequence, keptBy: newest.nodes, notBy: [])
+        try await learnCustody(learner)
         let (chunks, missing, replicas) = await learner.counts
         return RecoverResult(
             headSequence: branches.first?.found.head.sequence ?? newest.head.sequence, snapshots: snapshots,
             chunks: chunks, missingChunks: missing,
             replicas: replicas, unlearnt: unlearnt.count, isListLost: !unread.isEmpty)
+    }
+
+    /// The log goes on as the newest branch has it. What only others say, and what was yet to be said here, is proposed again.
+    private func custody(of branches: [CustodyPart]) async throws -> CustodyAddition? {
+        let (lacking, same) = (try await lacking(in: branches), try await knownEntries(of: branches.first))
+        let own = try await context.catalog.proposals(limit: .max)
+        let waiting = (lacking + own.map(\.entry)).compactMap(\.carriedOver)
+        return branches.first?.beginning(by: context.keys, waiting: waiting, replacing: own.last?.number, known: same)
+    }
+
+    private func lacking(in branches: [CustodyPart]) async throws -> [CustodyEntry] {
+        guard let newest = branches.first else { return [] }
+        var lacking: [CustodyEntry] = []
+        for other in branches.dropFirst() {
+            do {
+                lacking += try await newest.entries(lacking: other, ChunkFetcher(context))
+            } catch let error as ChunkUnavailable {
+                warnOfLog("entries of another branch cannot be read (chunk \(error.chunk.short))")
+            }
+        }
+        return lacking
+    }
+
+    /// How many entries this catalog has of a log already. Where any is damaged, all are read again.
+    private func knownEntries(of part: CustodyPart?) async throws -> UInt64 {
+        let fetcher = ChunkFetcher(context)
+        guard let part, let own = try? await VerifyCustody(context).run(), own.places.isEmpty,
+            let here = try? await own.book.log.shelf.content(open: fetcher.bytes).leaves,
+            let found = try? await part.log.shelf.content(open: fetcher.bytes).leaves
+        else { return 0 }
+        return UInt64(zip(here, found).prefix { $0 == $1 }.count * CustodyLeaves.count)
+    }
+
+    private func learnCustody(_ learner: ChunkLearner) async throws {
+        do {
+            try await LearnCustody(context, learner).run()
+        } catch let error as ChunkUnavailable {
+            warnOfLog("some of it cannot be read (chunk \(error.chunk.short))")
+            if withoutList { try await context.catalog.noteCustodyLearnt() }
+        } catch let error as CustodyError {
+            warnOfLog(error.failure.message)
+        }
+    }
+
+    private func warnOfLog(_ text: String) {
+        observer(.note(Note(.recoveryGap, subject: "custody log", text)))
     }
 
     private func successor(to head: CatalogHead) -> HeadKey? {

@@ -10,8 +10,7 @@ actor ChunkMover {
     private let context: OwnerContext
     private let earlier: Set<EpochID>
     private let stage: SealingStage
-    private let resealer: SourceResealer
-    private let fetcher: ChunkFetcher
+    private let plain: PlainChunks
     /// Neighbours in a manifest share chunks.
     private var slots: [ChunkID: ChunkSlot] = [:]
     private var moved: [ChunkID: ChunkSlot] = [:]
@@ -25,8 +24,7 @@ actor ChunkMover {
         self.context = context
         self.earlier = earlier
         self.stage = stage
-        resealer = SourceResealer(context, tree: tree)
-        fetcher = ChunkFetcher(context)
+        plain = PlainChunks(context, tree: tree)
     }
 
     func item(for record: ManifestRecord) async throws -> ManifestWriter.Item {
@@ -46,7 +44,7 @@ actor ChunkMover {
     }
 
     private func slot(for ref: ChunkRef) async throws -> ChunkSlot {
-        guard earlier.contains(ref.epoch) else { return Self.settled(ref) }
+        guard earlier.contains(ref.epoch) else { return ChunkSlot(settled: ref) }
         if let known = slots[ref.id] { return known }
         if slots.count >= Self.remembered { slots = [:] }
         let slot = try await move(ref)
@@ -54,27 +52,16 @@ actor ChunkMover {
         return slot
     }
 
-    private static func settled(_ ref: ChunkRef) -> ChunkSlot {
-        let slot = ChunkSlot()
-        slot.fulfil(.success(SealedPlace(ref: ref, digest: Bytes32())))
-        return slot
-    }
-
     private func move(_ ref: ChunkRef) async throws -> ChunkSlot {
-        let known = try await context.catalog.chunks([ref.id])[ref.id]
         if let next = try await context.catalog.successor(of: ref.id, outside: earlier), next.isThere {
-            return Self.settled(next.ref)
+            return ChunkSlot(settled: next.ref)
         }
         let plaintext: ArraySlice<UInt8>
         do {
-            if let known, let local = try await resealer.plaintext(of: known) {
-                plaintext = local[...]
-            } else {
-                plaintext = try await fetcher.open(ref).bytes
-            }
+            plaintext = try await plain.open(ref)
         } catch is ChunkUnavailable {
             counts.missing += 1
-            return Self.settled(ref)
+            return ChunkSlot(settled: ref)
         }
         let slot = try await stage.submit(
             plaintext, source: try await context.catalog.source(of: ref.id), purpose: .data)

@@ -77,7 +77,8 @@ package struct Reseal: Sendable {
                 try await manifest.add(items)
                 if await manifest.backlog > 8192 { try await manifest.catchUp() }
             }
-            let root = try await manifest.finish()
+            let databases = try await ManifestReader(context).root(of: snapshot).databases
+            let root = try await manifest.finish(naming: databases)
             return try await writer.draft(.replace(snapshot.led(by: root)), through: run.stage)
         }
         guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
@@ -97,7 +98,10 @@ package struct Reseal: Sendable {
             var changes: [CacheChange] = []
             for directory in directories {
                 let files = try await context.catalog.cached(in: directory)
-                let mended = try await mended(files, earlier)
+                var mended = try await mended(files, earlier)
+                for index in mended.indices {
+                    mended[index].pages = try await context.catalog.pages(of: mended[index].name, in: directory)
+                }
                 if !mended.isEmpty { changes.append(CacheChange(directory: directory, changed: mended, removed: [])) }
             }
             if !changes.isEmpty { try await context.catalog.apply(changes) }
@@ -115,7 +119,9 @@ package struct Reseal: Sendable {
                 refs[segment.chunk.id].map(segment.moved) ?? segment
             }
             guard moved != segments else { return nil }
-            return CachedFile(name: file.name, stamp: file.stamp, content: FileContent.encode(moved))
+            var mended = CachedFile(name: file.name, stamp: file.stamp, content: FileContent.encode(moved))
+            mended.database = file.database
+            return mended
         }
     }
 }

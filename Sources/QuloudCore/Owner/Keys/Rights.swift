@@ -3,11 +3,16 @@ import QuloudCrypto
 /// The right to fetch some chunks. Whoever has it can neither challenge, renew nor let go of them.
 package struct ReadRight: Sendable {
     private let vaults: [ChunkID: VaultKeys]
+    /// Where nothing but the key of this one chunk is known.
+    private let single: [ChunkID: ReadKey]
 
-    init(_ vaults: [ChunkID: VaultKeys]) { self.vaults = vaults }
+    init(_ vaults: [ChunkID: VaultKeys], single: [ChunkID: ReadKey] = [:]) {
+        (self.vaults, self.single) = (vaults, single)
+    }
 
     /// `r, R` of one of them.
     package func keys(of chunk: ChunkID) throws(CryptoError) -> ClaimKeys {
+        if let key = single[chunk] { return try key.keys }
         guard let vault = vaults[chunk] else { throw .malformedKey }
         return try vault.retrievalKeys(of: chunk)
     }

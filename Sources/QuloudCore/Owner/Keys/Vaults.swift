@@ -9,9 +9,12 @@ package actor Vaults {
     private var ring: KeyRing?
     private struct Keys {
         let vault: VaultKeys
-        let ownership: Ownership
+        /// `nil` for what others own.
+        let ownership: Ownership?
     }
     private var keys: [EpochID: Keys]
+    /// Of chunks that others own.
+    private var given: [ChunkID: ReadKey] = [:]
     /// One change after the other.
     private let turn = ByteGate(capacity: 1)
 
@@ -27,20 +30,36 @@ package actor Vaults {
     package func keys(of epoch: EpochID) async throws -> VaultKeys { try await found(epoch).vault }
 
     /// - Throws: as `keys`.
-    package func ownership(of epoch: EpochID) async throws -> Ownership { try await found(epoch).ownership }
+    package func ownership(of epoch: EpochID) async throws -> Ownership {
+        guard let ownership = try await found(epoch).ownership else { throw UnknownEpoch(epoch: epoch) }
+        return ownership
+    }
+
+    /// Takes what somebody else gave: to fetch and open, and no more.
+    func take(_ vault: VaultKeys) { keys[vault.epoch] = Keys(vault: vault, ownership: nil) }
+    func take(_ keys: [ReadKey]) { for key in keys { given[key.chunk] = key } }
 
     private func found(_ epoch: EpochID) async throws -> Keys {
         if let known = keys[epoch] { return known }
-        guard let found = try await all().epochs.first(where: { $0.id == epoch }) else {
-            throw UnknownEpoch(epoch: epoch)
-        }
-        return derived(found)
+        return derived(try await self.epoch(epoch))
+    }
+
+    /// With its secrets.
+    func epoch(_ id: EpochID) async throws -> KeyRing.Epoch {
+        guard let found = try await all().epochs.first(where: { $0.id == id }) else { throw UnknownEpoch(epoch: id) }
+        return found
     }
 
     package func right(to chunks: [ChunkHandle]) async throws -> ReadRight {
-        var vaults: [ChunkID: VaultKeys] = [:]
-        for chunk in chunks { vaults[chunk.id] = try await keys(of: chunk.epoch) }
-        return ReadRight(vaults)
+        var (vaults, single): ([ChunkID: VaultKeys], [ChunkID: ReadKey]) = ([:], [:])
+        for chunk in chunks {
+            if let key = given[chunk.id] {
+                single[chunk.id] = key
+            } else {
+                vaults[chunk.id] = try await keys(of: chunk.epoch)
+            }
+        }
+        return ReadRight(vaults, single: single)
     }
 
     package func claims(to chunks: [ChunkHandle]) async throws -> ClaimRight {
@@ -73,6 +92,15 @@ package actor Vaults {
             return true
         }
         guard isKnown else { throw VaultError.unknown(name) }
+    }
+
+    /// Begins the keys of a new share. They are to be in the history before anybody else has them.
+    func beginShare() async throws -> KeyRing.Epoch {
+        let epoch = try await changing { ring in
+            ring.beginShare(self.owner.factors, entropy: self.entropy, at: self.time.now)
+        }
+        _ = derived(epoch)
+        return epoch
     }
 
     /// All that a vault has is in its newest epoch.

@@ -58,7 +58,9 @@ package final class BrokerWatch: Sendable {
         tell { state in
             if error.kind != .full { state.wasAway = true }
             guard state.told == nil, now - state.since >= Self.worthAWord else { return nil }
-            state.told = Note(.warning, "\(Self.name(error.kind)), waiting: \(error.description)")
+            // What could not be sent says nothing to people when nothing can.
+            let reason = error.kind == .unreachable ? "" : ": \(error.description)"
+            state.told = Note(.brokerStuck, "\(Self.name(error.kind)), waiting\(reason)")
             return state.told
         }
     }
@@ -77,7 +79,7 @@ package final class BrokerWatch: Sendable {
             guard isMended || state.refused == 0 else { return nil }
             (state.told, state.since) = (nil, now)
             guard isMended, wasTold else { return nil }
-            return Note(.info, "the broker works again, after \((now - since).components.seconds) s")
+            return Note(.brokerWorking, "the broker works again, after \((now - since).components.seconds) s")
         }
     }
 

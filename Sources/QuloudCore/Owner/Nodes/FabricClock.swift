@@ -50,7 +50,7 @@ package final class FabricClock: TimeSource {
     func warning(_ what: String) -> Note? {
         guard case .own(let lead) = finding else { return nil }
         return Note(
-            .warning, "\(ClockIsOff(lead: lead)): \(what) goes on by theirs; set it (timedatectl set-ntp true)")
+            .clockOff, "\(ClockIsOff(lead: lead)): \(what) goes on by theirs; set it (timedatectl set-ntp true)")
     }
 
     /// Nodes whose clocks are off, or may be, and by how much they are ahead: they refuse what this owner asks.

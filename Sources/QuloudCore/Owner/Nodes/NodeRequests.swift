@@ -53,7 +53,17 @@ package struct NodeRequests: Sendable {
 
     /// Asks a node to let go of chunks. Returns what it says of each, in their order.
     package func release(_ chunks: [ChunkHandle], at node: NodeID) async throws -> [StandingAnswer] {
-        try await change(node, .release, .release, chunks).answers
+        let shares = try await context.vaults.all().shares
+        guard chunks.contains(where: { shares.contains($0.epoch) }) else {
+            return try await change(node, .release, .release, chunks).answers
+        }
+        // Others have the keys of what was sealed for a share.
+        var answers: [ChunkID: StandingAnswer] = [:]
+        for (isShared, some) in Dictionary(grouping: chunks, by: { shares.contains($0.epoch) }) {
+            let told = try await change(node, .release, isShared ? .discard : .release, some).answers
+            for (chunk, answer) in zip(some, told) { answers[chunk.id] = answer }
+        }
+        return chunks.map { answers[$0.id] ?? .refused }
     }
 
     private func change(

@@ -248,10 +248,11 @@ package struct Heal: Sendable {
 
     private static func loss(of chunk: CatalogChunk, _ remade: SourceResealer.Remade) -> Note {
         guard case .differs(let path, let library) = remade else {
-            return Note(.warning, subject: "chunk \(chunk.id.short)", "cannot be healed: no copy is left to copy from")
+            return Note(
+                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be healed: no copy is left to copy from")
         }
         return Note(
-            .warning, subject: String(decoding: path, as: UTF8.self),
+            .chunkUnhealed, subject: String(decoding: path, as: UTF8.self),
             "was compressed by zstd \(text(library)), and zstd \(text(Zstd.version)) does not make the same of it: earlier "
                 + "snapshots lost this content; the next backup stores it anew")
     }

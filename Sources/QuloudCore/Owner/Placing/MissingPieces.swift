@@ -2,7 +2,7 @@
 struct MissingPieces: Sendable {
     let whole: CatalogChunk
     let numbers: [Int]
-    /// Every copy of its pieces, whatever its state.
+    /// Every copy of its pieces, whatever its state; but of a piece that several nodes have, the others are free to take another one.
     let replicas: [Replica]
     private let cutter: PieceCutter
 
@@ -14,14 +14,16 @@ struct MissingPieces: Sendable {
         guard let cutter = PieceCutter(whole) else { return nil }
         let pieces = try await catalog.pieces(of: [whole.id])[whole.id, default: []]
         let replicas = try await catalog.replicas(of: pieces.map(\.id))
-        let there = pieces.filter { piece in
-            replicas[piece.id, default: []].contains { $0.state.counts && !leaving.contains($0.node) }
+        let nodes = replicas.mapValues { copies in
+            copies.filter { $0.state.counts && !leaving.contains($0.node) }.map(\.node)
         }
+        let there = pieces.filter { nodes[$0.id]?.isEmpty == false }
         let numbers = Set(there.compactMap(\.piece?.number))
+        let needed = leaving.union(PieceSpread.choose(nodes).values)
         self.whole = whole
         self.cutter = cutter
         self.numbers = (0..<cutter.counts.total).filter { !numbers.contains($0) }
-        self.replicas = replicas.values.flatMap(\.self)
+        self.replicas = replicas.values.joined().filter { !$0.state.counts || needed.contains($0.node) }
     }
 
     /// As in `StoreRequest`.

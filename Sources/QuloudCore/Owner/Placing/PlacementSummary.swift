@@ -19,14 +19,14 @@ package struct PlacementSummary: Sendable, Equatable {
         if foreignReceipts > 0 {
             notes.append(
                 Note(
-                    .warning,
+                    .receiptsVoid,
                     "holders sent \(foreignReceipts) receipts that are for another owner or another run; they do not count"
                 ))
         }
         if endedReceipts > 0 {
             notes.append(
                 Note(
-                    .warning,
+                    .receiptsVoid,
                     "holders sent \(endedReceipts) receipts whose leases are over by this machine's clock; they do not count"
                 ))
         }

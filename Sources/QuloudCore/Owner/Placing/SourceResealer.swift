@@ -35,7 +35,7 @@ package actor SourceResealer {
         let parts = try await context.catalog.source(of: chunk.id)
         guard !parts.isEmpty, let plaintext = await read(parts, expecting: chunk.plainSize) else { return nil }
         let vault = try await context.vaults.keys(of: chunk.epoch)
-        return vault.fingerprint(of: SHA256.hash(plaintext)) == fingerprint ? plaintext : nil
+        return vault.fingerprint(of: SHA256.tree(plaintext)) == fingerprint ? plaintext : nil
     }
 
     func remade(_ chunk: CatalogChunk) async throws -> Remade {
@@ -48,7 +48,7 @@ package actor SourceResealer {
             return .gone
         }
         let vault = try await context.vaults.keys(of: chunk.epoch)
-        let fingerprint = vault.fingerprint(of: SHA256.hash(plaintext))
+        let fingerprint = vault.fingerprint(of: SHA256.tree(plaintext))
         // A chunk whose content was sealed otherwise since has left its fingerprint to that one: then its id alone tells.
         guard chunk.fingerprint == nil || chunk.fingerprint == fingerprint else { return .gone }
         let known = sealers[vault.epoch]

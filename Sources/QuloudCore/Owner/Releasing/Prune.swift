@@ -28,12 +28,14 @@ package struct Prune: Sendable {
     package func run(isDry: Bool = false) async throws -> PruneResult {
         let unlearnt = try await context.catalog.unlearnt().count
         guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
+        guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
         try await HistoryGuard(context).check()
         var wanted = WantedChunks(context)
         if let head = try await context.catalog.head() {
             if !isDry { try await spread(head) }
             try await wanted.add(head)
         }
+        try await wanted.addCustody()
         for snapshot in try await context.catalog.snapshots() { try await wanted.add(snapshot) }
         var result = PruneResult()
         var position = 0

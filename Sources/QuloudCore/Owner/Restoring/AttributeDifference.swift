@@ -6,8 +6,10 @@ extension EntryAttributes {
         if !isLink, mode != saved.mode {
             found.append("mode \(String(mode, radix: 8)) instead of \(String(saved.mode, radix: 8))")
         }
-        if user != saved.user { found.append("user \(user) instead of \(saved.user)") }
-        if group != saved.group { found.append("group \(group) instead of \(saved.group)") }
+        if user != saved.user, saved.user != Self.anybody { found.append("user \(user) instead of \(saved.user)") }
+        if group != saved.group, saved.group != Self.anybody {
+            found.append("group \(group) instead of \(saved.group)")
+        }
         if !hasSameTime(as: saved) { found.append("another time") }
         let wanted = Dictionary(saved.xattrs.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })
         let here = Dictionary(xattrs.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })

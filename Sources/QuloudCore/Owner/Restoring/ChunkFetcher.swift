@@ -103,8 +103,13 @@ package struct ChunkFetcher: Sendable {
         guard effort == .anywhere else { throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts) }
         // At first nobody is waited for who did not answer lately; strangers may have used up those answers.
         let answering = context.attendance.answering
-        for limit in answering == nil ? [nil] : [answering, nil] {
-            for (node, patience) in try await located(chunk, known: Set(order.map(\.node)), answers: limit) {
+        let (usual, nodes) = (Locator(context).patience(for: 1), Set(order.map(\.node)))
+        var rounds: [(answers: Int?, patience: Duration)] = answering == nil ? [] : [(answering, usual)]
+        rounds.append((nil, usual))
+        // Whoever reads what somebody else owns knows no holder, and has nothing but their answers.
+        if context.isReader { rounds.append((nil, context.settings.placement.headPatience)) }
+        for (limit, span) in rounds {
+            for (node, patience) in try await located(chunk, known: nodes, answers: limit, within: span) {
                 guard !search.refusing.contains(node) else { continue }
                 if case .success(let value) = try await ask(node, for: chunk, patience, &search, body) { return value }
             }
@@ -145,10 +150,10 @@ package struct ChunkFetcher: Sendable {
     /// Nodes that say now that they have the chunk, and how long each is worth waiting for. Node ids are free, so strangers that
     /// say so and are silent cost little, and only once for all chunks.
     private func located(
-        _ chunk: ChunkHandle, known: Set<NodeID>, answers: Int?
+        _ chunk: ChunkHandle, known: Set<NodeID>, answers: Int?, within span: Duration
     ) async throws -> [(NodeID, Duration)] {
         let locator = Locator(context)
-        let found = try await locator.find([chunk], answers: answers, within: locator.patience(for: 1))
+        let found = try await locator.find([chunk], answers: answers, within: span)
         let nodes = found.receipts[chunk.id, default: []].map(\.receipt.node)
         let strangers = nodes.filter { !known.contains($0) && !context.silence.isSilent($0) }
             .map { (draw: context.entropy.unit(), node: $0) }.sorted { $0.draw < $1.draw }.prefix(Self.strangersMax)

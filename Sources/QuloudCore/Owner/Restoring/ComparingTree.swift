@@ -33,6 +33,7 @@ final class ComparingTree: RestoreTree {
     func makeHardLink(_ path: TreePath, to original: TreePath) -> [String] { [] }
     func setAttributes(_ attributes: EntryAttributes, of path: TreePath) -> [String] { [] }
     func finishDirectory(_ path: TreePath, origin: DirectoryOrigin, attributes: EntryAttributes?) -> [String] { [] }
+    func setAsideLogs(of path: TreePath) -> [String] { [] }
     func sync() {}
 
     func makeFile(_ path: TreePath, size: Int64, continuing part: (any SourceFile)?) async -> any RestoreFile {
@@ -71,6 +72,8 @@ private final class ComparedFile: RestoreFile {
     private let original: (any AttributedSourceFile)?
     private let tree: ComparingTree
     private let isSame = Mutex(true)
+    /// What a backup has of a database is a copy of it, which has what lies beside the file, and a header of its own.
+    private let isDatabase = Atomic(false)
 
     var isKept: Bool { false }
 
@@ -81,6 +84,10 @@ private final class ComparedFile: RestoreFile {
     }
 
     func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) async throws(TreeError) {
+        if offset == 0 {
+            let header = Array(bytes[start..<start + min(count, DatabaseFormat.headerCount)])
+            isDatabase.store(DatabaseFormat.isDatabase(header), ordering: .relaxed)
+        }
         guard let original, isSame.withLock({ $0 }) else { return }
         let here = try? await original.read(at: offset, count: count)
         let isEqual = here.map { $0.elementsEqual(bytes[start..<start + count]) } ?? false
@@ -99,7 +106,9 @@ private final class ComparedFile: RestoreFile {
 
     /// By size and time, now that it was read.
     private func isUnchanged(size: Int64, _ attributes: EntryAttributes) async -> Bool {
-        guard let original, let now = try? await original.currentStamp() else { return false }
+        guard !isDatabase.load(ordering: .relaxed), let original, let now = try? await original.currentStamp() else {
+            return false
+        }
         return now == original.stamp && now.size == size && now.modifiedSeconds == attributes.modifiedSeconds
             && now.modifiedNanoseconds == attributes.modifiedNanoseconds
     }

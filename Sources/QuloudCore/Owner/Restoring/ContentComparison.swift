@@ -21,7 +21,7 @@ struct ContentComparison: Sendable {
         guard segment.length <= SealedChunk.plainSizeMax,
             let bytes = try? await file.read(at: segment.fileOffset, count: segment.length),
             bytes.count == segment.length,
-            SHA256.hash(bytes) == segment.digest
+            SHA256.tree(bytes) == segment.digest
         else { return nil }
         return bytes
     }

@@ -47,7 +47,7 @@ package struct Locator: Sendable {
         let context = context
         let terms = OwnershipRequest.Terms.locate(answerTo: MailboxID(keys.publicKey))
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
-        let expected = try await addressees(ids, right, context.vaults.claims(to: chunks), MailboxID(keys.publicKey))
+        let expected = try await addressees(ids, right, claims(to: chunks), MailboxID(keys.publicKey))
         let (ownNode, heard, limit) = (context.ownNode, Heard<Place>(), answers ?? 1024)
         let (time, start, times) = (context.time, context.time.uptime, Gathered<Duration>())
         let answers = try await sent.checked { () throws(FabricError) in
@@ -65,7 +65,7 @@ package struct Locator: Sendable {
                 // That a node has none of them is an answer, too, where answers are counted.
                 if genuine.isEmpty, forged == 0, answers != nil { return [] }
                 let news = genuine.filter {
-                    expected[$0.receipt.chunk] == $0.receipt.addressee && $0.receipt.node != ownNode
+                    expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
                         && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
                 }
                 guard !news.isEmpty else { return nil }
@@ -80,16 +80,32 @@ package struct Locator: Sendable {
             slowest: times.all.max() ?? .zero)
     }
 
+    /// `nil` for chunks that somebody else owns.
+    private func claims(to chunks: [ChunkHandle]) async throws -> ClaimRight? {
+        context.isReader ? nil : try await context.vaults.claims(to: chunks)
+    }
+
     /// Whom receipts must be for: a holder that keeps a chunk for somebody else gives this owner nothing.
+    private struct Expected: Sendable {
+        let retrievalKey: Bytes32
+        /// `nil` for whoever may read, and need not know who owns it.
+        let ownershipKey: Bytes32?
+        let mailbox: MailboxID
+
+        func fits(_ addressee: Addressee) -> Bool {
+            addressee.retrievalKey == retrievalKey && addressee.mailbox == mailbox
+                && (ownershipKey.map { $0 == addressee.ownershipKey } ?? true)
+        }
+    }
+
     private func addressees(
-        _ chunks: [ChunkID], _ right: ReadRight, _ claims: ClaimRight, _ mailbox: MailboxID
-    ) throws(CryptoError) -> [ChunkID: Addressee] {
-        var addressees: [ChunkID: Addressee] = [:]
+        _ chunks: [ChunkID], _ right: ReadRight, _ claims: ClaimRight?, _ mailbox: MailboxID
+    ) throws(CryptoError) -> [ChunkID: Expected] {
+        var addressees: [ChunkID: Expected] = [:]
         for chunk in chunks {
-            addressees[chunk] = Addressee(
-                retrievalKey: try right.keys(of: chunk).publicPoint,
-                ownershipKey: try claims.keys(of: chunk).publicPoint,
-                mailbox: mailbox)
+            addressees[chunk] = Expected(
+                retrievalKey: try right.keys(of: chunk).publicPoint.encoded,
+                ownershipKey: try claims?.keys(of: chunk).publicPoint.encoded, mailbox: mailbox)
         }
         return addressees
     }

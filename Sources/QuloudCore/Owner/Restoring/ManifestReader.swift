@@ -47,6 +47,7 @@ package struct ManifestReader: Sendable {
         } catch is WireError {
             throw ManifestError.damaged
         }
+        if context.isReader { await context.vaults.take(parser.keys) }
         if !parser.pieces.isEmpty {
             let known = try await context.catalog.chunks(parser.pieces.map(\.chunk))
             context.told.note(parser.pieces.filter { known[$0.chunk] == nil })

@@ -73,7 +73,7 @@ package struct Restore: Sendable {
     }
 
     private func read(_ snapshot: Snapshot, _ paths: [TreePath], with reader: RestoreReader) async throws {
-        try await reader.begin()
+        try await reader.begin(isGuest: context.isReader)
         let manifest = ManifestReader(context)
         try await manifest.records(of: snapshot, around: paths) { try await reader.read($0) }
         try await reader.finish()

@@ -27,6 +27,8 @@ actor RestoreReader {
     }
 
     /// What becomes of the segments of a large file.
+    private var isGuest = false
+
     private enum LargeFile {
         case none
         /// Nothing is wanted of it, or it failed already.
@@ -63,15 +65,17 @@ actor RestoreReader {
     }
 
     /// Before the first record.
-    func begin() async throws {
+    /// - Parameter isGuest: they are somebody else's.
+    func begin(isGuest: Bool = false) async throws {
         let origin = try await target.makeDirectory(.base, isReset: false)
         open.append(OpenDirectory(path: .base, origin: origin, attributes: nil))
+        self.isGuest = isGuest
     }
 
     func read(_ records: [ManifestRecord]) async throws {
         for record in records {
             try Task.checkCancellation()
-            try await read(record)
+            if let record = isGuest ? GuestRule.record(record) : record { try await read(record) }
         }
     }
 
@@ -320,11 +324,19 @@ actor RestoreReader {
     private func keep(_ same: SameFile) async throws {
         let bytes = same.segments.reduce(Int64(0)) { $0 + Int64($1.length) }
         let differences = same.found.attributes.differences(from: same.attributes)
+        if await isDatabase(same) { writer.remark(same.path, await target.setAsideLogs(of: same.path)) }
         guard !differences.isEmpty, target.overwrites else {
             return writer.keep(same.path, bytes: bytes, but: differences)
         }
         try await writer.take(.attributes(same.path, same.attributes))
         writer.keep(same.path, bytes: bytes, but: [])
+    }
+
+    private func isDatabase(_ same: SameFile) async -> Bool {
+        guard DatabaseFormat.isSize(same.size),
+            let start = try? await same.found.file?.read(at: 0, count: DatabaseFormat.headerCount)
+        else { return false }
+        return DatabaseFormat.isDatabase(start)
     }
 
     // MARK: Selection

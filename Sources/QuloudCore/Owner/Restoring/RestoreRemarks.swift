@@ -19,7 +19,7 @@ final class RestoreRemarks: Sendable {
             counts[kind.rawValue] += 1
             return counts[kind.rawValue]
         }
-        if count <= namedMax { note(Note(.warning, subject: path.description, text)) }
+        if count <= namedMax { note(Note(.fileUnrestored, subject: path.description, text)) }
     }
 
     /// Says how many were not named.
@@ -28,8 +28,8 @@ final class RestoreRemarks: Sendable {
             let more = counts.withLock { $0[kind.rawValue] } - namedMax
             guard more > 0 else { continue }
             switch kind {
-            case .failed: note(Note(.warning, "\(more) more could not be restored"))
-            case .incomplete: note(Note(.warning, "\(more) more are not in all as they were saved"))
+            case .failed: note(Note(.fileUnrestored, "\(more) more could not be restored"))
+            case .incomplete: note(Note(.fileUnrestored, "\(more) more are not in all as they were saved"))
             }
         }
     }

@@ -297,7 +297,7 @@ actor RestoreWriter {
     }
 
     /// What is not as it was saved, though it is there.
-    private nonisolated func remark(_ path: TreePath, _ notes: [String]) {
+    nonisolated func remark(_ path: TreePath, _ notes: [String]) {
         guard !notes.isEmpty else { return }
         progress.update { $0.incomplete += 1 }
         remarks.tell(.incomplete, path, notes.joined(separator: "; "))

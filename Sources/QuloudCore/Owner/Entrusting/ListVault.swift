@@ -1,0 +1,57 @@
+import QuloudCrypto
+
+/// Writes down what a vault has, for those to whom trustees give its key.
+package struct ListVault: Sendable {
+    private let context: OwnerContext
+
+    /// No guard keeps a list once there is a newer one.
+    package init(_ context: OwnerContext) {
+        var settings = context.settings
+        settings.guardFor = .zero
+        self.context = context.with(settings)
+    }
+
+    /// What tells one state of the vault from another.
+    package func state(of record: TrustRecord) async throws -> String { SHA256.hash(try await encoded(record)).hex }
+
+    private func encoded(_ record: TrustRecord) async throws -> [UInt8] {
+        VaultList.encode(record.vault, of: try await context.vaults.all(), try await context.catalog.snapshots())
+    }
+
+    /// Places the list as it is now. It counts once the custody log says so: what comes back is to be proposed.
+    /// - Throws: `BackupError.unplaced`.
+    package func place(_ record: TrustRecord) async throws -> CustodyFact {
+        let (list, vault) = (try await encoded(record), try await context.vaults.keys(of: record.epoch))
+        let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
+        let run = try await PlacingRun(context, vault: vault, needsLittle: true, progress: progress)
+        let (start, placement) = try await run.placing {
+            try await run.stage.submit(list[...], source: [], purpose: .metadata).value().ref
+        }
+        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
+        return .vaultListed(vault: record.vault, start)
+    }
+
+    /// Leaves what leads to the newest list with the nodes that keep it. Returns how many do.
+    @discardableResult
+    package func spread(_ record: TrustRecord) async throws -> Int {
+        guard let leaf = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault),
+            case .vaultListed(_, let list) = try leaf.entry().fact, list.epoch == record.epoch
+        else { return 0 }
+        let epoch = try await context.vaults.epoch(record.epoch)
+        let (pointer, signing) = (VaultPointer(number: leaf.index, list: list), try epoch.readerHead())
+        return try await ReaderHeads(context).spread(
+            pointer.signed(by: context.keys.contact),
+            sealedBy: VaultPointer.sealing(HeadKey(signing.publicKey), epoch.secret), signedBy: signing, with: list)
+    }
+}
+
+extension CustodyCatalog {
+    /// The newest list of each vault to which others hold the key.
+    func vaultLists() async throws -> [ChunkRef] {
+        var lists: [ChunkRef] = []
+        for vault in try await trustedVaults() where try await trust(of: vault) != nil {
+            if let leaf = try await lastLeaf(of: .vaultListed, about: vault) { lists += try leaf.entry().chunks }
+        }
+        return lists
+    }
+}

@@ -1,0 +1,79 @@
+import QuloudCrypto
+
+/// What the custody log says of the nodes that hold the key to a vault together: all that it takes to make their deed again.
+package struct TrustRecord: Hashable, Sendable {
+    package let vault: String
+    /// What the owner is called to others.
+    package let owner: String
+    /// Whose secret they open: drawn anew for each record.
+    package let epoch: EpochID
+    /// The vault's own newest epoch then.
+    package let vaultEpoch: EpochID
+    /// 0: nobody holds the key any more.
+    package let needed: Int
+    package let trustees: [NodeID]
+
+    package init(
+        vault: String, owner: String, epoch: EpochID, vaultEpoch: EpochID, needed: Int, trustees: [NodeID]
+    ) {
+        self.vault = vault
+        self.owner = owner.plain(sizeMax: Entitlement.nameMax)
+        (self.epoch, self.vaultEpoch, self.needed, self.trustees) = (epoch, vaultEpoch, needed, trustees)
+    }
+}
+
+/// What an owner's log says of a vault that others hold the key to.
+package struct TrustState: Sendable, Equatable {
+    package let record: TrustRecord
+    package let entitlements: [Entitlement]
+
+    package init(record: TrustRecord, entitlements: [Entitlement]) {
+        (self.record, self.entitlements) = (record, entitlements)
+    }
+}
+
+extension CustodyCatalog {
+    /// Vaults to which others hold the key, or did.
+    package func trustedVaults() async throws(CatalogError) -> Set<String> {
+        Set(
+            try await subjects(of: .trustMade)
+                + proposals(limit: .max).map(\.entry).compactMap { entry in
+                    entry.kind == .trustMade ? entry.subject : nil
+                })
+    }
+
+    /// As the log has it, or will; `nil` where nobody holds the key any more.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func trust(of vault: String) async throws -> TrustState? {
+        let waiting = try await proposals(limit: .max).map(\.entry.fact)
+        var record: TrustRecord?
+        if case .trustMade(let made)? = try await lastLeaf(of: .trustMade, about: vault)?.entry().fact { record = made }
+        for case .trustMade(let made) in waiting where made.vault == vault { record = made }
+        guard let record, record.needed > 0 else { return nil }
+        let all = try await entitlements().filter { $0.vault == vault }.map(\.entitlement)
+        return TrustState(record: record, entitlements: all.sorted { ($0.from, $0.id) < ($1.from, $1.id) })
+    }
+
+    /// All that were not ended.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func entitlements() async throws -> [(vault: String, entitlement: Entitlement)] {
+        var found: [EntitlementID: (vault: String, entitlement: Entitlement)] = [:]
+        for id in try await subjects(of: .entitled) where try await lastLeaf(of: .entitlementEnded, about: id) == nil {
+            if case .entitled(let vault, let one)? = try await lastLeaf(of: .entitled, about: id)?.entry().fact {
+                found[one.id] = (vault, one)
+            }
+        }
+        // What was ended stays so, whatever comes behind.
+        var ended = Set(try await subjects(of: .entitlementEnded))
+        for entry in try await proposals(limit: .max).map(\.entry) {
+            switch entry.fact {
+            case .entitled(let vault, let one) where !ended.contains(one.id.hex): found[one.id] = (vault, one)
+            case .entitlementEnded(let id):
+                ended.insert(id.hex)
+                found[id] = nil
+            default: break
+            }
+        }
+        return found.values.sorted { $0.entitlement.id < $1.entitlement.id }
+    }
+}

@@ -1,0 +1,58 @@
+/// A section that may stand several times, in double brackets: each time for one more of its kind.
+package struct ConfigurationList: Sendable {
+    package let section: String
+    package let keys: [ConfigurationKey]
+    /// One or more sentences for the person who edits the file.
+    package let documentation: String
+    /// What the example file shows instead of the defaults.
+    let example: [String: ConfigurationValue]
+    /// Names of tables within it, each with an example of how it is written.
+    let tables: [String: String]
+    /// Adds one, and returns its place.
+    let append: @Sendable (inout Configuration) -> Int
+    /// Has the keys mean the last one while something is done.
+    let change: @Sendable (inout Configuration, (inout Configuration) -> Void) -> Void
+
+    /// - Parameters:
+    ///   - all: where they are kept.
+    ///   - one: what the keys read and write.
+    init<Element: Sendable>(
+        _ section: String, _ keys: [ConfigurationKey], all: SettingPath<[Element]>, one: SettingPath<Element>,
+        new: Element, example: [String: ConfigurationValue], tables: [String: String] = [:], _ documentation: String
+    ) {
+        (self.section, self.keys, self.documentation) = (section, keys, documentation)
+        (self.example, self.tables) = (example, tables)
+        append = {
+            $0[keyPath: all].append(new)
+            return $0[keyPath: all].count - 1
+        }
+        change = { configuration, body in
+            guard let last = configuration[keyPath: all].popLast() else { return }
+            configuration[keyPath: one] = last
+            body(&configuration)
+            configuration[keyPath: all].append(configuration[keyPath: one])
+            configuration[keyPath: one] = new
+        }
+    }
+
+    /// In the order of the example file.
+    package static let all: [ConfigurationList] = [
+        ConfigurationList(
+            ConfigurationKey.backup, ConfigurationKey.backupKeys, all: \.backups, one: \.backup,
+            new: Configuration.Backup(), example: ConfigurationKey.backupExample,
+            tables: ["keep": "keep = { daily = 7, monthly = 12 }"],
+            """
+            A backup set: what is backed up together, under a name, by a schedule. Remove the "#" from the lines below, or write as many \
+            sets as you like. The first three and a rule for what to keep are enough.
+            """),
+        ConfigurationList(
+            ConfigurationKey.notify, ConfigurationKey.notifyKeys, all: \.notifies, one: \.notify,
+            new: Configuration.Notify(), example: ConfigurationKey.notifyExample,
+            """
+            Somebody who is told when something is wrong, and when it is over. Write as many as you like, each with one of command, mail, \
+            webhook, ntfy, gotify and ping. "quloud notify test" tries them.
+            """),
+    ]
+
+    static func named(_ section: String) -> ConfigurationList? { all.first { $0.section == section } }
+}

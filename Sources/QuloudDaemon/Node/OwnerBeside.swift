@@ -1,0 +1,59 @@
+import Glibc
+import QuloudCore
+import QuloudFiles
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// An owner's node beside the one that runs, for as long as a command takes. Root restores with it: the daemon may write nowhere, and give
+/// files to nobody. It works with a copy of the catalog, so nothing that it finds out gets in the daemon's way.
+struct OwnerBeside: Sendable {
+    let configuration: Configuration
+    private var running: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
+
+    /// Files that tell who the node is, and how it enters the fabric.
+    private static let identity = ["node.key", "owner.key", "login.nk", "authority.pem", "friends"]
+
+    private static let prefix = Array(".beside-".utf8)
+
+    func with<Value: Sendable>(
+        logger: Logger, _ body: @escaping @Sendable (NodeServices) async throws -> Value
+    ) async throws -> Value {
+        let name = Self.prefix + Array("\(getpid())".utf8)
+        let parent = try FileDescriptor.open(Array(running.path.utf8), O_RDONLY | O_DIRECTORY)
+        try removeLeftovers(in: parent)
+        let directory = DataDirectory(path: running.path + "/" + String(decoding: name, as: UTF8.self))
+        try directory.create()
+        defer { try? parent.removeTree(name) }
+        for file in Self.identity where access("\(running.path)/\(file)", F_OK) == 0 {
+            guard link("\(running.path)/\(file)", "\(directory.path)/\(file)") == 0 else {
+                throw Failure(
+                    .failed, "cannot work in \(running.path): \(Errno(errno, "link"))", hint: "check the disk")
+            }
+        }
+        try await OwnerKeyFile.pool.run { [running] in try Database.copy(running.catalog, to: directory.catalog) }
+        // It is new: there is nothing in it to be checked.
+        await directory.catalogClosed.closing {}
+        return try await NodeAssembly.with(
+            try configuration(in: directory), for: .command(needsFabric: true), logger: logger
+        ) {
+            try await body($0.services(isDaemon: false))
+        }
+    }
+
+    /// Of commands that were killed.
+    private func removeLeftovers(in parent: FileDescriptor) throws {
+        for name in try parent.names() where name.starts(with: Self.prefix) {
+            let process = String(decoding: name.dropFirst(Self.prefix.count), as: UTF8.self)
+            if access("/proc/\(process)", F_OK) != 0 { try parent.removeTree(name) }
+        }
+    }
+
+    private func configuration(in directory: DataDirectory) throws -> Configuration {
+        var beside = configuration
+        beside.node.dataDirectory = directory.path
+        beside.holder.enabled = false
+        if beside.fabric.broker == .embedded { try beside.fabric.enterBroker(of: configuration) }
+        return beside
+    }
+}

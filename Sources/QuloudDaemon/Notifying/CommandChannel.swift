@@ -1,0 +1,31 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+
+/// Runs a shell command for each message, which it finds as JSON on standard input.
+struct CommandChannel: MessageChannel {
+    let command: String
+    private static let timeMax: Duration = .seconds(60)
+
+    func deliver(_ message: HookMessage) async throws {
+        try await Self.run(
+            command, reading: JSONLine.text(message) + "\n",
+            variables: [
+                "QULOUD_EVENT": message.event, "QULOUD_SEVERITY": message.severity, "QULOUD_TITLE": message.title,
+                "QULOUD_TEXT": message.body(.current),
+            ])
+    }
+
+    func beat(isWell: Bool, text: String) async throws {}
+
+    static func run(_ command: String, reading input: String, variables: [String: String] = [:]) async throws {
+        // Of a variable the system takes everything but NUL.
+        let variables = variables.mapValues { $0.filter { $0 != "\0" } }
+        let report = try await ShellCommands().run(
+            command, variables: variables, input: Array(input.utf8), timeout: timeMax)
+        guard report.hasFailed else { return }
+        let how = report.isTimedOut ? "took too long" : report.status.map { "ended with status \($0)" } ?? "was stopped"
+        let last = report.output.split(separator: "\n").last.map { ": \($0)" } ?? ""
+        throw Failure(.failed, "the command \(how)\(last)", hint: "run it by hand, as the user that the node runs as")
+    }
+}

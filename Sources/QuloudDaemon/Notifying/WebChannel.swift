@@ -1,0 +1,108 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudHTTP
+import QuloudPresentation
+import QuloudServices
+
+/// Posts messages to a web server, as it wants them.
+struct WebChannel: MessageChannel {
+    enum Kind: String, Sendable { case webhook, ntfy, gotify, ping }
+
+    let kind: Kind
+    /// An address, or the path of a file that holds one.
+    let target: String
+    /// Of a webhook what signs the messages, of others a token; empty for none.
+    let secretFile: String
+    private let client = WebClient()
+
+    init(_ kind: Kind, to target: String, secretFile: String) {
+        (self.kind, self.target, self.secretFile) = (kind, target, secretFile)
+    }
+
+    func deliver(_ message: HookMessage) async throws {
+        guard kind != .ping else { return try await beat(isWell: true, text: message.text) }
+        try await post(request(for: message, to: address(), secret: secret()))
+    }
+
+    /// To the address itself when all is well, else to its `/fail`. Where a server knows no such thing, nothing that looks well gets there,
+    /// and that alone tells it.
+    func beat(isWell: Bool, text: String) async throws {
+        let address = try address()
+        let end = address.firstIndex(of: "?") ?? address.endIndex
+        let path = address[..<end]
+        let failing = "\(path.hasSuffix("/") ? path.dropLast() : path)/fail\(address[end...])"
+        try await post(
+            WebRequest(to: isWell ? address : failing, headers: Self.headers("text/plain"), body: Array(text.utf8)))
+    }
+
+    /// - Parameter now: seconds, which the signature covers, so that nobody can send an old message again.
+    func request(
+        for message: HookMessage, to address: String, secret: String?, now: Int64 = SystemTime().now.milliseconds / 1000
+    ) -> WebRequest {
+        let json = Self.headers("application/json")
+        let priority = message.isLoss ? 8 : message.isBad ? 6 : 3
+        switch kind {
+        case .webhook:
+            let body = Array(JSONLine.text(message).utf8)
+            let signature = secret.map { secret in
+                let tag = HMACSHA256.authenticate(key: Array(secret.utf8), parts: Array("\(now).".utf8), body)
+                return ["Quloud-Signature: t=\(now),v1=\(tag.hex)"]
+            }
+            return WebRequest(to: address, headers: json + (signature ?? []), body: body)
+        case .gotify:
+            let path = address.hasSuffix("/") ? String(address.dropLast()) : address
+            let body: [String: EventValue] = [
+                "title": .text(message.title), "message": .text(message.body(.current)), "priority": .integer(priority),
+            ]
+            return WebRequest(
+                to: path + "/message", headers: json + (secret.map { ["X-Gotify-Key: \($0)"] } ?? []),
+                body: Array(JSONLine.text(body).utf8))
+        case .ntfy, .ping:
+            let level = message.isLoss ? "urgent" : message.isBad ? "high" : "default"
+            let headers =
+                Self.headers("text/plain; charset=utf-8")
+                + ["Title: \(message.title)", "Priority: \(level)"]
+                + (secret.map { ["Authorization: Bearer \($0)"] } ?? [])
+            return WebRequest(to: address, headers: headers, body: Array(message.body(.current).utf8))
+        }
+    }
+
+    private static func headers(_ type: String) -> [String] {
+        ["Content-Type: \(type)", "User-Agent: quloud/\(QuloudVersion.text)"]
+    }
+
+    private func post(_ request: WebRequest) async throws {
+        let answer: WebAnswer
+        do { answer = try await client.post(request) } catch {
+            throw Failure(
+                .failed, "the server was not reached: \(error)", hint: "is the address right, and the server on?")
+        }
+        guard !(200..<300).contains(answer.status) else { return }
+        let said = answer.text.split(separator: "\n").first.map { ": \(SafeText.line(String($0.prefix(200))))" } ?? ""
+        throw Failure(
+            .failed, "the server refused the message, with status \(answer.status)\(said)",
+            hint: (300..<400).contains(answer.status)
+                ? "it has moved: write its new address" : "are address and secret_file right?")
+    }
+
+    private func address() throws -> String {
+        guard target.hasPrefix("/") else { return target }
+        let address = try line(of: target)
+        guard ConfigurationCheck.isWebAddress(address) else {
+            throw Failure(.usage, "\(target) holds no address", hint: "write one line, which begins with https://")
+        }
+        return address
+    }
+
+    private func secret() throws -> String? { secretFile.isEmpty ? nil : try line(of: secretFile) }
+
+    private func line(of file: String) throws -> String {
+        let text = String(decoding: try SmallFile.readSecret(file, sizeMax: 4096), as: UTF8.self)
+        let line = text.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
+        guard !line.isEmpty else {
+            throw Failure(.usage, "\(file) is empty", hint: "write the secret into its first line")
+        }
+        return line
+    }
+}

@@ -1,0 +1,54 @@
+import Glibc
+import QuloudSystem
+
+/// Sockets that listen.
+enum ListeningSocket {
+    /// Connections that nobody has taken yet.
+    static let waitingMax: Int32 = 64
+
+    /// On the first address that the name stands for. Returns the port as well, which may have been left open.
+    static func network(_ place: HostAndPort) throws(Errno) -> (FileDescriptor, port: UInt16) {
+        var hints = addrinfo()
+        hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV
+        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+        var found: UnsafeMutablePointer<addrinfo>?
+        guard getaddrinfo(place.host, String(place.port), &hints, &found) == 0, let found else {
+            throw Errno(EADDRNOTAVAIL, "find \(place.host)")
+        }
+        defer { freeaddrinfo(found) }
+        let number = socket(found.pointee.ai_family, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+        guard number >= 0 else { throw Errno(errno, "make a socket") }
+        let descriptor = FileDescriptor(number)
+        defer { withExtendedLifetime(descriptor) {} }
+        // Connections that ended a moment ago must not keep a node from coming back.
+        var on: Int32 = 1
+        setsockopt(number, SOL_SOCKET, SO_REUSEADDR, &on, socklen_t(MemoryLayout<Int32>.size))
+        guard bind(number, found.pointee.ai_addr, found.pointee.ai_addrlen) == 0, listen(number, waitingMax) == 0 else {
+            throw Errno(errno, "listen on \(place)")
+        }
+        return (descriptor, try port(of: number))
+    }
+
+    private static func port(of socket: Int32) throws(Errno) -> UInt16 {
+        var address = sockaddr_storage()
+        var size = socklen_t(MemoryLayout<sockaddr_storage>.size)
+        let result = withUnsafeMutablePointer(to: &address) { pointer in
+            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { getsockname(socket, $0, &size) }
+        }
+        guard result == 0 else { throw Errno(errno, "name the socket") }
+        // Both kinds of addresses have it at the same place.
+        return withUnsafeBytes(of: &address) { UInt16($0[2]) << 8 | UInt16($0[3]) }
+    }
+
+    /// For this user alone. Takes the place of one that a crash left behind: the caller holds the lock on the directory.
+    static func local(at path: String) throws(Errno) -> FileDescriptor {
+        unlink(path)
+        let descriptor = FileDescriptor(try ControlSocket.make())
+        defer { withExtendedLifetime(descriptor) {} }
+        // The file takes over these permissions: see `ControlServer`.
+        let isPrivate = fchmod(descriptor.number, 0o600) == 0
+        let bound = try ControlSocket.withAddress(path) { bind(descriptor.number, $0, $1) }
+        guard isPrivate, bound == 0, listen(descriptor.number, 16) == 0 else { throw Errno(errno, "listen on \(path)") }
+        return descriptor
+    }
+}

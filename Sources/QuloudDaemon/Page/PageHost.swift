@@ -1,0 +1,167 @@
+import Glibc
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudPage
+import QuloudServices
+import QuloudSystem
+import Synchronization
+
+/// The page of a running node, wired: where it listens, and who is let in. A node works without it: what is in its way is only logged.
+final class PageHost: Sendable {
+    private struct Place {
+        let address: String
+        let listening: FileDescriptor
+        let port: UInt16
+    }
+
+    private let configuration: Configuration.Page
+    private let access: Access
+    private let logger: Logger
+    private let place: Place?
+    private let socket: (path: String, listening: FileDescriptor)?
+    private let server = Mutex<PageServer?>(nil)
+
+    /// - Parameters:
+    ///   - access: outlives the node's configuration, so that nobody is shut out by a reload.
+    ///   - last: what served the page until then. Its port is never free in between: another user of the machine would take it, and get
+    ///     from open pages the keys that they send.
+    init(
+        _ configuration: Configuration.Page, in directory: DataDirectory, access: Access, after last: PageHost? = nil,
+        logger: Logger
+    ) {
+        (self.configuration, self.access, self.logger) = (configuration, access, logger)
+        let kept = configuration.enabled && last?.configuration.listen == configuration.listen ? last?.place : nil
+        // Whoever listens there from now on may be anybody.
+        if last?.place != nil, kept == nil { access.endAll() }
+        guard configuration.enabled else {
+            (place, socket) = (nil, nil)
+            return
+        }
+        place = kept.flatMap { Self.place($0.listening, $0.port, configuration) } ?? Self.place(configuration, logger)
+        let path = directory.pageSocket
+        do {
+            socket = (path, try ListeningSocket.local(at: path))
+        } catch {
+            socket = nil
+            logger.tell(.pageFailed, "the page has no socket", [.address: .string(path), .error: .string("\(error)")])
+        }
+    }
+
+    /// Lets somebody in; nil where no page is served.
+    var invite: (@Sendable () -> PageInvitation)? {
+        guard place != nil || socket != nil else { return nil }
+        return { [access, address = place?.address, path = socket?.path] in
+            PageInvitation(address: address, socket: path, code: access.newCode(), goodFor: Access.codeGoodFor)
+        }
+    }
+
+    /// Begins to answer, with what the node says.
+    func serve(_ node: any OperationRunner) {
+        guard place != nil || socket != nil else { return }
+        do {
+            let server = PageServer(
+                PageService(node, access: access, time: SystemTime(), version: QuloudVersion.text, token: try token()))
+            self.server.withLock { $0 = server }
+            if let socket {
+                try server.listen(on: socket.listening, at: PageService.Door(RequestRule(hosts: configuration.hosts)))
+            }
+            if let place {
+                let rule = RequestRule(hosts: configuration.hosts, allowsNumbers: configuration.isOpenToOthers)
+                try server.listen(
+                    on: place.listening, at: PageService.Door(rule, isClosed: configuration.isOpenToOthers),
+                    certificate: try certificate())
+                logger.tell(.pageServed, "the page is served", [.address: .string(place.address)])
+            }
+        } catch {
+            let failure = Failure(explaining: error)
+            let text = [failure.message, failure.hint].compactMap(\.self).joined(separator: ": ")
+            logger.tell(.pageFailed, "the page is not served", [.error: .string(text)])
+        }
+    }
+
+    func stop() async {
+        let server = server.withLock { server in
+            defer { server = nil }
+            return server
+        }
+        guard let server else { return }
+        await server.stop()
+        if let socket { unlink(socket.path) }
+    }
+
+    // MARK: Where
+
+    /// Where the configuration says; where another program is there already, on another port of this machine.
+    private static func place(_ configuration: Configuration.Page, _ logger: Logger) -> Place? {
+        guard let wanted = HostAndPort(configuration.listen, allowingPortZero: true) else { return nil }
+        do {
+            return try open(wanted, configuration)
+        } catch {
+            let mayMove = error.code == EADDRINUSE && wanted.isLoopback
+            if mayMove, let other = HostAndPort("\(wanted.bracketedHost):0", allowingPortZero: true),
+                let place = try? open(other, configuration)
+            {
+                logger.tell(
+                    .pageMoved, "the port of the page is taken, another one does", [.address: .string(place.address)])
+                return place
+            }
+            logger.tell(
+                .pageFailed, "the page cannot be reached",
+                [.address: .string(configuration.listen), .error: .string(error.message)])
+            return nil
+        }
+    }
+
+    private static func open(_ wanted: HostAndPort, _ configuration: Configuration.Page) throws(Errno) -> Place {
+        let (listening, port) = try ListeningSocket.network(wanted)
+        return place(listening, port, wanted, configuration)
+    }
+
+    /// A socket that was there already. The server that had it may have told it to listen no more.
+    private static func place(
+        _ listening: FileDescriptor, _ port: UInt16, _ configuration: Configuration.Page
+    ) -> Place? {
+        guard let wanted = HostAndPort(configuration.listen, allowingPortZero: true),
+            listen(listening.number, ListeningSocket.waitingMax) == 0
+        else { return nil }
+        return place(listening, port, wanted, configuration)
+    }
+
+    private static func place(
+        _ listening: FileDescriptor, _ port: UInt16, _ wanted: HostAndPort, _ configuration: Configuration.Page
+    ) -> Place {
+        let isAny = wanted.host == "0.0.0.0" || wanted.host == "::"
+        let host =
+            configuration.hosts.first ?? (isAny ? NetworkAddress.own ?? QuloudNode.hostName : wanted.bracketedHost)
+        let scheme = configuration.tlsCertificateFile.isEmpty ? "http" : "https"
+        return Place(
+            address: "\(scheme)://\(configuration.isOpenToOthers ? host : wanted.bracketedHost):\(port)/",
+            listening: listening, port: port)
+    }
+
+    // MARK: Secrets
+
+    private func certificate() throws -> (chain: String, key: String)? {
+        guard !configuration.tlsCertificateFile.isEmpty else { return nil }
+        let chain = try SmallFile.read(configuration.tlsCertificateFile, sizeMax: 1 << 20)
+        let key = try SmallFile.readSecret(configuration.tlsKeyFile)
+        return (String(decoding: chain, as: UTF8.self), String(decoding: key, as: UTF8.self))
+    }
+
+    private func token() throws -> Bytes32? {
+        guard !configuration.tokenFile.isEmpty else { return nil }
+        let token = String(decoding: try SmallFile.readSecret(configuration.tokenFile), as: UTF8.self)
+            .trimmed(of: ["\n", "\r", " "])
+        guard token.utf8.count >= 32 else {
+            throw Failure(
+                .usage, "the token in \(configuration.tokenFile) is too short to be a secret",
+                hint: "write a new one: openssl rand -hex 32 > \(configuration.tokenFile)")
+        }
+        return SHA256.hash(Array(token.utf8))
+    }
+}
+
+extension HostAndPort {
+    fileprivate var bracketedHost: String { host.contains(":") ? "[\(host)]" : host }
+}

@@ -1,0 +1,83 @@
+import CCurl
+import QuloudSystem
+import Synchronization
+
+/// Sends requests by libcurl, one after the other, on a thread of its own.
+package final class WebClient: Sendable {
+    private let pool = BlockingPool(label: "quloud.web", width: 1)
+    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
+
+    package init() {}
+
+    /// Posts, and follows no redirect: what was signed for one server is not for another. Ends within a second when the task is cancelled.
+    package func post(_ request: WebRequest) async throws(WebError) -> WebAnswer {
+        let exchange = Exchange()
+        let result = await withTaskCancellationHandler {
+            await pool.run { Result { () throws(WebError) in try Self.perform(request, exchange) } }
+        } onCancel: {
+            exchange.isCancelled.store(true, ordering: .relaxed)
+        }
+        return try result.get()
+    }
+
+    private static func perform(_ request: WebRequest, _ exchange: Exchange) throws(WebError) -> WebAnswer {
+        guard isReady, let handle = curl_easy_init() else { throw WebError(description: "libcurl cannot be used") }
+        defer { curl_easy_cleanup(handle) }
+        var headers: UnsafeMutablePointer<curl_slist>?
+        // "Expect:" keeps old servers from making large bodies wait.
+        for header in request.headers + ["Expect:"] { headers = curl_slist_append(headers, header) }
+        defer { curl_slist_free_all(headers) }
+        quloud_curl_text(handle, CURLOPT_URL, request.address)
+        quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+        quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
+        quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))
+        quloud_curl_number(handle, CURLOPT_POST, 1)
+        quloud_curl_number(handle, CURLOPT_POSTFIELDSIZE, request.body.count)
+        quloud_curl_pointer(handle, CURLOPT_HTTPHEADER, headers)
+        let context = Unmanaged.passUnretained(exchange).toOpaque()
+        quloud_curl_pointer(handle, CURLOPT_WRITEDATA, context)
+        quloud_curl_on_data(handle) { data, size, count, context in
+            guard let data, let context else { return 0 }
+            let bytes = UnsafeRawBufferPointer(start: data, count: size * count)
+            return Unmanaged<Exchange>.fromOpaque(context).takeUnretainedValue().take(bytes) ? bytes.count : 0
+        }
+        quloud_curl_number(handle, CURLOPT_NOPROGRESS, 0)
+        quloud_curl_pointer(handle, CURLOPT_XFERINFODATA, context)
+        quloud_curl_on_progress(handle) { context, _, _, _, _ in
+            guard let context else { return 1 }
+            let exchange = Unmanaged<Exchange>.fromOpaque(context).takeUnretainedValue()
+            return exchange.isCancelled.load(ordering: .relaxed) ? 1 : 0
+        }
+        let code = request.body.withUnsafeBytes { body in
+            // libcurl keeps the pointer, and reads from it during the call alone. Without a body it must not be null.
+            withUnsafeBytes(of: UInt8(0)) { none in
+                quloud_curl_pointer(
+                    handle, CURLOPT_POSTFIELDS, UnsafeMutableRawPointer(mutating: body.baseAddress ?? none.baseAddress))
+                return withExtendedLifetime(exchange) { curl_easy_perform(handle) }
+            }
+        }
+        // A server that talks without end has said enough.
+        guard code == CURLE_OK || code == CURLE_WRITE_ERROR && quloud_curl_status(handle) > 0 else {
+            throw WebError(
+                description: curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)")
+        }
+        return WebAnswer(status: quloud_curl_status(handle), text: exchange.text)
+    }
+}
+
+/// What callbacks of libcurl work with.
+private final class Exchange: Sendable {
+    let isCancelled = Atomic(false)
+    private let answer = Mutex<[UInt8]>([])
+    private static let keptMax = 500
+    private static let readMax = 1 << 20
+    private let count = Atomic(0)
+
+    var text: String { String(decoding: answer.withLock { $0 }, as: UTF8.self) }
+
+    /// False when that is enough.
+    func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        answer.withLock { $0 += bytes.prefix(Self.keptMax - $0.count) }
+        return count.add(bytes.count, ordering: .relaxed).newValue <= Self.readMax
+    }
+}

@@ -1,0 +1,24 @@
+/// Something that is sent to a web server.
+package struct WebRequest: Sendable {
+    package var address: String
+    /// "Name: value", without line breaks.
+    package var headers: [String]
+    package var body: [UInt8]
+    /// For all of it, from the look-up of the name to the answer.
+    package var timeout: Duration = .seconds(20)
+
+    package init(to address: String, headers: [String] = [], body: [UInt8] = []) {
+        (self.address, self.headers, self.body) = (address, headers, body)
+    }
+}
+
+package struct WebAnswer: Sendable, Equatable {
+    package let status: Int
+    /// The beginning of what the server said.
+    package let text: String
+}
+
+/// The server was not reached, or did not answer in time. Never with an address, which may be a secret by itself.
+package struct WebError: Error, Sendable, CustomStringConvertible {
+    package let description: String
+}

@@ -1,0 +1,64 @@
+import QuloudPresentation
+import QuloudServices
+
+/// What is backed up, when, and how it grows.
+struct SetsPart {
+    let owner: OwnerStatus
+    let visitor: Visitor
+    let time: TimeText
+
+    var html: HTML {
+        let content: HTML = owner.sets.isEmpty ? byHand : "<ul class=\"cards\">\(owner.sets.map(card))</ul>"
+        return """
+            <section id="sets" aria-labelledby="sets-title"><h2 id="sets-title">Backups</h2>
+            \(content)</section>
+            """
+    }
+
+    private var byHand: HTML {
+        let last = owner.lastSnapshotAt.map { ", the last one \(time.words($0))" } ?? ""
+        return """
+            <p>\(HumanText.count(owner.snapshots, "snapshot"))\(last). Nothing is backed up by itself yet: a \
+            <code>[[backup]]</code> in the configuration says what, and when.</p>
+            """
+    }
+
+    private func card(_ set: SetReport) -> HTML {
+        var facts: [HTML] = [fact("Next", next(set))]
+        if let bytes = set.bytes { facts.append(fact("Size", HumanText.bytes(Int(bytes)) + growth(set))) }
+        facts.append(fact("Schedule", set.schedule ?? "when you ask"))
+        facts.append(fact("Keeps", set.keeps ?? "all snapshots"))
+        facts.append(fact("Has", HumanText.count(set.snapshots, "snapshot")))
+        let button: HTML? =
+            visitor == .letIn && !set.isRunning
+            ? "<button data-do=\"backup\" data-set=\"\(set.name)\" aria-label=\"Back up \(set.name) now\">Back up now</button>"
+            : nil
+        let tone = set.problem != nil || isLate(set) ? "attention" : "good"
+        return """
+            <li class="card \(tone)"><div class="card-head"><h3>\(set.name)</h3>\(button)</div>
+            <p class="lead">\(state(set))</p><dl>\(facts)</dl></li>
+            """
+    }
+
+    private func state(_ set: SetReport) -> String {
+        if set.isRunning { return "Being backed up now" }
+        guard let last = set.lastAt else { return "Not backed up yet" }
+        return "Backed up \(time.words(last))" + (set.problem == nil ? "" : "; the last try failed")
+    }
+
+    private func isLate(_ set: SetReport) -> Bool { set.dueAt.map { time.now - $0 > 2 * 3_600_000 } ?? false }
+
+    private func next(_ set: SetReport) -> String {
+        if set.isRunning { return "now" }
+        return set.nextAt.map { $0 <= time.now ? "due now" : time.words($0) } ?? "when you ask"
+    }
+
+    private func growth(_ set: SetReport) -> String {
+        guard let growth = set.growthBytes, growth != 0 else { return "" }
+        let size = HumanText.bytes(Int(clamping: growth.magnitude))
+        let isOld = set.firstAt.map { time.now - $0 > 30 * 86_400_000 } ?? false
+        return ", \(size) \(growth > 0 ? "more" : "less") than \(isOld ? "a month ago" : "at first")"
+    }
+
+    private func fact(_ name: String, _ text: String) -> HTML { "<div><dt>\(name)</dt><dd>\(text)</dd></div>" }
+}

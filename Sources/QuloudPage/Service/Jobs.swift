@@ -1,0 +1,103 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+import Synchronization
+
+/// What somebody had the node do from the page. It goes on when the browser is closed, and ends with the node.
+final class Jobs: Sendable {
+    struct Job: Sendable {
+        let number: Int
+        let title: String
+        var note = ""
+        /// The status shows how far it is.
+        var isShownElsewhere = false
+        var outcome: Outcome?
+    }
+    struct Outcome: Sendable {
+        let at: Int64
+        let text: String
+        var hint = ""
+        var tone = "good"
+    }
+    private struct State {
+        var jobs: [Job] = []
+        var tasks: [Int: Task<Void, Never>] = [:]
+        var next = 1
+    }
+
+    private let node: any OperationRunner
+    private let state = Mutex(State())
+    /// More than anybody means to have done at the same time.
+    private static let runningMax = 16
+    private static let keptMax = 8
+
+    init(_ node: any OperationRunner) { self.node = node }
+
+    var all: [Job] { state.withLock { $0.jobs } }
+
+    /// Has the node do it, and returns at once.
+    /// - Parameter text: what came of it, in one sentence.
+    func begin<Wanted: Operation>(
+        _ title: String, _ operation: Wanted,
+        text: @escaping @Sendable (Wanted.Report) -> (String, shortfall: Failure?)
+    ) throws(Failure) -> Int {
+        let number: Int? = state.withLock { state in
+            guard state.tasks.count < Self.runningMax else { return nil }
+            let number = state.next
+            state.next += 1
+            state.jobs.append(Job(number: number, title: title))
+            state.tasks[number] = Task { [self] in
+                let outcome = await outcome(of: operation, number, text)
+                end(number, outcome)
+            }
+            return number
+        }
+        guard let number else {
+            throw Failure(.locked, "the node has enough to do", hint: "wait until some of it is done")
+        }
+        return number
+    }
+
+    func stop() async {
+        let tasks = state.withLock { Array($0.tasks.values) }
+        for task in tasks { task.cancel() }
+        for task in tasks { await task.value }
+    }
+
+    private func outcome<Wanted: Operation>(
+        of operation: Wanted, _ number: Int, _ text: (Wanted.Report) -> (String, shortfall: Failure?)
+    ) async -> Outcome {
+        do {
+            let report = try await node.perform(operation) { [self] in hear($0, of: number) }
+            let (text, shortfall) = text(report)
+            guard let shortfall else { return Outcome(at: TimeText.current.now, text: text) }
+            return Outcome(
+                at: TimeText.current.now, text: "\(text); \(shortfall.message)", hint: shortfall.hint ?? "",
+                tone: "attention")
+        } catch {
+            let failure = Failure(explaining: error)
+            return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", tone: "attention")
+        }
+    }
+
+    private func hear(_ event: OperationEvent, of number: Int) {
+        state.withLock { state in
+            guard let index = state.jobs.firstIndex(where: { $0.number == number }) else { return }
+            switch event {
+            case .progress: state.jobs[index].isShownElsewhere = true
+            case .note(let note): state.jobs[index].note = note.text
+            case .entries: break
+            }
+        }
+    }
+
+    private func end(_ number: Int, _ outcome: Outcome) {
+        state.withLock { state in
+            state.tasks[number] = nil
+            if let index = state.jobs.firstIndex(where: { $0.number == number }) { state.jobs[index].outcome = outcome }
+            let done = state.jobs.filter { $0.outcome != nil }
+            let old = Set(done.dropLast(Self.keptMax).map(\.number))
+            state.jobs.removeAll { old.contains($0.number) }
+        }
+    }
+}

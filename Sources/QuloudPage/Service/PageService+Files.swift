@@ -1,0 +1,83 @@
+import QuloudArchive
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+import Synchronization
+
+extension PageService {
+    /// The part of the page with files in it.
+    func files(_ request: HTTPRequest) async throws -> HTML {
+        if request.place == ["search"] { return try await search(for: request.text("for") ?? "") }
+        let snapshots = Array(try await node.perform(SnapshotsRequest()) { _ in }.reversed())
+        let wanted = request.text("snapshot")
+        guard let snapshot = wanted == nil ? snapshots.first : snapshots.first(where: { $0.id == wanted }) else {
+            guard wanted == nil else { throw Failure(.notFound, "this snapshot is not there any more") }
+            return "<p>There is no snapshot yet. <code>quloud backup FOLDER</code> makes one.</p>"
+        }
+        var folder = request.query["path"].map { RawText(bytes: $0) }
+        if folder == nil, wanted == nil || snapshot.roots.count == 1 {
+            folder = snapshot.roots.count == 1 ? snapshot.roots[0] : nil
+        }
+        let after = request.query["after"].map { RawText(bytes: $0) }
+        let entries = try await entries(of: folder, in: snapshot, after: after)
+        return FilesPart(
+            snapshots: snapshots, snapshot: snapshot, folder: folder, entries: entries,
+            hasMore: folder != nil && entries.count == FolderRequest.pageSize, time: .current
+        ).html
+    }
+
+    /// - Parameter folder: nil for all that was backed up.
+    func entries(of folder: RawText?, in snapshot: SnapshotReport, after: RawText?) async throws -> [EntryReport] {
+        if let folder {
+            let page = try await node.perform(FolderRequest(snapshot: snapshot.id, path: folder, after: after)) { _ in }
+            if !page.isEmpty || after != nil { return page }
+            // A file that was backed up by itself shows itself.
+            let top = try await node.perform(LookRequest(snapshot: snapshot.id, path: folder)) { _ in }
+            return top.entry.kind == .directory ? [] : [top.entry]
+        }
+        var tops: [EntryReport] = []
+        for root in snapshot.roots {
+            var entry = try await node.perform(LookRequest(snapshot: snapshot.id, path: root)) { _ in }.entry
+            entry.path = root
+            tops.append(entry)
+        }
+        return tops
+    }
+
+    private static let shownMax = 200
+
+    private func search(for text: String) async throws -> HTML {
+        let (found, report) = try await find(text, atMost: Self.shownMax)
+        return SearchPart(
+            pattern: text, entries: found, found: report.entries, searched: report.snapshots, time: .current
+        )
+        .html
+    }
+
+    /// What somebody typed may be anywhere in a name.
+    func find(_ text: String, atMost limit: Int) async throws -> ([EntryReport], FindReport) {
+        let isPattern = text.contains { "*?[".contains($0) }
+        let found = Mutex<[EntryReport]>([])
+        let request = FindRequest(patterns: [RawText(isPattern ? text : "*\(text)*")])
+        let report = try await node.perform(request) { event in
+            guard case .entries(let more) = event else { return }
+            found.withLock { $0 += more.prefix(limit - $0.count) }
+        }
+        return (found.withLock { $0 }, report)
+    }
+
+    /// A file as it was, or a folder as a tar archive, always to be saved and never to be shown: it may be a web page.
+    func download(_ ticket: String) async throws -> HTTPResponse {
+        guard let request = access.download(for: ticket) else {
+            throw Failure(.notFound, "this address was used, or is too old", hint: "choose Download on the page again")
+        }
+        let dump = try await SnapshotDump(request, of: node)
+        let last = Array(dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...])
+        let name = last + (dump.isArchive ? Array(".tar".utf8) : [])
+        return HTTPResponse(
+            dump.isArchive ? "application/x-tar" : "application/octet-stream",
+            .stream(size: dump.isArchive ? nil : dump.top.size) { stream in
+                try await dump.write { try await stream.write($0) }
+            }, headers: ["Content-Disposition": "attachment; filename*=UTF-8''\(PercentText.text(name))"])
+    }
+}

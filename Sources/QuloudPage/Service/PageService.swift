@@ -1,0 +1,130 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudPresentation
+import QuloudServices
+
+/// HTTP in, operations out: what is asked at one listener of the page. It holds no rules of the domain.
+package struct PageService: Sendable {
+    /// What a listener lets through.
+    package struct Door: Sendable {
+        package var rule: RequestRule
+        /// Shows nothing to strangers: it can be reached from other machines.
+        package var isClosed: Bool
+
+        package init(_ rule: RequestRule, isClosed: Bool = false) { (self.rule, self.isClosed) = (rule, isClosed) }
+    }
+
+    let node: any OperationRunner
+    let access: Access
+    let overlook: Overlook
+    let time: any TimeSource
+    private let version: String
+    /// Of programs that always may.
+    let token: Bytes32?
+
+    /// - Parameter version: of the program.
+    package init(
+        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, token: Bytes32? = nil
+    ) {
+        (self.node, self.access, self.time, self.version, self.token) = (node, access, time, version, token)
+        overlook = Overlook(node, Jobs(node), time)
+    }
+
+    package func answer(_ request: HTTPRequest, at door: Door) async -> HTTPResponse {
+        var response: HTTPResponse
+        if let complaint = door.rule.complaint(about: request) {
+            response = request.wantsHTML ? .html(PageFrame.refusal(complaint), status: 403) : .failure(403, complaint)
+        } else {
+            do {
+                response = try await route(request, at: door)
+            } catch {
+                response = Self.refusal(Failure(explaining: error), of: request)
+            }
+        }
+        response.headers.merge(Self.protection) { own, _ in own }
+        return response
+    }
+
+    /// Whoever opens the page while the node starts sees it as soon as it is there.
+    private static func refusal(_ reason: Failure, of request: HTTPRequest) -> HTTPResponse {
+        var response = HTTPResponse.failure(reason)
+        guard request.place.isEmpty, request.wantsHTML else { return response }
+        response = .html(PageFrame.refusal(reason), status: response.status)
+        response.headers["Refresh"] = "3"
+        return response
+    }
+
+    /// Nothing from elsewhere, nothing in frames, nothing kept, nothing told to others.
+    private static let protection = [
+        "Content-Security-Policy":
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+            + "form-action 'none'; frame-ancestors 'none'",
+        "X-Content-Type-Options": "nosniff", "X-Frame-Options": "DENY", "Referrer-Policy": "no-referrer",
+        "Cross-Origin-Resource-Policy": "same-origin", "Cross-Origin-Opener-Policy": "same-origin",
+        "Cache-Control": "no-store",
+    ]
+
+    private func route(_ request: HTTPRequest, at door: Door) async throws -> HTTPResponse {
+        let place = request.place
+        if request.method != .post, place.count == 1, let asset = PageAssets.named(place[0]) { return asset }
+        if request.method == .post, place == ["api", "v1", "session"] { return try API.letIn(request, access) }
+        // Whoever has the address got it a moment ago, from somebody who was let in.
+        if request.method == .get, place.first == "download", place.count == 2 { return try await download(place[1]) }
+        let isLetIn = access.isLetIn(request) || token.map { request.isSigned(with: $0) } ?? false
+        if door.isClosed, !isLetIn {
+            return place.isEmpty ? .html(PageFrame.closed, status: 401) : Self.notLetIn
+        }
+        if request.method != .post, let open = try await forEverybody(place, isLetIn ? .letIn : .stranger) {
+            return open
+        }
+        guard isLetIn else { return API.knows(place) || Self.parts.contains(place) ? Self.notLetIn : Self.nothing }
+        if request.method != .post, Self.parts.contains(place) { return .html(try await files(request)) }
+        return try await API(service: self).answer(request) ?? Self.nothing
+    }
+
+    private static let parts = [["files"], ["search"]]
+
+    private static let nothing = HTTPResponse.failure(
+        404, Failure(.notFound, "there is nothing here", hint: "the page itself is at /"))
+    private static let notLetIn = HTTPResponse.failure(
+        401, Failure(.usage, "this is for whoever runs the node", hint: "quloud page shows an address that lets you in")
+    )
+
+    private func forEverybody(_ place: [String], _ visitor: Visitor) async throws -> HTTPResponse? {
+        switch place {
+        case []: return .html(try await overlook.page(for: visitor))
+        case ["changes"]: return changes
+        case ["metrics"]:
+            let text = try await overlook.report(for: visitor, .current).status.metrics(version: version)
+            return HTTPResponse("text/plain; version=0.0.4; charset=utf-8", .bytes(Array(text.utf8)))
+        case ["api", "v1", "status"]: return .json(try await overlook.report(for: visitor, .current).status)
+        case ["api", "v1", "friends"]: return .json(try await overlook.friends(within: .seconds(60)))
+        default: return nil
+        }
+    }
+
+    /// An event whenever the page would look different; what is different, a browser asks for.
+    private var changes: HTTPResponse {
+        HTTPResponse(
+            "text/event-stream",
+            .stream(size: nil) { [overlook, time] stream in
+                var last: HTML?
+                while true {
+                    let page = try? await overlook.page(for: .letIn)
+                    // A comment now and then tells whether somebody is there still.
+                    try await stream.write(Array((page == last ? ":\n\n" : "data: changed\n\n").utf8))
+                    last = page
+                    try await time.sleep(for: .seconds(2))
+                }
+            })
+    }
+}
+
+extension HTTPRequest {
+    fileprivate var wantsHTML: Bool { headers["accept"]?.contains("text/html") ?? false }
+
+    fileprivate func isSigned(with token: Bytes32) -> Bool {
+        guard let header = headers["authorization"], header.hasPrefix("Bearer ") else { return false }
+        return SHA256.hash(Array(header.dropFirst(7).utf8)) == token
+    }
+}

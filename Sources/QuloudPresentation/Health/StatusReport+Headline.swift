@@ -1,0 +1,36 @@
+import QuloudServices
+
+extension StatusReport {
+    /// The one sentence that a person wants to read, such as "Everything is on 3 friends, proved 2 hours ago, last drill 3 days ago." The
+    /// findings say the rest. Of a report that was examined.
+    package func headline(_ time: TimeText) -> String {
+        let safety = owner.flatMap { $0.safety(time) }
+        switch findings.worst {
+        case .good, .note:
+            if let safety { return safety + "." }
+            if owner?.makesFirstSnapshot == true { return "The first backup is under way." }
+            // Whoever has files to lose is not to read that all is well.
+            if owner != nil { return "Nothing is backed up yet." }
+            guard let chunks = holder?.chunks, chunks > 0 else { return "All is well." }
+            return "All is well: this node keeps \(HumanText.count(chunks, "chunk")) for others."
+        case .attention:
+            let count = findings.count { $0.severity == .attention }
+            let needs = count == 1 ? "one thing needs your attention" : "\(count) things need your attention"
+            return safety.map { "\($0), but \(needs)." } ?? needs.prefix(1).uppercased() + needs.dropFirst() + "."
+        case .loss: return "Some data is lost, or on this machine only."
+        }
+    }
+}
+
+extension OwnerStatus {
+    /// nil unless everything is where it is wanted.
+    fileprivate func safety(_ time: TimeText) -> String? {
+        guard chunks > chunksUnplaced, snapshots > 0, chunksBelowQuorum == 0, chunksWithoutReplica == 0 else {
+            return nil
+        }
+        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough friends" : HumanText.count(quorum, "friend"))"]
+        if let lastAudit, lastAudit.valid > 0 { parts.append("proved \(time.words(lastAudit.finishedAt))") }
+        if let drill = drills.map(\.finishedAt).min() { parts.append("last drill \(time.words(drill))") }
+        return parts.joined(separator: ", ")
+    }
+}

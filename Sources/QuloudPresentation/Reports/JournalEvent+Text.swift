@@ -1,0 +1,23 @@
+import QuloudCore
+import QuloudServices
+
+extension [JournalEvent] {
+    /// A line for each, the newest first.
+    package func text(_ time: TimeText) -> String {
+        guard !isEmpty else { return "nothing has happened here yet\n" }
+        let width = map(\.event.count).max() ?? 0
+        return map { event in
+            let name = event.event + String(repeating: " ", count: width - event.event.count)
+            let mark = event.severity >= .warning ? "!" : " "
+            return "\(time.date(event.time)) \(mark) \(name)  \(SafeText.line(event.line))\n"
+        }.joined()
+    }
+}
+
+extension JournalEvent {
+    /// The sentence, and what it is about or why, where it does not say so itself.
+    package var line: String {
+        let more = [EventField.subject, .reason, .error].compactMap { self[$0]?.text }.filter { !text.contains($0) }
+        return ([text] + more).joined(separator: ": ")
+    }
+}

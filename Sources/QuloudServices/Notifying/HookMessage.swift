@@ -1,0 +1,115 @@
+import QuloudCore
+
+/// What a `[[notify]]` sends: one thing that happened, is still so, or is over.
+package struct HookMessage: Codable, Sendable, Equatable {
+    /// The same when it is sent again, since nobody knows whether it got through.
+    package var id: String
+    package var time: Int64
+    /// "finding.began", "finding.lasts", "finding.ended", "test", or the name of an event.
+    package var event: String
+    package var severity: String
+    /// The machine.
+    package var host: String
+    /// A name from the table of findings; nil for what is none.
+    package var finding: String?
+    /// Which set, holder or friend.
+    package var about: String?
+    package var text: String
+    /// What to do.
+    package var hint: String?
+    /// When it began.
+    package var since: Int64?
+    package var fields: [String: EventValue]?
+
+    static let lasts = "finding.lasts"
+    static let test = "test"
+
+    package var isTest: Bool { event == Self.test }
+    package var isOver: Bool { event == NodeEvent.findingEnded.rawValue }
+    package var isReminder: Bool { event == Self.lasts }
+    /// Something is wrong.
+    package var isBad: Bool { !isOver && !isTest && severity != "info" && severity != "note" }
+    package var isLoss: Bool { !isOver && severity == "\(Finding.Severity.loss)" }
+
+    /// Of a finding: what it shares with other messages of the same one.
+    fileprivate var subject: String? { finding.map { "\($0) \(about ?? "")" } }
+}
+
+extension HookMessage {
+    init(_ word: FindingWatch.Word, id: String, at now: Int64, on host: String) {
+        let event =
+            switch word.kind {
+            case .began: NodeEvent.findingBegan.rawValue
+            case .lasts: Self.lasts
+            case .ended: NodeEvent.findingEnded.rawValue
+            }
+        let finding = word.finding
+        self.init(
+            id: id, time: now, event: event, severity: "\(finding.severity)", host: host,
+            finding: finding.name?.rawValue, about: finding.about.isEmpty ? nil : finding.about, text: finding.text,
+            hint: finding.hint.isEmpty || word.kind == .ended ? nil : finding.hint, since: word.since)
+    }
+
+    init(_ event: JournalEvent, id: String, on host: String) {
+        self.init(
+            id: id, time: event.time, event: event.event, severity: event.severity.rawValue, host: host,
+            text: event.text, fields: event.fields)
+    }
+
+    /// To try a `[[notify]]`.
+    static func test(at now: Int64, on host: String) -> Self {
+        Self(
+            id: "test-\(now)", time: now, event: Self.test, severity: "info", host: host,
+            text: "this is a test: messages get through")
+    }
+}
+
+/// Messages that are to be delivered, in their order, again and again until they are.
+package struct Outbox: Codable, Sendable, Equatable {
+    private(set) package var messages: [HookMessage] = []
+    private(set) package var failures = 0
+    /// Since when nothing gets through, and why.
+    private(set) package var failingSince: Int64?
+    private(set) package var problem: String?
+    private var nextTry: Int64 = 0
+
+    private static let messagesMax = 100
+    private static let firstPause: Int64 = 30_000
+    private static let longestPause: Int64 = 3_600_000
+
+    package init() {}
+
+    /// What stood in the way may be gone.
+    mutating func restarted() { nextTry = 0 }
+
+    /// What began and ended while nothing got through is not worth a word any more, and of several reminders one is enough.
+    mutating func add(_ message: HookMessage) {
+        let earlier = messages.filter { $0.subject != nil && $0.subject == message.subject }
+        if message.isOver, earlier.contains(where: { $0.event == NodeEvent.findingBegan.rawValue }) {
+            messages.removeAll { $0.subject == message.subject }
+            return
+        }
+        if message.isReminder, !earlier.isEmpty { return }
+        if message.isOver { messages.removeAll { $0.isReminder && $0.subject == message.subject } }
+        messages.append(message)
+        if messages.count > Self.messagesMax { messages.removeFirst(messages.count - Self.messagesMax) }
+    }
+
+    /// The next one, when it is time for it.
+    func due(at now: Int64) -> HookMessage? {
+        // A clock that was set back must not hold anything up for longer than a pause lasts.
+        now >= nextTry || nextTry - now > Self.longestPause ? messages.first : nil
+    }
+
+    mutating func delivered(_ id: String) {
+        messages.removeAll { $0.id == id }
+        (failures, failingSince, problem, nextTry) = (0, nil, nil, 0)
+    }
+
+    mutating func failed(_ why: String, at now: Int64) {
+        nextTry = now + min(Self.firstPause << Int64(min(failures, 8)), Self.longestPause)
+        failures += 1
+        failingSince = failingSince ?? now
+        problem = why
+    }
+}

@@ -1,0 +1,48 @@
+import QuloudCore
+import Synchronization
+
+/// What this process knows of the trustees of its vaults.
+final class TrustWatch: Sendable {
+    private struct State {
+        var rounds: [String: TrustRound] = [:]
+        /// What readers find, by the epoch that leads to it.
+        var listed: [EpochID: String] = [:]
+        var told: [String: Set<NodeID>] = [:]
+        var requests: [EntitlementID: Timestamp] = [:]
+    }
+    private let state = Mutex(State())
+    private let turn = ByteGate(capacity: 1)
+
+    /// One round after the other.
+    func taking<Value>(_ work: () async throws -> Value) async throws -> Value {
+        try await turn.enter(1)
+        defer { turn.leave(1) }
+        return try await work()
+    }
+
+    /// Who came for keys, as was heard last.
+    var requests: [TrustRound.Request] {
+        state.withLock { $0.rounds.sorted { $0.key < $1.key }.flatMap(\.value.requests) }
+    }
+
+    func note(_ round: TrustRound?, of vault: String) { state.withLock { $0.rounds[vault] = round } }
+
+    func listed(_ record: TrustRecord) -> String? { state.withLock { $0.listed[record.epoch] } }
+    func note(listed: String, _ record: TrustRecord) { state.withLock { $0.listed[record.epoch] = listed } }
+
+    /// Former trustees that have nothing any more.
+    func told(_ vault: String) -> Set<NodeID> { state.withLock { $0.told[vault, default: []] } }
+    func note(told nodes: Set<NodeID>, _ vault: String) {
+        state.withLock { $0.told[vault, default: []].formUnion(nodes) }
+    }
+
+    /// They have parts again.
+    func note(holding nodes: Set<NodeID>, _ vault: String) {
+        state.withLock { $0.told[vault, default: []].subtract(nodes) }
+    }
+
+    /// True once for each time that somebody asks.
+    func isNews(_ request: TrustRound.Request) -> Bool {
+        state.withLock { $0.requests.updateValue(request.askedAt, forKey: request.entitlement.id) != request.askedAt }
+    }
+}

@@ -1,0 +1,41 @@
+import QuloudCore
+
+/// The last piece of work of a kind that came to its end.
+package struct RunReport: Codable, Sendable, Equatable {
+    /// As the events are called: "backup", "audit", "heal", "drill", "prune", "restore".
+    package var kind: String
+    /// Empty where it was for none.
+    package var set: String
+    package var finishedAt: Int64
+    package var seconds: Double
+
+    /// By kind and set.
+    static func last(in journal: EventJournal) -> [RunReport] {
+        var runs: [RunReport] = []
+        for event in journal.newest(JournalRule.eventsMax) {
+            guard event.event.hasSuffix(".finished"), let seconds = event[.seconds]?.double else { continue }
+            let kind = String(event.event.dropLast(".finished".count))
+            let run = RunReport(kind: kind, set: event[.set]?.text ?? "", finishedAt: event.time, seconds: seconds)
+            if !runs.contains(where: { $0.kind == run.kind && $0.set == run.set }) { runs.append(run) }
+        }
+        return runs.sorted { ($0.kind, $0.set) < ($1.kind, $1.set) }
+    }
+}
+
+extension OwnerStatus {
+    /// What a process that has just started does not know by itself. While nothing is missing anywhere, the last snapshot is protected, whatever it was when it was made.
+    mutating func learn(ofSet index: Int, from journal: EventJournal) {
+        let name = sets[index].name
+        let failure = journal.newest(.backupFailed) { $0[.set]?.text == name }
+        let success = journal.newest(.backupFinished) { $0[.set]?.text == name }
+        if let failure, failure.number > success?.number ?? 0 {
+            sets[index].problem = sets[index].problem ?? failure[.error]?.text
+        }
+        guard chunksBelowQuorum > 0 || unlearntSnapshots > 0 else {
+            sets[index].lastProtectedAt = sets[index].lastAt
+            return
+        }
+        let known = journal.newest(.backupFinished) { $0[.protected]?.isTrue == true && $0[.set]?.text == name }
+        sets[index].lastProtectedAt = known?.time
+    }
+}

@@ -1,0 +1,57 @@
+import Dispatch
+import Glibc
+import QuloudCore
+import QuloudSystem
+import Synchronization
+
+/// Lines of standard input, as many at a time as are there: whoever writes slowly is heard at once, whoever writes fast, in heaps.
+final class InputLines: Sendable {
+    /// - Parameter sizeMax: of a line.
+    init(sizeMax: Int) { self.sizeMax = sizeMax }
+
+    private let sizeMax: Int
+    private let reading = DispatchQueue(label: "quloud.lines")
+    /// Of the last line, which has no end yet.
+    private let rest = Mutex<[UInt8]>([])
+    private let isCancelled = Atomic(false)
+
+    /// Empty at the end.
+    func next() async throws -> [[UInt8]] {
+        let lines: [[UInt8]] = try await withTaskCancellationHandler {
+            try await withCheckedThrowingContinuation { continuation in
+                reading.async { continuation.resume(with: Result { try self.read() }) }
+            }
+        } onCancel: {
+            isCancelled.store(true, ordering: .relaxed)
+        }
+        try Task.checkCancellation()
+        return lines
+    }
+
+    private func read() throws -> [[UInt8]] {
+        var buffer = [UInt8](repeating: 0, count: 128 << 10)
+        while !isCancelled.load(ordering: .relaxed) {
+            var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
+            guard poll(&input, 1, 200) > 0 else { continue }
+            let count = Glibc.read(STDIN_FILENO, &buffer, buffer.count)
+            if count < 0, errno == EINTR || errno == EAGAIN { continue }
+            guard count >= 0 else {
+                throw Failure(.failed, "cannot read standard input: \(Errno(errno, "read").message)")
+            }
+            let lines = rest.withLock { rest -> [[UInt8]] in
+                if count == 0 {
+                    defer { rest = [] }
+                    return rest.isEmpty ? [] : [rest]
+                }
+                var lines = buffer[..<count].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+                    .map { Array($0) }
+                lines[0] = rest + lines[0]
+                rest = lines.removeLast()
+                return lines
+            }
+            guard rest.withLock({ $0.count <= sizeMax }) else { return lines + [rest.withLock { $0 }] }
+            if count == 0 || !lines.isEmpty { return lines }
+        }
+        return []
+    }
+}

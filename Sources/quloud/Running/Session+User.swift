@@ -1,0 +1,35 @@
+import Glibc
+import QuloudCore
+import QuloudDaemon
+import QuloudSystem
+
+extension Session {
+    /// Root works on a node as the user to whom it belongs, or the node could not use what root leaves in its folder. Starts the program
+    /// again then.
+    func becomeUserOfNode() throws(Failure) {
+        guard ProcessUser.isRoot, let directory = directoryOfNode, let user = ProcessUser.owner(of: directory),
+            user != 0
+        else { return }
+        do {
+            try ProcessUser.begin(as: user)
+        } catch {
+            throw Failure(
+                .failed, "cannot work as the user to whom \(directory) belongs: \(error)",
+                hint: "in a container, permit the capabilities SETUID and SETGID")
+        }
+    }
+
+    /// nil where there is none, and none of the machine will be made.
+    private var directoryOfNode: String? {
+        if let loaded = try? existingNode() { return loaded.configuration.node.dataDirectory }
+        let file = try? existingFile()
+        return file == ConfigurationPaths.machineFile ? ConfigurationPaths.machineDataDirectory : nil
+    }
+
+    /// How the node with this configuration is started.
+    func startCommand(for file: String) -> String {
+        let isService =
+            file == ConfigurationPaths.machineFile && access("/lib/systemd/system/quloud.service", F_OK) == 0
+        return isService ? "systemctl start quloud" : "quloud node" + flag(for: file)
+    }
+}

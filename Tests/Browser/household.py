@@ -1,0 +1,126 @@
+"""A real little fabric to look at: Ada's node with its broker, and three friends; each a process on this machine."""
+
+import json
+import os
+import re
+import socket
+import sqlite3
+import sys
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Interop"))
+from fleet import Failed, Fleet  # noqa: E402
+
+DAY = 86_400_000
+SETS = """
+[[backup]]
+name = "photos"
+paths = ["{0}/home/Pictures"]
+schedule = "daily 02:30"
+keep = {{ daily = 7, weekly = 4, monthly = 12 }}
+
+[[backup]]
+name = "documents"
+paths = ["{0}/home/Documents"]
+schedule = "every 6h"
+keep = {{ last = 10, daily = 14 }}
+"""
+
+
+class Household(Fleet):
+    FRIENDS = ["mira", "jonas", "lena"]
+
+    def __init__(self, quloud, folder):
+        super().__init__(folder)
+        self.quloud = str(Path(quloud).resolve())
+        with socket.create_server(("127.0.0.1", 0)) as free, socket.create_server(("127.0.0.1", 0)) as other:
+            self.broker, page = (f"127.0.0.1:{one.getsockname()[1]}" for one in (free, other))
+        # Whatever the machine has at the usual port is left alone. Ada comes first, and the others find it taken.
+        self.environment |= {"QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1", "QULOUD_PAGE_LISTEN": page, "TZ": "UTC",
+                             "QULOUD_HOLDER_CAPACITY": "200 GiB", "QULOUD_LIMITS_NICE": "0"}
+        self.environment.pop("QULOUD_CONFIG", None)
+
+    def command(self, node, *words):
+        return [self.quloud, *words, "--config", str(self.folder / node / "node.toml")]
+
+    def ada(self, *words, status=0):
+        return self.run(self.command("ada", *words), status=status)
+
+    def serve(self, node):
+        self.start(node, self.command(node, "node"), until="node started")
+
+    def build(self, friends=FRIENDS, more=()):
+        """Everybody is there, and both sets are backed up.
+
+        more: names of further documents"""
+        home = self.folder / "home"
+        for path, count in (("Pictures/2026 Lofoten", 9), ("Pictures/Garden", 5), ("Documents/House", 6)):
+            (home / path).mkdir(parents=True)
+            for number in range(count):
+                name = f"{path.split('/')[1].split()[-1].lower()}-{number + 1:03}.jpg"
+                (home / path / name).write_bytes(os.urandom(200_000 + number * 30_000))
+        for name in ("letter.txt", *more):
+            (home / "Documents" / name).write_text("Dear Mira,\n" * 40)
+        self.ada("init", "--data-dir", str(self.folder / "ada/data"), "--listen", self.broker, "--quorum", str(len(friends)))
+        self.serve("ada")
+        for name in friends:
+            code = self.start("invitation", self.command("ada", "invite", name), until=r"quloud join \S+ (\S+)")[1]
+            self.run(self.command(name, "join", self.broker, code, "--data-dir", str(self.folder / name / "data")))
+            self.stop("invitation")
+            self.serve(name)
+            (self.folder / f"{name}-files").mkdir()
+            (self.folder / f"{name}-files/notes").write_bytes(os.urandom(700_000 + 90_000 * len(name)))
+        with open(self.folder / "ada/node.toml", "a") as file:
+            file.write(SETS.format(self.folder))
+        self.ada("reload")
+        self.until_done()
+
+    def friends_back_up(self, friends=FRIENDS):
+        for name in friends:
+            self.run(self.command(name, "backup", str(self.folder / f"{name}-files")))
+
+    def until_done(self, seconds=90):
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            try:
+                if self.ada("snapshots").count("\n") >= 3:
+                    return
+            except Failed:
+                pass                                        # it goes on with its new configuration
+            time.sleep(0.2)
+        raise Failed("the sets are not backed up")
+
+    def link(self):
+        """The address that lets one browser in."""
+        return re.search(r"\S+#code=\S+", self.ada("page"))[0]
+
+    def remember_a_month(self):
+        """Nobody waits for thirty days: everything is proved and restored for a trial, and then the catalog of Ada's node, stopped for it, is made
+        to say that this was in the course of a month. The rest is real."""
+        self.friends_back_up()
+        self.ada("audit")
+        self.ada("drill")
+        self.stop("ada")
+        catalog = sqlite3.connect(self.folder / "ada/data/catalog.sqlite")
+        now, hour = int(time.time() * 1000), 3_600_000
+        for place, (key, node) in enumerate(catalog.execute("SELECT key, id FROM nodes ORDER BY key").fetchall()):
+            for ago in range(1, 30):
+                was_away = place == 1 and 12 <= ago <= 15
+                proofs = 0 if was_away else 30 + (ago * 37 + place * 11) % 60
+                catalog.execute("INSERT OR REPLACE INTO node_days VALUES (?, ?, ?, 0, ?, ?, ?, ?)", (
+                    node, now // DAY - ago, proofs, 0 if was_away else 280, 288 if was_away else 4, proofs, proofs * 90))
+            for number, (chunk,) in enumerate(catalog.execute("SELECT chunk FROM replicas WHERE node = ?", (key,)).fetchall()):
+                ago = number * number * 13 % (8 + place * 5)
+                catalog.execute("UPDATE replicas SET proven_at = ? WHERE chunk = ? AND node = ?", (now - ago * DAY, chunk, key))
+        catalog.execute("UPDATE last_audit SET finished_at = ?", (now - 2 * hour,))
+        catalog.execute("UPDATE drills SET finished_at = ?", (now - 3 * DAY,))
+        catalog.execute("UPDATE snapshots SET created_at = created_at - ?", (5 * hour,))
+        catalog.commit()
+        catalog.close()
+        journal = self.folder / "ada/data/events"
+        events = [json.loads(line) for line in journal.read_text().splitlines() if line]
+        for ago, event in enumerate(reversed(events)):
+            event["time"] = now - (ago * ago + 2) * hour
+        journal.write_text("".join(json.dumps(event) + "\n" for event in events))
+        self.serve("ada")

@@ -1,0 +1,24 @@
+import Foundation
+import QuloudCore
+import Testing
+
+@testable import QuloudPresentation
+@testable import QuloudServices
+
+/// Pages of docs/reference that are made from the source. After a change: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests
+enum Reference {
+    static let root = URL(fileURLWithPath: #filePath).appending(path: "../../..").standardized
+
+    static func check(_ name: String, _ text: String) throws {
+        let file = root.appending(path: "docs/reference/\(name)")
+        if ProcessInfo.processInfo.environment["QULOUD_WRITE_EXAMPLE"] != nil {
+            try Data(text.utf8).write(to: file)
+        }
+        #expect(try String(contentsOf: file, encoding: .utf8) == text, "docs/reference/\(name) is not current")
+    }
+}
+
+@Suite struct ReferenceTests {
+    @Test func theTableOfEventsIsCurrent() throws { try Reference.check("events.md", EventsPage.text) }
+    @Test func theTableOfMetricsIsCurrent() throws { try Reference.check("metrics.md", MetricsPage.text) }
+}

@@ -1,0 +1,76 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudTestKit
+import Testing
+
+@testable import QuloudServices
+
+/// How the chunks of a set lie is the set's own matter, whoever places them.
+@Suite struct ResealingSetsTests {
+    private let time: TestTime
+    private let fabric: SimulatedFabric
+
+    init() {
+        time = TestTime(speed: 20)
+        fabric = SimulatedFabric(time: time)
+    }
+
+    private func holder(_ number: UInt8) throws -> Task<Void, Never> {
+        let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
+        let (connection, index) = (fabric.holder(), InMemoryChunkIndex())
+        var settings = HolderSettings()
+        settings.reserveFreeBytes = 0
+        let context = HolderContext(
+            keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection,
+            time: time, entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
+            isOwn: { _ in false }, note: { _ in })
+        return Task {
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { await AcceptChunks(context).run() }
+                group.addTask { try? await AnswerQuestions(context).run() }
+            }
+        }
+    }
+
+    private func sizes(
+        inPieces pieces: PieceCounts?, of epoch: EpochID, _ catalog: InMemoryOwnerCatalog
+    ) async throws -> [Int] {
+        let ids = try await catalog.chunks(numberedAfter: 0, limit: 10_000).map(\.id)
+        return try await catalog.chunks(ids).values
+            .filter { $0.epoch == epoch && $0.pieces == pieces && $0.plainSize > 100_000 }.map(\.plainSize).sorted()
+    }
+
+    @Test func aSetInPiecesStaysSoWhenItIsSealedAnew() async throws {
+        let holders = try (1...5).map { try holder($0) }
+        defer { for holder in holders { holder.cancel() } }
+        let (tree, catalog) = (InMemoryTree(), InMemoryOwnerCatalog())
+        tree.write("/home/photos/one", SeededEntropy(seed: 1).bytes(300_000))
+        tree.write("/home/letters/one", SeededEntropy(seed: 2).bytes(200_000))
+        var (photos, letters) = (
+            BackupSet(name: "photos", paths: ["/home/photos"]), BackupSet(name: "letters", paths: ["/home/letters"])
+        )
+        // One wants other pieces than usual, the other none.
+        (photos.pieces, letters.pieces) = (PieceCounts("2 of 4"), .some(nil))
+        var settings = OwnerSettings()
+        (settings.quorum, settings.pieces) = (2, PieceCounts("2 of 3"))
+        let context = OwnerContext(
+            keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
+            catalog: catalog, fabric: fabric.owner(), time: time, entropy: SeededEntropy(seed: 9),
+            settings: settings, ownNode: nil)
+        let service = OwnerService(context, tree: tree, sets: BackupSets([photos, letters]))
+        for set in [photos, letters] {
+            let report = try await service.backUp(set, forcesReading: false, label: "", emit: { _ in })
+            #expect(report.isProtected)
+        }
+        let before = try await context.vaults.current(KeyRing.usual).epoch
+        #expect(try await sizes(inPieces: PieceCounts("2 of 4"), of: before, catalog) == [300_000])
+        try await service.rotate(KeyRing.usual, observer: { _ in })
+        let moved = try await service.reseal(KeyRing.usual, observer: { _ in })
+        let after = try await context.vaults.current(KeyRing.usual).epoch
+        #expect(moved.snapshots == 2 && moved.missing == 0 && after != before)
+        #expect(try await sizes(inPieces: PieceCounts("2 of 4"), of: after, catalog) == [300_000])
+        #expect(try await sizes(inPieces: nil, of: after, catalog) == [200_000])
+        #expect(try await sizes(inPieces: PieceCounts("2 of 3"), of: after, catalog).isEmpty)
+        #expect(try await catalog.summary().chunksBelowQuorum == 0)
+    }
+}
