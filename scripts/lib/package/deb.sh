@@ -1,0 +1,69 @@
+# Sourced by scripts/package: from sources to a .deb. `fail` and `quiet_build` are setup.sh's.
+
+# package_date ROOT: exports SOURCE_DATE_EPOCH, which every date in the package is taken from.
+package_date() {
+    [ -z "${SOURCE_DATE_EPOCH:-}" ] || return 0
+    SOURCE_DATE_EPOCH=$(git -C "$1" log -1 --format=%ct 2>/dev/null) || SOURCE_DATE_EPOCH=$(stat --format=%Y "$1/CHANGELOG.md")
+    export SOURCE_DATE_EPOCH
+}
+
+# package_version ROOT: that of the program; between two releases with the date, so that upgrades go forward.
+package_version() {
+    local version
+    version=$(sed -n 's/.*static let text = "\(.*\)"/\1/p' "$1/Sources/QuloudDaemon/Node/Version.swift")
+    if [ "$(git -C "$1" describe --exact-match --tags 2>/dev/null)" != "v$version" ]; then
+        version+=+$(date --utc --date="@$SOURCE_DATE_EPOCH" +%Y%m%d.%H%M)
+    fi
+    printf '%s-1\n' "$version"
+}
+
+# compile ROOT: the program for release, with the Swift runtime in it, and nothing that tells where it was built.
+compile() (
+    cd "$1"
+    map="$1=/quloud"
+    quiet_build --configuration release --product quloud --scratch-path .build/package --static-swift-stdlib \
+        --disable-local-rpath -debug-info-format none -Xswiftc -file-prefix-map -Xswiftc "$map" \
+        -Xcc "-ffile-prefix-map=$map" -Xcxx "-ffile-prefix-map=$map" -Xlinker -z -Xlinker now
+)
+
+# make_deb ROOT VERSION OUTPUT: puts the package together and prints its path.
+make_deb() {
+    local root=$1 version=$2 output=$3 here=$1/scripts/lib/package work log
+    work=$(mktemp -d) log=$(mktemp)
+    local tree=$work/quloud
+    mkdir -p "$tree"/{program,man,docs,completions/{bash,zsh,fish}}
+    # Two notes of the compiler depend on the folder in which it worked. Nobody reads them later. Swift's own objcopy takes them out, since
+    # that of binutils also loses the protection of addresses (RELRO).
+    "$(dirname "$(readlink -f "$(command -v swift)")")/llvm-objcopy" --strip-all --remove-section=.swift_modhash --remove-section=.note.gnu.build-id \
+        "$root/.build/package/release/quloud" "$tree/program/quloud"
+    cp -r "$here/debian" "$tree/debian"
+    cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
+    cp -r "$root/docs/"{guide.md,operations.md,threat-model.md,reference} "$tree/docs/"
+    local program=$tree/program/quloud page
+    for page in $("$program" help --json | python3 -c 'import json, sys; print(*json.load(sys.stdin)["manuals"])'); do
+        "$program" help --man "$page" >"$tree/man/$page"
+    done
+    "$program" completions bash >"$tree/completions/bash/quloud"
+    "$program" completions zsh >"$tree/completions/zsh/_quloud"
+    "$program" completions fish >"$tree/completions/fish/quloud.fish"
+    python3 "$here/sbom.py" "$program" "${version%-*}" >"$tree/sbom.cdx.json"
+
+    local packager="${DEBFULLNAME:-Quloud packagers} <${DEBEMAIL:-packagers@quloud.org}>"
+    sed -i "s/@MAINTAINER@/$packager/" "$tree/debian/control"
+    cat >"$tree/debian/changelog" <<TEXT
+quloud ($version) bookworm; urgency=medium
+
+  * What has changed is in changelog.gz.
+
+ -- $packager  $(LC_ALL=C date --utc --date="@$SOURCE_DATE_EPOCH" '+%a, %d %b %Y %H:%M:%S +0000')
+TEXT
+    chmod +x "$tree/debian/rules"
+    if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign) >"$log" 2>&1; then
+        tail -n 30 "$log" >&2
+        rm -rf "$work" "$log"
+        fail "dpkg-buildpackage failed" "see above"
+    fi
+    mv "$work"/quloud_*.deb "$output/"
+    rm -rf "$work" "$log"
+    printf '%s\n' "$output/quloud_${version}_$(dpkg --print-architecture).deb"
+}

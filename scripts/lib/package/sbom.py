@@ -1,0 +1,78 @@
+"""Lists what a program is made of, as CycloneDX 1.5 wants it: libraries that are linked into it, and those that it loads.
+
+Usage: sbom.py PROGRAM VERSION
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import uuid
+from datetime import datetime, timezone
+
+
+def output(*command):
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+
+
+def debian(package, how):
+    """A component from an installed Debian package."""
+    name, version, source, architecture = output(
+        "dpkg-query", "--show", "--showformat=${Package}\t${Version}\t${source:Package}\t${Architecture}", package).split("\t")
+    purl = f"pkg:deb/debian/{name}@{version}?arch={architecture}&distro=debian-12"
+    return {
+        "type": "library", "bom-ref": purl, "name": name, "version": version, "purl": purl,
+        "properties": [{"name": "quloud:linked", "value": how}, {"name": "debian:source", "value": source}],
+    }
+
+
+def loaded(program):
+    """Debian packages of the shared libraries that the program itself asks for."""
+    needed = re.findall(r"NEEDED\s+(\S+)", output("objdump", "-p", program))
+    paths = dict(re.findall(r"(\S+) => (\S+)", output("ldd", program)))
+    packages = set()
+    for library in needed:
+        if library not in paths:
+            continue        # the loader itself, which comes with libc
+        # Debian knows files by the path before /lib became a link.
+        path = os.path.realpath(paths[library])
+        for candidate in path, path.removeprefix("/usr"):
+            found = subprocess.run(["dpkg", "--search", candidate], capture_output=True, text=True).stdout
+            if found:
+                packages.add(found.split(": ")[0])
+                break
+        else:
+            sys.exit(f"sbom: no Debian package has {path}")
+    return sorted(packages)
+
+
+def main(program, version):
+    swift = re.search(r"Swift version (\S+)", output("swift", "--version"))[1]
+    runtime = [
+        {"type": "library", "bom-ref": f"swift:{name}", "name": name, "version": swift,
+         "licenses": [{"license": {"id": "Apache-2.0"}}], "properties": [{"name": "quloud:linked", "value": "static"}]}
+        for name in ("swift-runtime", "swift-corelibs-libdispatch", "swift-foundation-essentials")
+    ]
+    components = runtime + [debian("libtomlplusplus-dev", "static")] + [debian(name, "shared") for name in loaded(program)]
+    epoch = int(os.environ["SOURCE_DATE_EPOCH"])
+    made = {
+        "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
+        "metadata": {
+            "timestamp": datetime.fromtimestamp(epoch, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "component": {"type": "application", "bom-ref": "quloud", "name": "quloud", "version": version,
+                          "licenses": [{"license": {"id": "MPL-2.0"}}]},
+        },
+        "components": components,
+        "dependencies": [{"ref": "quloud", "dependsOn": [component["bom-ref"] for component in components]}],
+    }
+    # Of its content, so that the same content has the same number.
+    made["serialNumber"] = f"urn:uuid:{uuid.uuid5(uuid.NAMESPACE_URL, json.dumps(made, sort_keys=True))}"
+    json.dump(made, sys.stdout, indent=1, sort_keys=True)
+    print()
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(*sys.argv[1:])
