@@ -10,13 +10,17 @@ import subprocess
 import sys
 
 import corpora
+import databases
 import growth
+import logs
 import rounds
 import tables
 from machine import Failure, Sandbox
 from rows import ROWS
 
-GROWTH = "growth"
+# What they forget was never durable.
+UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
+GROWTH, DATABASES, LOGS = "growth", "databases", "logs"
 
 
 def size(text):
@@ -30,6 +34,8 @@ def arguments():
     parser.add_argument("--scale", type=float, default=1.0)
     parser.add_argument("--json")
     parser.add_argument("--sparse", type=size, default=size("8G"))
+    parser.add_argument("--database", type=size, default=size("10G"))
+    parser.add_argument("--litestream", default="")
     parser.add_argument("--tahoe-files", type=int, default=2_000)
     parser.add_argument("--folder", default=os.environ.get("TMPDIR", "/tmp"))
     parser.add_argument("--list", action="store_true")
@@ -41,7 +47,7 @@ def arguments():
     options = parser.parse_args()
     options.folder = os.path.abspath(options.folder)
     options.against = options.against and os.path.abspath(options.against)
-    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH}
+    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, LOGS}
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
@@ -55,6 +61,8 @@ def show_names():
     for row in ROWS:
         print(f"  {row.name:14} {row.title}")
     print(f"  {GROWTH:14} cost per item with more and more chunks in catalog and index")
+    print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
+    print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():
         print(f"  {name:14} {text}")
@@ -101,36 +109,39 @@ def main():
         return show_names()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
-    options.unsafe = file_system(options.folder) in ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
+    if options.names == [LOGS]:
+        options.unsafe = file_system(options.folder) in UNSAFE
+        return print("\n".join(logs.lines(logs.measure(options))))
+    options.unsafe = file_system(options.folder) in UNSAFE
     if options.unsafe:
         rounds.say(f"warning: {options.folder} is not on a disk, so nothing there is durable: use --folder")
-    shown, needed = chosen([name for name in options.names if name != GROWTH])
-    if options.names == [GROWTH]:
-        shown, needed = [], []
+    others = [name for name in options.names if name not in (GROWTH, DATABASES)]
+    shown, needed = chosen(others) if others or not options.names else ([], [])
     facts = machine(options)
     with Sandbox(options.folder) as sandbox:
         done = list(rounds.run_all(needed, options, sandbox.folder))
-        grown, trouble = measure_growth(options, sandbox) if not options.names or GROWTH in options.names else ([], None)
+        grown, trouble = attempt(growth, options, sandbox) if not options.names or GROWTH in options.names else ([], None)
+        written, doubt = attempt(databases, options, sandbox) if not options.names or DATABASES in options.names else ([], None)
     lines = [line for row in shown for line in row.lines(done)]
-    show(options, facts, done, lines, grown)
+    show(options, facts, done, lines, grown, written)
     if options.json:
-        write(options, facts, done, lines, grown)
+        write(options, facts, done, lines, grown, written)
     failed = [f"{one.corpus}, round {one.number}, {one.contender}: {one.failure}" for one in done if one.failure]
-    failed += [trouble] if trouble else []
+    failed += [one for one in (trouble, doubt) if one]
     for failure in failed:
         print(f"FAILED  {failure}")
     return 1 if failed else 0
 
 
-def measure_growth(options, sandbox):
-    rounds.say("growth: filling catalogs and indices")
+def attempt(work, options, sandbox):
+    rounds.say(work.__doc__.split(":")[0])
     try:
-        return growth.measure(options, sandbox), None
+        return work.measure(options, sandbox), None
     except Failure as failure:
         return [], str(failure)
 
 
-def show(options, facts, done, lines, grown):
+def show(options, facts, done, lines, grown, written):
     if options.against:
         lines = []
     print(f"{facts['cores']} cores, {facts['cpu']}, Linux {facts['kernel']}, {facts['file_system']}; "
@@ -138,12 +149,13 @@ def show(options, facts, done, lines, grown):
     tabled = [tables.builds(done), tables.costs(done)] if options.against else \
         [tables.targets(lines), tables.costs(done)] if lines else []
     for text in tabled + \
-            ([tables.growth(grown, growth.lines(grown))] if grown else []):
+            ([tables.growth(grown, growth.lines(grown))] if grown else []) + \
+            ([tables.databases(written)] if written else []):
         print(f"\n{text}")
     print()
 
 
-def write(options, facts, done, lines, grown):
+def write(options, facts, done, lines, grown, written):
     def line(one):
         return {"row": one.row.name, "title": one.row.title, "unit": one.row.unit, "verdict": one.verdict,
                 **{key: value and dataclasses.asdict(value) if dataclasses.is_dataclass(value) else value
@@ -152,6 +164,7 @@ def write(options, facts, done, lines, grown):
         "machine": facts, "options": {"runs": options.runs, "scale": options.scale, "sparse": options.sparse},
         "rows": [line(one) for one in lines], "rounds": [dataclasses.asdict(one) for one in done],
         "growth": {"measured": grown, "lines": growth.lines(grown)} if grown else None,
+        "databases": written or None,
     }
     with open(options.json, "w", encoding="utf-8") as file:
         json.dump(result, file, indent=1)

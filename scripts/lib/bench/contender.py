@@ -35,10 +35,11 @@ class Contender:
     def run(self, step, corpus):
         """One step, timed, then checked."""
         target = self.sandbox.path(step)
-        if step in ("restore", "one"):
+        brings_back = step in ("restore", "restore_rest", "one")
+        if brings_back:
             os.makedirs(target)
-        done = getattr(self, step)(corpus, target) if step in ("restore", "one") else getattr(self, step)(corpus)
-        if step == "restore":
+        done = getattr(self, step)(corpus, target) if brings_back else getattr(self, step)(corpus)
+        if step in ("restore", "restore_rest"):
             verify(target, corpus.contents)
         if step == "one":
             verify(target, {b"one": corpus.contents[b"one"]})

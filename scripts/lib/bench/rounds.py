@@ -7,11 +7,11 @@ import traceback
 import corpora
 from borg import Borg
 from machine import Failure, Sandbox
-from quloud import OtherQuloud, Quloud
+from quloud import OtherQuloud, Pieces, Quloud
 from restic import Restic
 from tahoe import Tahoe
 
-CONTENDERS = [Quloud, Restic, Borg, Tahoe]
+CONTENDERS = [Quloud, Pieces, Restic, Borg, Tahoe]
 
 
 @dataclasses.dataclass

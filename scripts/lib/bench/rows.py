@@ -61,6 +61,20 @@ class Race:
 
 
 @dataclasses.dataclass
+class Effort(Race):
+    """Processor time of a step beside that of a peer, in the same round: below 1 ours takes less. Of ours only the roles in `roles` count."""
+    roles: tuple = ("owner", "command")
+    is_effort: bool = True
+
+    def rates(self, rounds, contender):
+        own = [one for one in rounds if one.corpus == self.corpus and one.contender == contender]
+        if any(one.failure for one in own):
+            return {}
+        return {one.number: cpu(one.steps[self.step], self.roles if contender == "ours" else ("command",))
+                for one in own if self.step in one.steps}
+
+
+@dataclasses.dataclass
 class Bound:
     """A number of ours that must not be above a limit."""
     name: str
@@ -73,15 +87,39 @@ class Bound:
     aim: float | None = None
     # How rounds of several corpora are put together: the worst counts for memory.
     worst: bool = False
+    contender: str = "ours"
 
     def lines(self, rounds):
         values = {}
         for one in rounds:
-            value = self.measure(one) if one.contender == "ours" and not one.failure else None
+            value = self.measure(one) if one.contender == self.contender and not one.failure else None
             if value is not None and one.corpus in self.corpora:
                 values.setdefault(one.number, []).append(value)
         joined = [max(found) if self.worst else statistics.mean(found) for found in values.values()]
         yield Line(self, Spread.of(joined), None, None, None, self.at_most, self.aim)
+
+
+@dataclasses.dataclass
+class Survival:
+    """How fast a restore is when half of the holders are gone, beside one with all of them, in the same round."""
+    name: str
+    title: str
+    corpus: str
+    at_least: float
+    aim: float
+    unit: str = "MB/s"
+
+    @property
+    def corpora(self):
+        return [self.corpus]
+
+    def lines(self, rounds):
+        own = [one.steps for one in rounds
+               if one.corpus == self.corpus and one.contender == "pieces" and not one.failure]
+        rates = {name: [steps[name].rate for steps in own] for name in ("restore", "restore_rest")}
+        yield Line(self, Spread.of(rates["restore_rest"]), "all there", Spread.of(rates["restore"]),
+                   Spread.of([rest / whole for rest, whole in zip(rates["restore_rest"], rates["restore"])]),
+                   self.at_least, self.aim)
 
 
 @dataclasses.dataclass
@@ -107,14 +145,31 @@ class Line:
     aim: float | None
 
     @property
+    def is_effort(self):
+        """Less is better."""
+        return not self.against or getattr(self.row, "is_effort", False)
+
+    @property
     def verdict(self):
-        value, higher = (self.ratio, True) if self.against else (self.ours, False)
+        value, higher = (self.ratio, not self.is_effort) if self.against else (self.ours, False)
         if value is None:
             return "not measured"
         reaches = (lambda limit: value.median >= limit) if higher else (lambda limit: value.median <= limit)
         if self.aim is not None and reaches(self.aim):
             return "aim reached"
         return "reached" if reaches(self.at_least) else "NOT REACHED"
+
+
+def cpu(step, roles):
+    """Seconds of processor time of these roles: `holder` is all holders."""
+    return sum(seconds for name, seconds in step.cpus.items() if name.split("-")[0] in roles)
+
+
+def cpu_per_gigabyte(*roles):
+    def measure(one):
+        step = one.steps.get("backup")
+        return step and cpu(step, roles) / (step.disk / 1e9)
+    return measure
 
 
 def wire_per_replica(one):
@@ -146,6 +201,14 @@ ROWS = [
          [Target(("restic",), 0.6, 1.0), Target(("tahoe",), 4, 8)]),
     Race("backup-B", "first backup of B", "B", "backup", "files/s",
          [Target(("restic",), 0.5, 1.0), Target(("tahoe",), 50, 100)]),
+    Race("backup-C", "first backup of C", "C", "backup", "files/s", [Target(("restic",), 0.9, 1.0)]),
+    Race("backup-D", "first backup of D", "D", "backup", "MB/s", [Target(("restic",), 0.7, 1.0)]),
+    *[Effort(f"effort-{corpus}", f"processor time of the owner, first backup of {corpus}", corpus, "backup", "s",
+             [Target(("restic",), 0.6, 0.4)]) for corpus in "ACD"],
+    Bound("broker-D", "processor time of the broker, first backup of D, per GB stored", ["D"], "s",
+          cpu_per_gigabyte("broker", "hub"), 1.4, 1.0),
+    Bound("holders-D", "processor time of the holders, first backup of D, per GB stored", ["D"], "s",
+          cpu_per_gigabyte("holder"), 3.2, 2.0),
     Race("again-B", "unchanged second backup of B", "B", "again", "files/s", [FASTER]),
     Race("again-C", "unchanged second backup of C", "C", "again", "files/s", [FASTER]),
     Race("restore-A", "restore of A", "A", "restore", "MB/s", [Target(("restic",), 1.0, 1.5)]),
@@ -154,6 +217,11 @@ ROWS = [
     Race("audit-A", "full audit of A on all holders", "A", "audit", "MB/s", [Target(("tahoe",), 2, 5)]),
     Bound("wire-A", "bytes on the wire per audited replica", ["A"], "B", wire_per_replica, 400, 150),
     Bound("stored-A", "stored bytes per logical byte, quorum 3", ["A"], "", stored_per_byte, 3.10, 3.05),
+    *[Bound(f"stored-pieces-{corpus}", f"stored bytes per logical byte of {corpus}, any 4 of 8 pieces", [corpus], "",
+            stored_per_byte, 2.10, 2.05, contender="pieces") for corpus in "AD"],
+    Bound("repair", "bytes to and from the owner for each byte of lost pieces, 4 of 8", ["A"], "",
+          lambda one: one.steps["repair"].facts["traffic"], 6, 5, contender="pieces"),
+    Survival("pieces-A", "restore of A with 4 of 8 holders gone", "A", 0.7, 0.9),
     Bound("idle", "memory of an idle daemon", LOADS, "MiB", idle, 40, worst=True),
     Bound("memory-holder", "memory of a holder under full load", LOADS, "MiB", peak("holder"), 160, worst=True),
     Bound("memory-owner", "memory of the owner under full load", LOADS, "MiB", peak("owner"), 160, worst=True),

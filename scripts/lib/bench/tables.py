@@ -36,7 +36,7 @@ def targets(lines):
     head = ["work", "unit", "ours", "against", "theirs", "ratio", "at least", "aim", ""]
     shown = []
     for line in lines:
-        sign = "" if line.against else "≤ "
+        sign = "≤ " if line.is_effort else ""
         shown.append([
             line.row.title, line.row.unit, spread(scaled(line.ours, line.row)), line.against or "",
             spread(scaled(line.theirs, line.row)), spread(line.ratio), sign + number(line.at_least),
@@ -95,6 +95,15 @@ def costs(rounds):
             f"{median(lambda step: step.disk) / 1e6:.1f}",
             ", ".join(f"{role} {value / MIB:.0f}" for role, value in peaks.items())])
     return layout(head, lines)
+
+
+def databases(lines):
+    head = ["databases", "unit", "ours", "beside", "at most", ""]
+    return layout(head, [
+        [line["work"], line["unit"], number(line["ours"]),
+         ", ".join(f"{name} {number(value)}" for name, value in line["beside"].items()),
+         *(["", ""] if line["at_most"] is None else
+           [number(line["at_most"]), "reached" if line["ours"] <= line["at_most"] else "NOT REACHED"])] for line in lines])
 
 
 def growth(measured, lines):
