@@ -141,8 +141,9 @@ extension SystemTests {
                     _ = await task.result
                 }
                 let result = try await owner.backup()
-                // A run that was ended may have left chunks with some of their replicas: healing is what completes them.
-                if !result.isProtected { #expect(try await owner.heal().stillBelow == 0) }
+                // A run that was ended may have left chunks with some of their replicas, also such as this snapshot does not need:
+                // healing is what completes them.
+                #expect(try await owner.heal().stillBelow == 0)
                 #expect(try await owner.replicaMap().values.allSatisfy { $0.count == 3 })
                 #expect(try await owner.audit().lost.isEmpty)
                 #expect(try await owner.restore(result.snapshot)["home/text"]?.content == testText(900_000))
