@@ -48,7 +48,7 @@ class Fleet:
                                                   cwd=self.folder, env=self.environment)
         while not (found := re.search(until, log.read_text())):
             if self.running[name].poll() is not None:
-                raise Failed(f"{name} ended")
+                raise Failed(f"{name} ended with status {self.running[name].returncode}\n{log.read_text()[-1000:]}")
             time.sleep(0.05)
         return found
 
@@ -68,8 +68,10 @@ class Fleet:
             self.stop(name)
 
     def logs(self):
-        return [f"--- {log.name}\n" + "\n".join(log.read_text(errors="replace").splitlines()[-12:])
-                for log in sorted(self.folder.glob("*.log"))]
+        ended = [f"{name} had ended with status {process.returncode}"
+                 for name, process in self.running.items() if process.poll()]
+        return ended + [f"--- {log.name}\n" + "\n".join(log.read_text(errors="replace").splitlines()[-12:])
+                        for log in sorted(self.folder.glob("*.log"))]
 
 
 def make_files(folder):

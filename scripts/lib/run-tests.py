@@ -23,6 +23,7 @@ class Run:
         self.functions, self.suites = {}, {}
         self.started, self.ended, self.failed, self.skipped = {}, set(), set(), set()
         self.finished = False
+        self.first_complaints = {}
 
     def take(self, record):
         payload = record.get("payload", {})
@@ -47,9 +48,11 @@ class Run:
                 return
             self.failed.add(test)
             where = issue.get("sourceLocation") or {}
-            print(f"\n✘ {self.name(test)}  {where.get('fileID', '')}:{where.get('line', '')}")
-            for message in payload.get("messages", []):
-                print(f"{SYMBOLS.get(message.get('symbol'), ' ')} {message.get('text')}", flush=True)
+            complaint = "\n".join(
+                [f"\n✘ {self.name(test)}  {where.get('fileID', '')}:{where.get('line', '')}"]
+                + [f"{SYMBOLS.get(said.get('symbol'), ' ')} {said.get('text')}" for said in payload.get("messages", [])])
+            print(complaint, flush=True)
+            self.first_complaints.setdefault(test, complaint)
         elif kind == "runEnded":
             self.finished = True
 
@@ -65,6 +68,9 @@ class Run:
         return f"{path[0].removesuffix('.' + known['name'])}/{known['name']}" if known else path[0]
 
     def verdict(self, status):
+        # Of a long log people often get to see only the end.
+        if self.first_complaints:
+            print("\nWhat failed, once more:", *(said[:3000] for said in self.first_complaints.values()), sep="\n")
         died = {test for test in self.functions if test in self.started and test not in self.ended} - self.skipped
         for test in sorted(died):
             where = self.functions[test].get("sourceLocation", {})
