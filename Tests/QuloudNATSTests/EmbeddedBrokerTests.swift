@@ -42,6 +42,28 @@ struct EmbeddedBrokerTests {
         await broker.stop()
     }
 
+    /// Each invitation has the server read its configuration anew: a node that started just then took it for one without JetStream.
+    @Test(arguments: NATSServers.all)
+    func aServerThatReloadsHasJetStreamAllAlong(_ binary: String) async throws {
+        let folder = try TestFolder()
+        let broker = EmbeddedBroker(Self.config(binary, folder))
+        try await broker.start()
+        let id = try await Self.pid(broker)
+        let jetStream = JetStream(try await NATSConnection.connect(await broker.settings), timeout: .seconds(1))
+        for _ in 0..<20 {
+            kill(id, SIGHUP)
+            for _ in 0..<20 {
+                do throws(NATSError) {
+                    _ = try await jetStream.ensureStream(StreamConfig(name: "S", subjects: ["s.>"]))
+                } catch {
+                    // An answer may get lost meanwhile, which nodes wait out.
+                    #expect(error.kind != .jetStreamDisabled)
+                }
+            }
+        }
+        await broker.stop()
+    }
+
     /// A file where the server wants a folder: it would end at once, for ever.
     @Test(arguments: NATSServers.all)
     func aServerThatCannotUseItsStoreBeginsWithAnEmptyOne(_ binary: String) async throws {

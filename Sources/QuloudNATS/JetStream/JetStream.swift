@@ -17,9 +17,28 @@ package struct JetStream: Sendable {
         try await call("INFO", "ask account of", "JetStream")
     }
 
-    /// One request to `$JS.API.<verb>`; `operation` and `subject` are for the error text.
+    /// A server that reads its configuration anew, as it does for every invitation, has no JetStream for a moment.
+    private static let pausesForReload: [Duration] = [20, 60, 200, 600, 1200].map { .milliseconds($0) }
+
+    /// A request to `$JS.API.<verb>`; `operation` and `subject` are for the error text.
     func call<Answer: Decodable & Sendable>(
         _ verb: String, _ operation: String, _ subject: String, body: [UInt8] = []
+    ) async throws(NATSError) -> Answer {
+        var pauses = Self.pausesForReload[...]
+        while true {
+            do throws(NATSError) {
+                return try await callOnce(verb, operation, subject, body)
+            } catch {
+                guard error.kind == .jetStreamDisabled, connection.state.server?.jetStream == true,
+                    let pause = pauses.popFirst()
+                else { throw error }
+                do { try await Task.sleep(for: pause) } catch { throw NATSError(.cancelled, operation, subject) }
+            }
+        }
+    }
+
+    private func callOnce<Answer: Decodable & Sendable>(
+        _ verb: String, _ operation: String, _ subject: String, _ body: [UInt8]
     ) async throws(NATSError) -> Answer {
         do throws(NATSError) {
             let reply = try await connection.request("$JS.API.\(verb)", payload: body, timeout: timeout)
@@ -34,14 +53,11 @@ package struct JetStream: Sendable {
     static func decode<Answer: Decodable>(
         _ payload: [UInt8], _ operation: String, _ subject: String
     ) throws(NATSError) -> Answer {
-        let data = Data(payload)
-        if let failure = (try? JSONDecoder().decode(ErrorAnswer.self, from: data))?.error {
-            throw failure.error(operation, subject)
+        switch try? JSONDecoder().decode(Reply<Answer>.self, from: Data(payload)) {
+        case .answer(let answer): return answer
+        case .failure(let failure): throw failure.error(operation, subject)
+        case nil: throw NATSError(.unexpected, operation, subject, detail: "not the expected JSON")
         }
-        guard let answer = try? JSONDecoder().decode(Answer.self, from: data) else {
-            throw NATSError(.unexpected, operation, subject, detail: "not the expected JSON")
-        }
-        return answer
     }
 
     static func encode(
@@ -74,8 +90,16 @@ package struct JetStreamAccount: Sendable, Decodable {
     package let limits: Limits
 }
 
-private struct ErrorAnswer: Decodable {
-    let error: APIError?
+private enum Reply<Answer: Decodable>: Decodable {
+    case answer(Answer)
+    case failure(APIError)
+
+    private enum CodingKeys: String, CodingKey { case error }
+
+    init(from decoder: any Decoder) throws {
+        let failure = try decoder.container(keyedBy: CodingKeys.self).decodeIfPresent(APIError.self, forKey: .error)
+        self = if let failure { .failure(failure) } else { .answer(try Answer(from: decoder)) }
+    }
 }
 
 private struct APIError: Decodable {
