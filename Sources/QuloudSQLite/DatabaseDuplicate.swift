@@ -51,7 +51,7 @@ package enum DatabaseDuplicate {
     /// it no more.
     private static func lacksIndex(_ source: SystemPath) -> Bool {
         guard let file = try? FileDescriptor.openForReading(withoutLinks: source),
-            let versions = try? file.read(at: 18, count: 2), versions.contains(2)
+            (try? JournalFormat.usesLog(file)) == true
         else { return false }
         do throws(Errno) {
             _ = try FileDescriptor.openForReading(withoutLinks: source + Array("-shm".utf8))
@@ -138,9 +138,21 @@ package enum DatabaseDuplicate {
 
     /// Has SQLite write what the log of a copy has into the copy, and undo what a journal says is half written.
     private static func finish(_ target: String) throws(DatabaseCopyError) {
+        try refuseForeignJournal(of: target)
         let copy = try Connection(Array(target.utf8), SQLITE_OPEN_READWRITE)
         // Whoever finds it after a crash throws it away.
         try copy.run("PRAGMA synchronous = OFF; PRAGMA user_version; PRAGMA wal_checkpoint(TRUNCATE)")
+    }
+
+    private static func refuseForeignJournal(of target: String) throws(DatabaseCopyError) {
+        do throws(Errno) {
+            let journal = try FileDescriptor.open(Array((target + "-journal").utf8), O_RDONLY)
+            guard try JournalFormat.namesAnotherFile(journal: journal) else { return }
+        } catch {
+            if error.code == ENOENT { return }
+            throw Self.error(error)
+        }
+        throw DatabaseCopyError(.busy, "a transaction over several databases is not finished: let its program open it")
     }
 
     private static let chunkSize = 1 << 20
@@ -166,7 +178,7 @@ package enum DatabaseDuplicate {
         _ source: SystemPath, _ target: String, isLocked: Bool
     ) throws(DatabaseCopyError) {
         do throws(Errno) {
-            var files: [(file: FileDescriptor, before: FileStatus)] = []
+            var files: [String: (file: FileDescriptor, before: FileStatus)] = [:]
             for ending in ["", "-wal", "-journal"] {
                 let file: FileDescriptor
                 do throws(Errno) {
@@ -178,7 +190,7 @@ package enum DatabaseDuplicate {
                 guard before.kind == .file else { throw Errno(EINVAL, "copy") }
                 // What is written again within a tick of the clock gets the same times.
                 guard before.isOlderThanTick else { throw Errno(EBUSY, "copy") }
-                files.append((file, before))
+                files[ending] = (file, before)
                 let copy = try FileDescriptor.open(
                     Array((target + ending).utf8), O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
                 try copyBytes(to: copy) { offset throws(Errno) in
@@ -186,12 +198,20 @@ package enum DatabaseDuplicate {
                     return try file.read(at: offset, count: chunkSize)
                 }
             }
-            guard !isLocked || files.count > 1 else { throw Errno(EBUSY, "copy") }
-            for (file, before) in files where try file.status() != before { throw Errno(EBUSY, "copy") }
+            if isLocked, try !canBeUndone(files.mapValues(\.file)) { throw Errno(EBUSY, "copy") }
+            for (file, before) in files.values where try file.status() != before { throw Errno(EBUSY, "copy") }
         } catch {
             throw Self.error(error)
         }
         try finish(target)
+    }
+
+    /// - Parameter files: by their endings.
+    private static func canBeUndone(_ files: [String: FileDescriptor]) throws(Errno) -> Bool {
+        guard let database = files[""] else { return false }
+        if try JournalFormat.usesLog(database) { return files["-wal"] != nil }
+        guard let journal = files["-journal"] else { return false }
+        return try JournalFormat.isInUse(journal: journal, of: database)
     }
 
     private static func error(_ error: Errno) -> DatabaseCopyError {

@@ -49,12 +49,12 @@ import Testing
             d.execute("pragma locking_mode = exclusive"); d.execute("pragma journal_mode = \(mode)")
             d.execute("create table t(x)"); d.execute("insert into t values (1), (2), (3)")
             open("\(ready)", "w")
-            for _ in range(600):
+            for _ in range(6000):
                 if os.path.exists("\(end)") or not os.path.exists("\(path)"): break
                 time.sleep(0.05)
             """, besideUs: true)
         defer { _ = FileManager.default.createFile(atPath: end, contents: nil) }
-        for _ in 0..<200 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
+        for _ in 0..<2400 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
         #expect(try copy() == 3)
     }
 
@@ -77,7 +77,7 @@ import Testing
                 if number == 20: open("\(ready)", "w")
             """, besideUs: true)
         defer { unlink(ready) }
-        for _ in 0..<200 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
+        for _ in 0..<2400 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
         let target = folder.path + "/copy"
         for _ in 0..<30 {
             try DatabaseDuplicate.make(of: Array(path.utf8), at: target, patience: .seconds(10))
@@ -89,20 +89,39 @@ import Testing
     }
 
     /// Nothing beside the database could undo the half of it that is there.
-    @Test func anOpenTransactionWithItsJournalInMemoryIsWaitedFor() throws {
+    @Test(arguments: [".txt", "-journal", "-wal"])
+    func anOpenTransactionWithItsJournalInMemoryIsWaitedFor(leftBesideIt ending: String) throws {
         let ready = folder.path + "/ready"
         try python(
             """
             import time
-            d.execute("pragma journal_mode = memory"); d.execute("pragma cache_size = 5")
+            d.execute("pragma journal_mode = memory"); d.execute("pragma cache_size = 5"); d.execute("pragma synchronous = off")
             d.execute("create table t(x)")
             d.executemany("insert into t values (?)", [(os.urandom(500),) for _ in range(500)])
-            d.execute("begin immediate"); d.execute("update t set x = zeroblob(500)"); open("\(ready)", "w")
+            d.execute("begin immediate"); d.execute("update t set x = zeroblob(500)")
+            open("\(path + ending)", "w"); os.utime("\(path + ending)", (1e9, 1e9)); open("\(ready)", "w")
             while os.path.exists("\(ready)"): time.sleep(0.05)
             """, besideUs: true)
         defer { unlink(ready) }
-        for _ in 0..<200 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
+        for _ in 0..<2400 where !FileManager.default.fileExists(atPath: ready) { usleep(50_000) }
         #expect { try copy(patience: .seconds(1)) } throws: { ($0 as? DatabaseCopyError)?.kind == .busy }
+    }
+
+    /// Whoever may put two files into a folder that is backed up could aim at the node's keys.
+    @Test func aJournalDeletesNoFileThatItNames() throws {
+        let victim = folder.path + "/victim"
+        try python(
+            """
+            import struct
+            d.execute("create table t(x)"); d.close()
+            magic, name = bytes.fromhex("d9d505f920a163d7"), b"\(victim)"
+            open(name, "w").write("precious")
+            header = (magic + struct.pack(">5I", 0, 0, 2, 512, 4096)).ljust(512, bytes(1))
+            open("\(path)-journal", "wb").write(
+                header + struct.pack(">I", 262145) + name + struct.pack(">II", len(name), sum(name)) + magic)
+            """)
+        #expect(throws: DatabaseCopyError.self) { try copy(patience: .seconds(1)) }
+        #expect(FileManager.default.fileExists(atPath: victim))
     }
 
     @Test func nothingIsLeftBesideIt() throws {
