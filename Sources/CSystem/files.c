@@ -70,6 +70,11 @@ int quloud_allocate(int file, long long size) { return fallocate(file, 0, 0, siz
 
 int quloud_start_writing(int file) { return sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE); }
 
+int quloud_bypass_cache(int file, int bypasses) {
+    int flags = fcntl(file, F_GETFL);
+    return flags < 0 ? flags : fcntl(file, F_SETFL, bypasses ? flags | O_DIRECT : flags & ~O_DIRECT);
+}
+
 int quloud_sync_file_system(int file) { return syncfs(file); }
 
 long long quloud_seek_data(int file, long long offset) { return lseek(file, offset, SEEK_DATA); }

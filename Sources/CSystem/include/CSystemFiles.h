@@ -25,6 +25,8 @@ unsigned int quloud_device_minor(unsigned long long device);
 int quloud_allocate(int file, long long size);
 /// Starts writing dirty pages back; a hint, never durability.
 int quloud_start_writing(int file);
+/// Sets `O_DIRECT`, or takes it away.
+int quloud_bypass_cache(int file, int bypasses);
 int quloud_sync_file_system(int file);
 long long quloud_seek_data(int file, long long offset);
 long long quloud_seek_hole(int file, long long offset);
