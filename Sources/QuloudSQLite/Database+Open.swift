@@ -11,7 +11,16 @@ extension Database {
         package var cacheKibibytes = 16 * 1024
         /// How many pages the log may have before it is written back into the file.
         package var checkpointPages = 1000
+        /// What a large transaction made the log grow beyond so much is given back.
+        package var logBytesKept = 64 << 20
         package init() {}
+
+        /// For small transactions: the log keeps its room on the disk, which a holder has promised to others.
+        package static var withShortLog: Options {
+            var options = Options()
+            (options.checkpointPages, options.logBytesKept) = (128, 1 << 20)
+            return options
+        }
     }
 
     /// Opens the database at `path` for writing, makes it if it is not there, and brings it to the newest format.
@@ -114,7 +123,7 @@ extension Database {
             """
             PRAGMA synchronous = FULL;
             PRAGMA wal_autocheckpoint = \(options.checkpointPages);
-            PRAGMA journal_size_limit = 67108864;
+            PRAGMA journal_size_limit = \(options.logBytesKept);
             """, operation: "configure")
     }
 

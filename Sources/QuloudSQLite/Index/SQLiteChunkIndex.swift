@@ -20,7 +20,7 @@ package actor SQLiteChunkIndex {
     /// working locks and shared memory.
     /// - Parameter executor: runs everything that it does, which blocks.
     package static func open(
-        at path: String, options: Database.Options = .init(),
+        at path: String, options: Database.Options = .withShortLog,
         executor: any SerialExecutor = SerialQueueExecutor(label: "quloud.chunk-index")
     ) async throws(ChunkIndexError) -> SQLiteChunkIndex {
         let index = SQLiteChunkIndex(executor)
