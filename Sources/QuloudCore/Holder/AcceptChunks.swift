@@ -62,9 +62,9 @@ package struct AcceptChunks: Sendable {
                 group.addTask { await Task { await finish(batch) }.value }
                 total += batch.useful
                 if batch.useful == 0 { break }
-                // Several, but not as many as there may be: in a moment there are more.
-                if batch.useful > 1, deliveries.count < limit {
-                    try? await context.time.sleep(for: context.settings.gather)
+                // Several, also one after the other, but not as many as there may be: in a moment there are more.
+                if total > 1, deliveries.count < limit {
+                    try? await context.time.sleep(for: pace.pause(usually: context.settings.gather))
                 }
             }
             await group.waitForAll()

@@ -7,6 +7,8 @@ final class TicketPace: Sendable {
     private static let batchTime = 3.0
     /// Before the link is known.
     private static let first = 4
+    /// Bytes below which a round costs more than a chunk does, as with pieces and what was compressed.
+    private static let small = Double(320 << 10)
 
     let gate: PacedGate
     /// Of the chunks fetched lately.
@@ -21,6 +23,11 @@ final class TicketPace: Sendable {
         guard let speed = gate.speed, let size = averageSize.withLock({ $0 }) else { return min(most, Self.first) }
         let count = speed * Self.batchTime / max(size, 1)
         return count >= Double(most) ? most : max(1, Int(count))
+    }
+
+    /// How long tickets gather. Those of small chunks may do so for longer before the owner's memory is full.
+    func pause(usually usual: Duration) -> Duration {
+        averageSize.withLock { $0 ?? .infinity } < Self.small ? usual * 5 / 2 : usual
     }
 
     func note(_ size: Int) {

@@ -58,7 +58,10 @@ package struct PieceCutter: Sendable {
         let (length, needed) = (length, counts.needed)
         let parity = numbers.filter { $0 >= needed }
         var made = [UInt8](repeating: 0, count: parity.count * length)
-        let whole = sealed + [UInt8](repeating: 0, count: length * needed - size)
+        let whole = [UInt8](unsafeUninitializedCapacity: length * needed) { buffer, count in
+            count = length * needed
+            buffer[buffer.initialize(fromContentsOf: sealed)..<count].initialize(repeating: 0)
+        }
         return whole.withUnsafeBytes { whole in
             made.withUnsafeMutableBytes { made in
                 code.fill(

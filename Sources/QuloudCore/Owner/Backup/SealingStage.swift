@@ -31,7 +31,7 @@ package final class SealingStage: Sendable {
         self.context = context
         self.placer = placer
         self.progress = progress
-        gate = ByteGate(capacity: context.settings.memoryMax / 2)
+        gate = ByteGate(capacity: context.settings.memoryMax / 4)
     }
 
     /// Takes plaintext when there is room for it. Its reference appears in `slot`.

@@ -11,11 +11,10 @@ extension Placer {
             }
             try await publishBytes(order)
             let candidates = await search.found
-            guard var flight = flights[id] else { continue }
+            guard let flight = flights[id] else { continue }
             let step = flight.placement.begin(
                 candidates: usable(candidates, for: order, outstanding: outstanding()), now: context.time.uptime)
             flight.isPublished = true
-            flights[id] = flight
             try await perform(step, on: id)
         }
     }
@@ -58,7 +57,7 @@ extension Placer {
         case .openCall(let slots): try await publishTickets(flight, slots.map { (.lane($0), $0) })
         case .direct(let nodes):
             for node in nodes where flight.passages[node] == nil {
-                flights[id]?.passages[node] = context.paces.taking.begin(
+                flight.passages[node] = context.paces.taking.begin(
                     flight.order.sealed.count, at: node, now: context.time.uptime)
             }
             try await publishTickets(flight, nodes.enumerated().map { (.node($1), $0 % Limits.lanes) })

@@ -39,7 +39,7 @@ extension Placer {
     func accept(_ signed: SignedReceipt, into accepted: inout [AcceptedReplica], done: inout [ChunkID]) {
         let receipt = signed.receipt
         guard receipt.node != context.ownNode else { return }
-        guard var flight = flights[receipt.chunk] else { return acceptLate(signed, into: &accepted) }
+        guard let flight = flights[receipt.chunk] else { return acceptLate(signed, into: &accepted) }
         guard flight.placement.mayAnswer(receipt.node), counts(receipt, by: flight.rule) else { return }
         let family = flight.order.chunk.piece?.chunk
         if let family, families[family]?.nodes.contains(receipt.node) == true {
@@ -64,7 +64,6 @@ extension Placer {
         case .surplus: surplus[receipt.node, default: []].append(receipt.chunk)
         case .known: break
         }
-        flights[receipt.chunk] = flight
     }
 
     /// What does not count is no word on anything: no replica stands on it, and none is let go for it.

@@ -9,11 +9,9 @@ extension Placer {
         var outstanding = outstanding()
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
         for (id, flight) in flights where flight.isPublished {
-            var flight = flight
             let step = flight.placement.tick(
                 now: now, candidates: usable(candidates, for: flight.order, outstanding: outstanding),
                 quietSince: quiet.since, allowance: allowance(flight))
-            flights[id] = flight
             if case .direct(let nodes) = step { for node in nodes { outstanding[node, default: 0] += 1 } }
             if step != .wait { steps.append((id, step)) }
         }

@@ -27,7 +27,8 @@ package actor Placer {
         }
     }
 
-    struct Flight {
+    /// A class: all flights are looked at for each new one, and to copy them would cost more than a small chunk does.
+    final class Flight {
         let order: Order
         let claim: ClaimKeys
         let retrievalKey: Point
@@ -36,6 +37,11 @@ package actor Placer {
         var isPublished = false
         /// To the nodes that were asked.
         var passages: [NodeID: LinkPace.Passage] = [:]
+
+        init(order: Order, claim: ClaimKeys, retrievalKey: Point, rule: ReceiptRule, placement: ChunkPlacement) {
+            (self.order, self.claim, self.retrievalKey) = (order, claim, retrievalKey)
+            (self.rule, self.placement) = (rule, placement)
+        }
     }
 
     /// From so many chunks under way on, what is to be recorded gathers.
