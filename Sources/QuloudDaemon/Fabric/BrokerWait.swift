@@ -37,6 +37,19 @@ struct BrokerWait: Sendable {
         logger.tell(.brokerAnswered, "the broker answers", [.seconds: .number((time.uptime - start).inSeconds)])
     }
 
+    /// Starts again when somebody else's broker had answered, and went away before all roles were connected.
+    func persisting<Value>(_ configuration: Configuration, _ start: () async throws -> Value) async throws -> Value {
+        let waits = !isRequired && configuration.fabric.broker != .embedded
+        while true {
+            do {
+                return try await start()
+            } catch let error as FabricError where waits && error.isOfBroker {
+                logger.tell(.brokerAwaited, "waiting for the broker", [.reason: .string(error.description)])
+                try await Task.sleep(for: .seconds(2))
+            }
+        }
+    }
+
     /// `nil` when it can be used, else why not yet.
     private func attempt(_ provider: NATSProvider) async throws -> FabricError? {
         do throws(FabricError) {

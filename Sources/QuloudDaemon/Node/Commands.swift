@@ -271,7 +271,9 @@ package enum QuloudNode {
         until asked: Promise<Bool>, or reloaded: Promise<Configuration>
     ) async throws -> NodeAssembly? {
         let opening = Task {
-            try await NodeAssembly.open(configuration, for: .daemon(wait), logger: logger, under: hold)
+            try await wait.persisting(configuration) {
+                try await NodeAssembly.open(configuration, for: .daemon(wait), logger: logger, under: hold)
+            }
         }
         let watching = [
             Task { if (try? await asked.value()) != nil { opening.cancel() } },
