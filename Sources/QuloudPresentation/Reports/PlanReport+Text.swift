@@ -3,7 +3,8 @@ import QuloudServices
 extension PlanReport {
     package var text: String {
         guard !ways.isEmpty else {
-            return "there is nothing to choose from yet: two other nodes are the least\n"
+            return
+                "a choice takes two other nodes, and this one knows of \(nodes): quloud plan --nodes 5 shows what five would allow\n"
         }
         var table = Table([
             ("", .left), ("takes", .right), ("may be lost", .right), ("something lost in a month", .right),
@@ -22,7 +23,9 @@ extension PlanReport {
 
     private var advice: String {
         guard let best = ways.first(where: \.isBest) else { return "More nodes make it safer." }
-        guard !isCurrent(best) else { return "It is as it should be: nothing cheaper is as safe." }
+        guard !isCurrent(best) else {
+            return "It is as it should be: what is cheaper is less safe, or leaves no node for a lost piece to go to."
+        }
         let setting = best.pieces.map { "pieces = \"\($0)\"" } ?? "quorum = \(best.copies ?? quorum)"
         return "The cheapest that is as safe as copies: [owner] \(setting), for what is backed up from then on."
     }
