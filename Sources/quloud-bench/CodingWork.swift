@@ -26,8 +26,10 @@ struct CodingWork {
         }
         let file = open(path, O_RDWR | O_CREAT, 0o600)
         defer { close(file) }
-        for chunk in chunks { _ = write(file, chunk, chunk.count) }
-        var buffer = [UInt8](repeating: 0, count: chunks[0].count)
+        // As a holder keeps them: under a layer of its own.
+        let nonce = AEAD.randomNonce()
+        var buffer = [UInt8](repeating: 0, count: chunks[0].count + AEAD.tagCount)
+        for chunk in chunks { _ = write(file, try AEAD.seal(chunk, key: secret, nonce: nonce), buffer.count) }
         func read(_ number: Int) { _ = pread(file, &buffer, buffer.count, off_t(number * buffer.count)) }
         func forget() {
             fdatasync(file)
@@ -36,7 +38,10 @@ struct CodingWork {
         func prove(_ number: Int) {
             read(number)
             var sums = ProofSums()
-            _ = buffer.withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
+            guard let sealed = try? AEAD.open(buffer, key: secret, nonce: nonce) else {
+                preconditionFailure("\(path) does not give back what was written")
+            }
+            _ = sealed.withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
         }
 
         let counts = PieceCounts(needed: 4, total: 8)
