@@ -37,8 +37,8 @@ import Testing
 
         // Killed and started again, the node knows what it has said.
         await node.stop(SIGKILL)
-        try await node.start()
         let looks = receiver.posts.count { $0.path.hasPrefix("/ping") }
+        try await node.start()
         try await eventually("it has looked again") { receiver.posts.count { $0.path.hasPrefix("/ping") } > looks }
         #expect(told().count == 1)
 
@@ -57,7 +57,11 @@ import Testing
         #expect(told()[1]["event"] == "finding.ended" && told()[1]["finding"] == "backup_failed")
         try checkSignatures(receiver)
 
-        let mails = try String(contentsOfFile: folder.path + "/mails", encoding: .utf8)
+        var mails = ""
+        try await eventually("the end is mailed") {
+            mails = try String(contentsOfFile: folder.path + "/mails", encoding: .utf8)
+            return mails.contains("over: the last backup of docs failed")
+        }
         // After each kill one may come again.
         let subjects = mails.split(separator: "\n").filter { $0.hasPrefix("Subject: ") }
         #expect(Set(subjects).count == 3 && subjects.count <= 5, "\(mails)")

@@ -74,11 +74,11 @@ package final class Notifier: Sendable {
     private func watch() async {
         while !Task.isCancelled {
             let start = time.uptime
-            // A node with much in it takes longer to look at: never more than a small part of its time.
+            // A node with much in it takes longer to look at: a small part of its time. But one look that stalled must not blind it.
             var pause = Self.pause
             if let look = try? await look() {
                 await step(look)
-                pause = max(every, (time.uptime - start) * 100)
+                pause = min(max(every, (time.uptime - start) * 100), every * 5)
             }
             do { try await time.sleep(for: pause) } catch { return }
         }
@@ -133,11 +133,16 @@ package final class Notifier: Sendable {
     // MARK: One hook
 
     private func serve(_ hook: Hook) async {
-        var beatAt = time.uptime
+        var (beatAt, wasWell) = (time.uptime, true)
         while !Task.isCancelled {
             if let every = hook.heartbeat {
-                if time.uptime >= beatAt, await beat(hook) { beatAt = time.uptime + every }
+                let isWell = state.withLock { $0.memories[hook.name]?.watch.worst ?? .good } < .attention
+                if time.uptime >= beatAt || isWell != wasWell, await beat(hook, isWell: isWell) {
+                    (beatAt, wasWell) = (time.uptime + every, isWell)
+                }
             } else if let message = state.withLock({ $0.memories[hook.name]?.outbox.due(at: time.now.milliseconds) }) {
+                // `step` may not have kept it yet: after a restart it would come again under another id.
+                await keep()
                 await deliver(message, by: hook)
                 continue
             }
@@ -156,10 +161,8 @@ package final class Notifier: Sendable {
     }
 
     /// Only a node that was looked at not long ago may say that it is well. False when there was nothing to say.
-    private func beat(_ hook: Hook) async -> Bool {
-        let (lookedAt, worst) = state.withLock { ($0.lookedAt, $0.memories[hook.name]?.watch.worst ?? .good) }
-        guard let lookedAt, time.uptime - lookedAt < .seconds(900) else { return false }
-        let isWell = worst < .attention
+    private func beat(_ hook: Hook, isWell: Bool) async -> Bool {
+        guard let lookedAt = state.withLock(\.lookedAt), time.uptime - lookedAt < .seconds(900) else { return false }
         let text = state.withLock { $0.memories[hook.name]?.watch.text ?? "" }
         do {
             try await hook.channel.beat(isWell: isWell, text: text)
