@@ -19,14 +19,16 @@ import Testing
     private let time = TestTime(speed: 20)
     private static let day: Duration = .seconds(86_400)
 
-    private func holder(_ number: UInt8, _ fabric: SimulatedFabric) throws -> Task<Void, Never> {
+    private func holder(_ number: UInt8, _ fabric: SimulatedFabric) async throws -> Task<Void, Never> {
         let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
         let (connection, index) = (fabric.holder(), InMemoryChunkIndex())
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: HolderSettings(), isOwn: { _ in false },
             note: { _ in })
-        return Task { try? await AnswerQuestions(context).run() }
+        let running = Task { try? await AnswerQuestions(context).run() }
+        await fabric.waitUntilServing([keys.id])
+        return running
     }
 
     /// Five days that are true, and seven years that are not.
@@ -40,9 +42,13 @@ import Testing
         }
     }
 
-    @Test(arguments: [0, 20]) func aForgedClockAgesNothingOut(years: Int) async throws {
+    /// With one friend it is word against word.
+    @Test(arguments: [0, 20], [1, 3] as [UInt8]) func aForgedClockAgesNothingOut(years: Int, friends: UInt8)
+        async throws
+    {
         let fabric = SimulatedFabric(time: time)
-        let holders = try (1...3).map { try holder($0, fabric) }
+        var holders: [Task<Void, Never>] = []
+        for number in 1...friends { holders.append(try await holder(number, fabric)) }
         defer { for holder in holders { holder.cancel() } }
         let (catalog, all) = (InMemoryOwnerCatalog(), snapshots())
         _ = try await catalog.advance(
@@ -55,7 +61,7 @@ import Testing
         set.keep.daily = 5
         let service = OwnerService(context, tree: InMemoryTree(), sets: BackupSets([set]))
         var forgetting = try await service.forgetByRule(of: set, isDry: true, observer: { _ in })
-        // They may not have begun to listen.
+        // On a busy machine they may answer too late.
         for _ in 0..<20 where context.clock.finding == .unknown {
             forgetting = try await service.forgetByRule(of: set, isDry: true, observer: { _ in })
         }

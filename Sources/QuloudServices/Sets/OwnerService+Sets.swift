@@ -112,7 +112,12 @@ extension OwnerService {
         let own = try await context.catalog.snapshots().filter { $0.notes.set == set.name }
         // Nobody may have been compared with since the clock was set.
         if !set.keep.isEmpty, context.clock.finding == .unknown { _ = try? await Discovery(context).holders() }
-        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: try await context.retentionTime()))
+        var now = try await context.retentionTime()
+        // Word against word: by the earliest clock nothing goes too soon.
+        if case .disputed(let leads) = context.clock.finding, let lead = leads.values.min(), lead < .zero {
+            now = min(now, context.clock.now.advanced(by: lead))
+        }
+        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: now))
         if !isDry, !result.gone.isEmpty {
             result.headCopies = try await forget(Set(result.gone.map(\.id)), observer: observer)
         }
