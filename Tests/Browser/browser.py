@@ -38,7 +38,8 @@ class Browser:
         os.close(their_in)
         os.close(their_out)
         self.number, self.session, self.rest, self.events = 0, None, b"", []
-        pages = [one for one in self.send("Target.getTargets")["targetInfos"] if one["type"] == "page"]
+        while not (pages := [one for one in self.send("Target.getTargets")["targetInfos"] if one["type"] == "page"]):
+            time.sleep(0.05)
         self.session = self.send("Target.attachToTarget", targetId=pages[0]["targetId"], flatten=True)["sessionId"]
         for domain in ("Page", "Runtime", "Log", "Network"):
             self.send(f"{domain}.enable")

@@ -1,7 +1,9 @@
 """A real little fabric to look at: Ada's node with its broker, and three friends; each a process on this machine."""
 
+import contextlib
 import json
 import os
+import random
 import re
 import socket
 import sqlite3
@@ -28,14 +30,21 @@ keep = {{ last = 10, daily = 14 }}
 """
 
 
+def free_address(ports):
+    """Below the ports that the system gives to others meanwhile."""
+    for port in random.sample(ports, 100):
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return f"127.0.0.1:{port}"
+    raise Failed("no port is free")
+
+
 class Household(Fleet):
     FRIENDS = ["mira", "jonas", "lena"]
 
     def __init__(self, quloud, folder):
         super().__init__(folder)
         self.quloud = str(Path(quloud).resolve())
-        with socket.create_server(("127.0.0.1", 0)) as free, socket.create_server(("127.0.0.1", 0)) as other:
-            self.broker, page = (f"127.0.0.1:{one.getsockname()[1]}" for one in (free, other))
+        self.broker, page = free_address(range(20_000, 25_000)), free_address(range(25_000, 30_000))
         # Whatever the machine has at the usual port is left alone. Ada comes first, and the others find it taken.
         self.environment |= {"QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1", "QULOUD_PAGE_LISTEN": page, "TZ": "UTC",
                              "QULOUD_HOLDER_CAPACITY": "200 GiB", "QULOUD_LIMITS_NICE": "0"}

@@ -4,6 +4,7 @@
 Usage: page.py PATH-OF-QULOUD
 """
 
+import contextlib
 import http.client
 import http.server
 import io
@@ -104,7 +105,8 @@ def strangers_see(browser, address):
     browser.send("Page.reload")
     time.sleep(0.5)
     browser.send("Emulation.setScriptExecutionDisabled", value=False)
-    check("Everything is on 3 friends" in browser.text("h1"), "it can be read without a script")
+    headline = browser.until("document.querySelector('h1')?.innerText", "the page is there again")
+    check("Everything is on 3 friends" in headline, "it can be read without a script")
 
 
 def names_that_lead_here(browser, port):
@@ -283,7 +285,11 @@ def silence_harms_nobody(household, stranger):
         check(b" 200 " in line.recv(100), "the socket answers while the port is full of silent clients")
     for line in silent:
         line.close()
-    time.sleep(0.2)
+    for _ in range(100):        # until the server has seen them go
+        with contextlib.suppress(OSError):
+            stranger.ask("GET", "/")
+            break
+        time.sleep(0.2)
     check(stranger.ask("GET", "/")[0] == 200, "the port answers again when they are gone")
     began = time.monotonic()
     household.stop("ada")

@@ -2,6 +2,7 @@
 
 writer.py PATH wal|delete [COMMITS_A_SECOND [ROWS]]: prints "ready", writes until it is terminated, then prints as JSON how many commits there were, how long
 the longest took, in milliseconds, and how many failed.
+writer.py make PATH: only makes the database.
 writer.py check PATH: prints "ok N" when the database is sound and no amount got lost, N being its commits.
 """
 
@@ -36,7 +37,8 @@ def write(database, pace, rows):
     draw = random.Random()
     while not stop:
         time.sleep(1 / pace)
-        one, other = draw.randrange(rows), draw.randrange(rows)
+        # Most pages stay as they are, for however long it writes.
+        one, other = draw.randrange(rows), draw.randrange(rows // 5)
         began = time.monotonic()
         try:
             database.execute("BEGIN IMMEDIATE")
@@ -63,6 +65,8 @@ def check(path):
 if __name__ == "__main__":
     if sys.argv[1] == "check":
         print(check(sys.argv[2]))
+    elif sys.argv[1] == "make":
+        make(sys.argv[2], "delete", 4000).close()
     else:
         commits, size = (*map(int, sys.argv[3:5]), *(100, 4000)[len(sys.argv[3:5]):])
         made = make(sys.argv[1], sys.argv[2], size)

@@ -55,7 +55,10 @@ import Testing
         let connection = try await NATSConnection.connect(NATSSettings(urls: urls, credentials: login))
         let jetStream = JetStream(connection, timeout: .seconds(10))
         for stream in ["QULOUD_TICKETS", "QULOUD_ACKS", "QULOUD_DATA"] {
-            #expect(try await jetStream.streamInfo(stream).config.replicas == 3)
+            try await eventually("\(stream) has three copies and a leader") {
+                let info = try? await jetStream.streamInfo(stream)
+                return info?.config.replicas == 3 && info?.cluster?.leader != nil
+            }
         }
         let leader = try #require(try await jetStream.streamInfo("QULOUD_DATA").cluster?.leader)
         await connection.close()

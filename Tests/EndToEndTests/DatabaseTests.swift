@@ -95,7 +95,7 @@ import Testing
             try fleet.folder.write("application/letter", "no database")
             for name in ["state.db", "other.db"] {
                 _ = try await Program.shell(
-                    "timeout -s TERM 2 python3 '\(Self.script)' '\(folder)/\(name)' delete", home: fleet.folder.path,
+                    "python3 '\(Self.script)' make '\(folder)/\(name)'", home: fleet.folder.path,
                     [:])
             }
             let wrong = try await fleet.owner.run("database", "add", folder + "/letter")
@@ -153,7 +153,7 @@ import Testing
             let database = folder + "/state.db"
             let made = try await Program.shell(
                 """
-                timeout -s TERM 2 python3 '\(Self.script)' '\(database)' delete; \
+                python3 '\(Self.script)' make '\(database)'; \
                 python3 '\(Self.script)' check '\(database)'
                 """, home: fleet.folder.path, [:])
             #expect(made.text.contains("ok "), "\(made)")

@@ -15,14 +15,14 @@ import Testing
         #expect(screens.count == 4)
         #expect(screens.allSatisfy { $0.hasPrefix("\u{1b}[2J\u{1b}[3J\u{1b}[H") })
         #expect(screens[1].contains("Part 2 of 3") && screens[1].contains("30. \(parts[1][29])"))
-        #expect(!screens[3].contains(parts[2][29]))
+        #expect(!screens[3].contains("30. "))
     }
 
     /// Somebody types one wrong, then the same one twice, and gets there all the same.
     @Test func partsThatAreTypedGiveTheWords() throws {
         let parts = try KeyParts.split(words, needed: 3, total: 4)
         var wrong = parts[0]
-        wrong.swapAt(3, 4)
+        wrong[29] = wrong[29] == "zoo" ? "zone" : "zoo"
         var typed = [wrong, [], parts[0], parts[0], [], parts[3], parts[2]].map { $0.joined(separator: " ") }
         var questions: [String] = []
         let found = try KeyJoinCommand.asking {

@@ -15,7 +15,7 @@ import Testing
         fabric = SimulatedFabric(time: time)
     }
 
-    private func holder(_ number: UInt8) throws -> Task<Void, Never> {
+    private func holder(_ number: UInt8) async throws -> Task<Void, Never> {
         let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
         let (connection, index) = (fabric.holder(), InMemoryChunkIndex())
         var settings = HolderSettings()
@@ -24,12 +24,14 @@ import Testing
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection,
             time: time, entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
             isOwn: { _ in false }, note: { _ in })
-        return Task {
+        let running = Task {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await AcceptChunks(context).run() }
                 group.addTask { try? await AnswerQuestions(context).run() }
             }
         }
+        await fabric.waitUntilServing([keys.id])
+        return running
     }
 
     private func sizes(
@@ -41,7 +43,8 @@ import Testing
     }
 
     @Test func aSetInPiecesStaysSoWhenItIsSealedAnew() async throws {
-        let holders = try (1...5).map { try holder($0) }
+        var holders: [Task<Void, Never>] = []
+        for number: UInt8 in 1...5 { holders.append(try await holder(number)) }
         defer { for holder in holders { holder.cancel() } }
         let (tree, catalog) = (InMemoryTree(), InMemoryOwnerCatalog())
         tree.write("/home/photos/one", SeededEntropy(seed: 1).bytes(300_000))

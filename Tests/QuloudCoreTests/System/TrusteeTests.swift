@@ -173,7 +173,7 @@ extension SystemTests {
                 stranger.tree.write("/home/0", [1])
                 try await stranger.backup()
                 let record = try await GiveDeeds(stranger.context).newTrust(
-                    of: "default", to: [holders[0].id], needed: 1, as: "Ada")
+                    of: "default", to: holders.map(\.id), needed: 1, as: "Ada")
                 let other = Story(
                     world: world, owner: stranger, mia: story.mia, record: record, entitlement: story.entitlement)
                 try await other.tend([.trustMade(record), .entitled(vault: "default", story.entitlement)])
