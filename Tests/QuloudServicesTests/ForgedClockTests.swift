@@ -26,7 +26,7 @@ import Testing
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: HolderSettings(), isOwn: { _ in false },
             note: { _ in })
-        let running = Task { try? await AnswerQuestions(context).run() }
+        let running = Task<Void, Never> { try? await AnswerQuestions(context).run() }
         await fabric.waitUntilServing([keys.id])
         return running
     }
