@@ -19,6 +19,7 @@ struct Main {
                 let session = Session(invocation.options)
                 if invocation.command.worksAsNode { try session.becomeUserOfNode() }
                 try await invocation.command.run(session)
+                try ResultStream.requireWhole()
                 exit(0)
             } catch {
                 end(error, invocation.options)

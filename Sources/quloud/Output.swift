@@ -9,7 +9,7 @@ struct Output: Sendable {
     private let error: @Sendable (String) -> Void
 
     init(
-        _ options: GlobalOptions, output: @escaping @Sendable (String) -> Void = { StandardStream.output.write($0) },
+        _ options: GlobalOptions, output: @escaping @Sendable (String) -> Void = { ResultStream.write($0) },
         error: @escaping @Sendable (String) -> Void = { StandardStream.error.write($0) }
     ) {
         self.options = options
