@@ -227,7 +227,8 @@ package enum QuloudNode {
     ) async throws {
         let configuration = reload.configuration
         let stage = DaemonStage(
-            configuration, hold: hold, logger: logger, openPage: page.invite, reload: reload.begin)
+            configuration, hold: hold, logger: logger, openPage: page.invite, reload: reload.begin,
+            isReloading: { reload.next.current != nil })
         let path = DataDirectory(path: configuration.node.dataDirectory).controlSocket
         let control = try ControlServer(path: path, service: stage, logger: logger)
         defer { control.close() }

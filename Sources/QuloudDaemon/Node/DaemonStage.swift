@@ -21,18 +21,21 @@ final class DaemonStage: OperationRunner {
     private let hold: DirectoryHold
     private let logger: Logger
     private let reload: @Sendable () throws -> Void
+    private let isReloading: @Sendable () -> Bool
     private let openPage: (@Sendable () -> PageInvitation)?
 
     /// - Parameters:
     ///   - hold: on the data directory, of whoever made this.
     ///   - openPage: lets somebody in at the page; nil where there is none.
     ///   - reload: has the node begin anew.
+    ///   - isReloading: whether somebody has asked for that.
     init(
         _ configuration: Configuration, hold: DirectoryHold, logger: Logger,
-        openPage: (@Sendable () -> PageInvitation)? = nil, reload: @escaping @Sendable () throws -> Void
+        openPage: (@Sendable () -> PageInvitation)? = nil, reload: @escaping @Sendable () throws -> Void,
+        isReloading: @escaping @Sendable () -> Bool
     ) {
         self.openPage = openPage
-        self.reload = reload
+        (self.reload, self.isReloading) = (reload, isReloading)
         self.configuration = configuration
         self.hold = hold
         self.logger = logger
@@ -52,6 +55,8 @@ final class DaemonStage: OperationRunner {
     }
 
     func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
+        // What began now would work by the old configuration, and be broken off. Commands ask again.
+        guard !isReloading() else { throw Self.starting }
         switch phase.withLock({ $0 }) {
         case .serving(let services): return try await services.perform(operation, emit: emit)
         case .opening:
