@@ -53,7 +53,9 @@ extension ForeignParser {
     private static func open(_ sealed: [UInt8], plainSize: Int) throws -> [UInt8] {
         try SealedChunk.open(
             sealed,
-            ref: ChunkRef(id: SealedChunk.id(of: sealed), epoch: EpochID(0), contentKey: key, plainSize: plainSize))
+            ref: ChunkRef(
+                id: SealedChunk.id(of: sealed), epoch: EpochID(0), contentKey: key, plainSize: plainSize,
+                sealedSize: sealed.count))
     }
 
     private static let storedBlob = ForeignParser("stored-blob") {

@@ -8,7 +8,7 @@ extension ForeignParser {
     ]
 
     private static let refs = [ForeignKeys.chunk, ForeignKeys.otherChunk].map {
-        ChunkRef(id: $0, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000)
+        ChunkRef(id: $0, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000, sealedSize: 288)
     }
     private static let segments = refs.enumerated().map { index, ref in
         Segment(

@@ -133,8 +133,7 @@ struct ManifestWork {
                     createdAt: Synthetic.now), source: [])
         ])
         try await context.catalog.keepSealed(sealed.bytes, of: sealed.id)
-        return ChunkRef(
-            id: sealed.id, epoch: sealed.epoch, contentKey: sealed.contentKey, plainSize: sealed.plainSize)
+        return sealed.ref
     }
 }
 

@@ -61,7 +61,9 @@ enum Synthetic {
             id: identifier(number, kind: 7), number: UInt64(number), createdAt: now, label: "", host: "", base: [],
             roots: [.base],
             manifest: manifest
-                ?? ChunkRef(id: chunk(number), epoch: EpochID(0), contentKey: Bytes32(), plainSize: 1000), files: 1,
+                ?? ChunkRef(
+                    id: chunk(number), epoch: EpochID(0), contentKey: Bytes32(), plainSize: 1000, sealedSize: sealedSize
+                ), files: 1,
             directories: 1, bytes: 1, problems: 0)
     }
 
@@ -80,7 +82,8 @@ enum Synthetic {
 
     static func file(_ number: Int) -> CachedFile {
         let key: Fingerprint = identifier(number, kind: 5)
-        let reference = ChunkRef(id: chunk(number), epoch: EpochID(0), contentKey: key.value, plainSize: 400_000)
+        let reference = ChunkRef(
+            id: chunk(number), epoch: EpochID(0), contentKey: key.value, plainSize: 400_000, sealedSize: sealedSize)
         return CachedFile(
             name: Array(name(number).utf8),
             stamp: FileStamp(

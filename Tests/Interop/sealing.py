@@ -60,15 +60,16 @@ class Reference(NamedTuple):
     epoch: int
     key: bytes
     size: int
+    sealed_size: int
 
     def bytes(self):
-        return self.chunk + u64(self.epoch) + self.key + u32(self.size)
+        return self.chunk + u64(self.epoch) + self.key + u32(self.size) + u32(self.sealed_size)
 
     @classmethod
     def read(cls, reader):
-        reference = cls(reader.b32(), reader.u64(), reader.b32(), reader.u32())
-        if reference.size > LARGEST_PLAINTEXT:
-            raise Refused("a chunk that is too large")
+        reference = cls(reader.b32(), reader.u64(), reader.b32(), reader.u32(), reader.u32())
+        if reference.size > LARGEST_PLAINTEXT or not 0 < reference.sealed_size <= LARGEST_CHUNK:
+            raise Refused("a chunk of a size that there cannot be")
         return reference
 
 
@@ -83,7 +84,7 @@ def seal_chunk(epoch, plaintext, level=3):
     key = derive(epoch.sealing, "content", u8(codec) + u32(len(payload)) + u32(len(plaintext)) + identity)
     sealed = HEADER + seal(key, bytes(24), payload, HEADER)
     sealed += epoch.proofs.tags(sealed, key)
-    return Reference(tree_hash(sealed), epoch.id, key, len(plaintext)), sealed
+    return Reference(tree_hash(sealed), epoch.id, key, len(plaintext), len(sealed)), sealed
 
 
 def open_chunk(reference, sealed):

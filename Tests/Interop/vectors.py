@@ -118,7 +118,7 @@ def sums(v):
 
 
 def opening(v):
-    reference = Reference(v["chunk_id"], keys.id, v["chunk_content_key"], len(v["chunk_plaintext"]))
+    reference = Reference(v["chunk_id"], keys.id, v["chunk_content_key"], len(v["chunk_plaintext"]), len(v["chunk_sealed"]))
     v.equal("chunk_plaintext", open_chunk(reference, v["chunk_sealed"]))
     receipts = wire.open_envelope(v["receipts"], Mailbox(owner, 9))
     v.true("no receipts", receipts and all(receipt.node == node.id for receipt in receipts))

@@ -20,7 +20,7 @@ enum Samples {
 
     static let audit = AuditReport(
         challenged: 3600, valid: 3600, undecided: 0, lost: [], silent: [], graceSeconds: 259_200, released: 0,
-        fromSource: 10, fromReplicas: 0, bySums: 2,
+        fromSource: 10, bySums: 2,
         provenBytes: 12 << 30, detection: nil, seconds: 30)
 
     static let heal = HealReport(

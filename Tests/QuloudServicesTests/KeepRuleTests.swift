@@ -15,7 +15,9 @@ import Testing
             Snapshot(
                 id: .numbered(UInt64(index + 1)), number: UInt64(index + 1),
                 createdAt: now.advanced(by: .seconds(-3600 * age)), label: "", host: "nas", base: [], roots: [],
-                manifest: ChunkRef(id: .numbered(1), epoch: EpochID(1), contentKey: Bytes32(), plainSize: 1), files: 1,
+                manifest: ChunkRef(
+                    id: .numbered(1), epoch: EpochID(1), contentKey: Bytes32(), plainSize: 1, sealedSize: 288),
+                files: 1,
                 directories: 1, bytes: 1, problems: 0)
         }
     }

@@ -56,7 +56,9 @@ package struct CatalogChunk: Sendable, Equatable {
     package var isThere: Bool { liveReplicas >= (pieces?.needed ?? 1) }
 
     package var handle: ChunkHandle { ChunkHandle(id, in: epoch) }
-    package var ref: ChunkRef { ChunkRef(id: id, epoch: epoch, contentKey: contentKey, plainSize: plainSize) }
+    package var ref: ChunkRef {
+        ChunkRef(id: id, epoch: epoch, contentKey: contentKey, plainSize: plainSize, sealedSize: sealedSize)
+    }
 
     package init(
         id: ChunkID, epoch: EpochID, fingerprint: Fingerprint?, contentKey: Bytes32, plainSize: Int,

@@ -39,13 +39,14 @@ package enum FileContent {
 
 extension WireWriter {
     /// Bytes of a reference.
-    static let refCount = 32 + 8 + 32 + 4
+    static let refCount = 32 + 8 + 32 + 4 + 4
 
     mutating func put(_ ref: ChunkRef) {
         put(ref.id)
         put(ref.epoch.value)
         put(ref.contentKey)
         put(UInt32(clamping: ref.plainSize))
+        put(UInt32(clamping: ref.sealedSize))
     }
 
     mutating func put(_ segment: Segment) {
@@ -61,8 +62,10 @@ extension WireReader {
     mutating func ref() throws(WireError) -> ChunkRef {
         let ref = ChunkRef(
             id: try id(), epoch: EpochID(try integer()), contentKey: try bytes32(),
-            plainSize: Int(try integer(UInt32.self)))
-        guard ref.plainSize <= SealedChunk.plainSizeMax else { throw .outOfRange("chunk size") }
+            plainSize: Int(try integer(UInt32.self)), sealedSize: Int(try integer(UInt32.self)))
+        guard ref.plainSize <= SealedChunk.plainSizeMax, (1...Limits.sealedChunkSizeMax).contains(ref.sealedSize) else {
+            throw .outOfRange("chunk size")
+        }
         return ref
     }
 

@@ -7,12 +7,15 @@ package struct ChunkRef: Hashable, Sendable {
     package let contentKey: Bytes32
     /// Bytes of plaintext.
     package let plainSize: Int
+    /// Bytes that a holder keeps. Sums are checked over so many, so no holder has a say in it.
+    package let sealedSize: Int
     package var handle: ChunkHandle { ChunkHandle(id, in: epoch) }
-    package init(id: ChunkID, epoch: EpochID, contentKey: Bytes32, plainSize: Int) {
+    package init(id: ChunkID, epoch: EpochID, contentKey: Bytes32, plainSize: Int, sealedSize: Int) {
         self.id = id
         self.epoch = epoch
         self.contentKey = contentKey
         self.plainSize = plainSize
+        self.sealedSize = sealedSize
     }
 }
 

@@ -15,7 +15,9 @@ package struct SealedChunk: Sendable {
     package let plainSize: Int
     package let recipe: SealingRecipe
 
-    package var ref: ChunkRef { ChunkRef(id: id, epoch: epoch, contentKey: contentKey, plainSize: plainSize) }
+    package var ref: ChunkRef {
+        ChunkRef(id: id, epoch: epoch, contentKey: contentKey, plainSize: plainSize, sealedSize: bytes.count)
+    }
 
     static let header: [UInt8] = Array("QLSC".utf8) + [1, 1, 0, 0]
     static let payloadHeaderCount = 5

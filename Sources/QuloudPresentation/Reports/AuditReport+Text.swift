@@ -10,8 +10,7 @@ extension AuditReport {
                 + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
             "proved \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
                 + "\(HumanText.count(fromSource, "chunk")) compared with own files, "
-                + "\(HumanText.count(bySums, "replica")) checked without any"
-                + (fromReplicas > 0 ? ", \(HumanText.count(fromReplicas, "chunk")) with a copy from a holder" : ""),
+                + "\(HumanText.count(bySums, "replica")) checked without any",
         ]
         if released > 0 {
             lines.append(

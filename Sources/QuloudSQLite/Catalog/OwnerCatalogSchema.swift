@@ -293,6 +293,7 @@ extension Schema {
             manifest_epoch INTEGER NOT NULL,
             manifest_key BLOB NOT NULL,
             manifest_size INTEGER NOT NULL,
+            manifest_sealed_size INTEGER NOT NULL,
             files INTEGER NOT NULL,
             directories INTEGER NOT NULL,
             bytes INTEGER NOT NULL,

@@ -86,8 +86,8 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         try database.run(
             """
             INSERT INTO snapshots (id, number, created_at, label, host, base, manifest_id, manifest_key, manifest_size, files,
-                directories, bytes, problems, manifest_epoch, is_learnt, backup_set, tags, is_pinned)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                directories, bytes, problems, manifest_epoch, is_learnt, backup_set, tags, is_pinned, manifest_sealed_size)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             """,
             .id(snapshot.id), .ordered(snapshot.number), .time(snapshot.createdAt), .text(snapshot.label),
             .text(snapshot.host),
@@ -95,7 +95,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             .integer(snapshot.manifest.plainSize), .integer(snapshot.files), .integer(snapshot.directories),
             .integer(snapshot.bytes), .integer(snapshot.problems), .bits(snapshot.manifest.epoch.value),
             .integer(isLearnt ?? 1), .text(snapshot.notes.set), .text(snapshot.notes.tags.joined(separator: "\n")),
-            .integer(snapshot.notes.isPinned ? 1 : 0))
+            .integer(snapshot.notes.isPinned ? 1 : 0), .integer(snapshot.manifest.sealedSize))
         let key = database.lastInsertedKey
         for (position, root) in snapshot.roots.enumerated() {
             try database.run(
@@ -173,7 +173,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         try database.rows(
             """
             SELECT key, id, number, created_at, label, host, base, manifest_id, manifest_key, manifest_size, files,
-                directories, bytes, problems, forgotten_at, manifest_epoch, backup_set, tags, is_pinned
+                directories, bytes, problems, forgotten_at, manifest_epoch, backup_set, tags, is_pinned, manifest_sealed_size
             FROM snapshots WHERE \(condition) ORDER BY number, id
             """
         ) { (row) throws(DatabaseError) in
@@ -182,7 +182,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
                 host: row.text(5), base: row.bytes(6), roots: try Self.roots(of: row.integer(0), database),
                 manifest: ChunkRef(
                     id: try row.id(7), epoch: EpochID(row.bits(15)), contentKey: try row.bytes32(8),
-                    plainSize: row.int(9)),
+                    plainSize: row.int(9), sealedSize: row.int(19)),
                 files: row.int(10), directories: row.int(11), bytes: row.integer(12), problems: row.int(13),
                 notes: SnapshotNotes(
                     set: row.text(16), tags: row.text(17).split(separator: "\n").map(String.init),

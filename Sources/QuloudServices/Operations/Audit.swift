@@ -64,9 +64,8 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var graceSeconds: Double
     /// Surplus that nodes let go which came back.
     package var released: Int
-    /// Reference copies made from the owner's own files, and fetched from a holder.
+    /// Reference copies made from the owner's own files.
     package var fromSource: Int
-    package var fromReplicas: Int
     /// Replicas that were proved by sums, for which no reference copy is needed.
     package var bySums: Int
     /// Bytes that holders read to answer.
@@ -127,7 +126,7 @@ extension AuditReport {
             silent: result.silent.sorted { $0.key < $1.key }.map {
                 SilentNodeReport($0.key, $0.value, label: labels[$0.key] ?? "")
             }, graceSeconds: grace.inSeconds, released: result.released, fromSource: result.fromSource,
-            fromReplicas: result.fromReplicas, bySums: result.bySums, provenBytes: result.provenBytes,
+            bySums: result.bySums, provenBytes: result.provenBytes,
             seconds: took.inSeconds,
             slow: result.slow.sorted { $0.key < $1.key }.map {
                 SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)

@@ -299,7 +299,6 @@ final class Story: Sendable {
         world.tally.state("audit: given up", done.givenUp)
         world.tally.state("audit: surplus released", done.released)
         world.tally.state("audit: from source", done.fromSource)
-        world.tally.state("audit: from replicas", done.fromReplicas)
         world.tally.state("audit: by sums", done.bySums)
         return done
     }

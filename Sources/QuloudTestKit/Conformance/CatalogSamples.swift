@@ -71,7 +71,8 @@ package enum Sample {
             id: .numbered(number), number: number, createdAt: Timestamp(seconds: seconds),
             label: "photos \(number) – ü", host: "nas",
             base: Array("/srv".utf8) + [0xFF], roots: roots,
-            manifest: ChunkRef(id: .numbered(number + 70), epoch: epoch, contentKey: Bytes32(), plainSize: 4096),
+            manifest: ChunkRef(
+                id: .numbered(number + 70), epoch: epoch, contentKey: Bytes32(), plainSize: 4096, sealedSize: 288),
             files: 12,
             directories: 3, bytes: 1 << 40, problems: 1,
             notes: SnapshotNotes(set: "photos", tags: ["attic", "ü"], isPinned: true))

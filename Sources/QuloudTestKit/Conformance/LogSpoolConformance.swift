@@ -120,7 +120,8 @@ package enum LogSpoolConformance: String, ConformanceRule {
         let (a, b) = (try LogName("a"), try LogName("b"))
         _ = try await subject.port.append([try part("a", 1, "{}", "{}")], at: Self.now)
         let batch = try await close(subject.port, a, 2)
-        let chunk = ChunkRef(id: .numbered(7), epoch: EpochID(1), contentKey: batch.tree.root, plainSize: 99)
+        let chunk = ChunkRef(
+            id: .numbered(7), epoch: EpochID(1), contentKey: batch.tree.root, plainSize: 99, sealedSize: 288)
         try await subject.port.note(placed: [batch.entry(in: [chunk])])
         try require(
             try await subject.port.unrecorded(limit: 9).first?.entry.chunks, is: [chunk], "where holders have it")

@@ -8,7 +8,7 @@ import Testing
     /// One of each kind.
     static var entries: [CustodyEntry] {
         let hash = SHA256.hash([1])
-        let ref = ChunkRef(id: .numbered(1), epoch: EpochID(2), contentKey: hash, plainSize: 1000)
+        let ref = ChunkRef(id: .numbered(1), epoch: EpochID(2), contentKey: hash, plainSize: 1000, sealedSize: 288)
         let snapshot = SnapshotRecord(id: .numbered(3), set: "photos", manifest: .numbered(4), files: 5, bytes: 6)
         let member = MemberRecord(node: .numbered(7), name: "garden", roles: [.own, .witness])
         let entitlement = Entitlement(
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test func theLargestEntriesFillOneChunk() {
-        let ref = ChunkRef(id: .numbered(1), epoch: EpochID(2), contentKey: Bytes32(), plainSize: 1)
+        let ref = ChunkRef(id: .numbered(1), epoch: EpochID(2), contentKey: Bytes32(), plainSize: 1, sealedSize: 288)
         let batch = LogBatch(
             name: String(repeating: "a", count: 2000), number: 1, events: 1...1,
             times: Timestamp(seconds: 1)...Timestamp(seconds: 1), root: Bytes32(),

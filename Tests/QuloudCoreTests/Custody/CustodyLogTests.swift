@@ -13,7 +13,7 @@ import Testing
         func place(_ bytes: [UInt8]) -> ChunkRef {
             let id = ChunkID(SHA256.hash(bytes))
             kept.withLock { $0[id] = bytes }
-            return ChunkRef(id: id, epoch: EpochID(1), contentKey: Bytes32(), plainSize: bytes.count)
+            return ChunkRef(id: id, epoch: EpochID(1), contentKey: Bytes32(), plainSize: bytes.count, sealedSize: 288)
         }
 
         func open(_ ref: ChunkRef) throws -> [UInt8] { try #require(kept.value[ref.id]) }
@@ -23,7 +23,8 @@ import Testing
         let chunks = Chunks()
         var (shelf, added) = (CustodyShelf(), [ChunkRef]())
         for number in 0..<UInt64(1_000_000 / CustodyLeaves.count) {
-            let ref = ChunkRef(id: .numbered(number), epoch: EpochID(1), contentKey: Bytes32(), plainSize: 1)
+            let ref = ChunkRef(
+                id: .numbered(number), epoch: EpochID(1), contentKey: Bytes32(), plainSize: 1, sealedSize: 288)
             added.append(ref)
             try await shelf.add(ref) { chunks.place($0) }
         }

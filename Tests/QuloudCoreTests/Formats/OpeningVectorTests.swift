@@ -59,7 +59,7 @@ import Testing
 
         let ref = ChunkRef(
             id: ChunkID(try bytes32("chunk_id")), epoch: EpochID(0), contentKey: try bytes32("chunk_content_key"),
-            plainSize: Self.plaintext.count)
+            plainSize: Self.plaintext.count, sealedSize: try bytes("chunk_sealed").count)
         #expect(try bytes("chunk_plaintext") == Self.plaintext)
         #expect(try SealedChunk.open(bytes("chunk_sealed"), ref: ref) == Self.plaintext)
 

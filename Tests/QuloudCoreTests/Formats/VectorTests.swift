@@ -214,7 +214,10 @@ import Testing
             record.write(to: &writer)
             file.put("record_\(index)", writer.bytes)
         }
-        let refs = [ChunkRef(id: Fixture.chunk, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000)]
+        let refs = [
+            ChunkRef(
+                id: Fixture.chunk, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000, sealedSize: 288)
+        ]
         file.note("a manifest's root, the content of a head, a list of snapshots")
         let database = SavedDatabase(
             path: try #require(TreePath(Array("a/b".utf8))), size: 4096, digest: SHA256.hash([4]))
@@ -235,7 +238,7 @@ import Testing
         var file = VectorFile()
         file.note("what the head of a share leads to, the words that open it, and the key that signs that head")
         let start = ChunkRef(
-            id: Fixture.chunk, epoch: EpochID(7), contentKey: SHA256.hash([3]), plainSize: 300)
+            id: Fixture.chunk, epoch: EpochID(7), contentKey: SHA256.hash([3]), plainSize: 300, sealedSize: 288)
         let content = ShareContent(
             epoch: EpochID(7), secret: SecretBytes(copying: [UInt8](repeating: 0x0b, count: 32)), start: start)
         file.put("content", content.encoded)

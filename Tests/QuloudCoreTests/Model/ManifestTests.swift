@@ -13,7 +13,8 @@ import Testing
                 ExtendedAttribute(name: Array("user.a".utf8), value: [1, 2]),
                 ExtendedAttribute(name: [0xFF], value: []),
             ])
-        let ref = ChunkRef(id: Fixture.chunk, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000)
+        let ref = ChunkRef(
+            id: Fixture.chunk, epoch: EpochID(0), contentKey: SHA256.hash([3]), plainSize: 1000, sealedSize: 288)
         let segment = Segment(
             fileOffset: 1 << 40, length: 600, chunk: ref, chunkOffset: 400, digest: SHA256.hash([4]))
         return [
@@ -117,6 +118,7 @@ import Testing
             writer.put(UInt64(0))
             writer.put(Bytes32())
             writer.put(chunkSize)
+            writer.put(UInt32(288))
             writer.put(chunkOffset)
             writer.put(Bytes32())
             return try FileContent.decode(writer.bytes)
@@ -133,7 +135,7 @@ import Testing
     }
 
     @Test func fileContentRoundTrips() throws {
-        let ref = ChunkRef(id: Fixture.chunk, epoch: EpochID(0), contentKey: Bytes32(), plainSize: 50)
+        let ref = ChunkRef(id: Fixture.chunk, epoch: EpochID(0), contentKey: Bytes32(), plainSize: 50, sealedSize: 288)
         let segments = (0..<10).map {
             Segment(
                 fileOffset: Int64($0) * 7, length: 7, chunk: ref, chunkOffset: $0,
@@ -146,7 +148,9 @@ import Testing
 
     @Test func rootsListsAndHeadsRoundTripAndRefuseDamage() throws {
         let refs = (0..<3).map {
-            ChunkRef(id: .numbered($0), epoch: EpochID(0), contentKey: SHA256.hash([UInt8($0)]), plainSize: 5)
+            ChunkRef(
+                id: .numbered($0), epoch: EpochID(0), contentKey: SHA256.hash([UInt8($0)]), plainSize: 5,
+                sealedSize: 288)
         }
         let snapshot = Snapshot(
             id: .numbered(1), number: 3, createdAt: Fixture.now, label: "l", host: "h", base: Array("/home".utf8),

@@ -6,7 +6,8 @@ import Testing
 
 @Suite struct PageReuseTests {
     private func segment(_ offset: Int64, _ length: Int, chunk: UInt64, size: Int, at chunkOffset: Int = 0) -> Segment {
-        let ref = ChunkRef(id: .numbered(chunk), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size)
+        let ref = ChunkRef(
+            id: .numbered(chunk), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size, sealedSize: 288)
         return Segment(fileOffset: offset, length: length, chunk: ref, chunkOffset: chunkOffset, digest: Bytes32())
     }
 

@@ -39,16 +39,6 @@ import Testing
         }
     }
 
-    @Test func whatCannotBeCheckedIsNotBelievedForEver() {
-        let soon = Fixture.now.advanced(by: .seconds(1099))
-        #expect(judged(replica, .undecided, soon).state == .valid)
-        let late = Fixture.now.advanced(by: .seconds(1100))
-        let suspect = judged(replica, .undecided, late)
-        #expect(suspect.state == .suspect(since: late, tries: 1))
-        let end = late.advanced(by: .seconds(100))
-        #expect(judged(suspect, .undecided, end).state == .lost(.withheld, at: end))
-    }
-
     @Test func aNodesOwnWordIsALossAtOnce() {
         let now = Fixture.now.advanced(by: .seconds(5))
         #expect(judged(replica, .denial, now).state == .lost(.admitted, at: now))

@@ -12,7 +12,8 @@ import Testing
     private func chunk(_ number: UInt64, size: Int) async throws -> FetchedChunk {
         try await gate.enter(size)
         return FetchedChunk(
-            ChunkRef(id: .numbered(number), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size), gate: gate)
+            ChunkRef(id: .numbered(number), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size, sealedSize: 288),
+            gate: gate)
     }
 
     private func whole(_ chunk: FetchedChunk) -> Segment {

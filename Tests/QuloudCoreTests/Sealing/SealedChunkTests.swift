@@ -17,7 +17,7 @@ import Testing
     ) -> ChunkRef {
         ChunkRef(
             id: id ?? sealed.id, epoch: EpochID(0), contentKey: key ?? sealed.contentKey,
-            plainSize: plainSize ?? sealed.plainSize)
+            plainSize: plainSize ?? sealed.plainSize, sealedSize: sealed.bytes.count)
     }
 
     @Test(arguments: [1, 2, 100, 5000, 524_283, SealedChunk.plainSizeMax], [0, 3])

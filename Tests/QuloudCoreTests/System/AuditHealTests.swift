@@ -174,7 +174,7 @@ extension SystemTests {
                 owner.tree.remove("/home/copy of large")
                 owner.tree.remove("/home/small")
                 let audit = try await owner.audit()
-                #expect(audit.fromSource > 0 && audit.bySums > 0 && audit.fromReplicas == 0)
+                #expect(audit.fromSource > 0 && audit.bySums > 0)
                 #expect(audit.valid == audit.challenged)
             }
         }

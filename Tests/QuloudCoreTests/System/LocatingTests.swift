@@ -29,6 +29,27 @@ extension SystemTests {
             }
         }
 
+        /// Sums over another number of blocks are wrong, however honest the node.
+        @Test func noHolderSaysHowLongAChunkIs() async throws {
+            try await World.with(holders: 2) { world, holders in
+                let owner = try world.owner { $0.quorum = 2 }
+                owner.tree.fillHome()
+                try await owner.backup()
+                let liar = holders[0]
+                for var holding in try await liar.holdings() {
+                    var terms = try HoldingTerms.open(holding.sealedTerms[...], by: liar.keys, key: holding.key).encoded
+                    // The size, behind three keys: 896 KiB.
+                    terms.replaceSubrange(96..<100, with: [0, 14, 0, 0])
+                    holding.sealedTerms = try HoldingTerms(encoded: terms).sealed(by: liar.keys, key: holding.key)
+                    try await liar.index.commit([holding])
+                }
+                let again = try world.owner { $0.quorum = 2 }
+                _ = try await again.recover()
+                let audit = try await again.audit()
+                #expect(audit.lost.isEmpty && audit.bySums > 0)
+            }
+        }
+
         /// Anybody may say that he has a chunk: it counts for nothing until it is proved.
         @Test(arguments: [true, false]) func whatHealingFindsHasToBeProved(proves: Bool) async throws {
             try await World.with(holders: 4) { world, holders in

@@ -39,8 +39,9 @@ extension SystemTests {
                 let first = world.crossings.value.count
                 let audit = try await owner.audit()
                 let all = try await copies(owner)
-                #expect(audit.valid == all && audit.challenged == all && audit.bySums == all && audit.fromReplicas == 0)
+                #expect(audit.valid == all && audit.challenged == all && audit.bySums == all)
                 #expect(bytes(world, since: first) < 3 * 12_000)
+                #expect(!world.crossings.value[first...].contains { $0.kind == .question(.retrieve) })
                 #expect(try await owner.catalog.stockRuns().isEmpty)
                 let rows = try await owner.catalog.replicas(after: nil, on: nil, limit: 10_000)
                 #expect(rows.allSatisfy { $0.state == .valid && $0.nextAudit > owner.time.now })

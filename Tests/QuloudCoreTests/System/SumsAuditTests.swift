@@ -53,7 +53,7 @@ extension SystemTests {
                 let holding = try #require(try await holders[0].holdings().max { $0.size < $1.size })
                 holders[0].blobs.tamper(with: holding.key) { $0[$0.count - 1] ^= 1 }
                 let audit = try await owner.audit()
-                #expect(audit.lost.map(\.chunk) == [holding.chunk] && audit.fromReplicas == 0)
+                #expect(audit.lost.map(\.chunk) == [holding.chunk])
             }
         }
 

@@ -210,7 +210,6 @@ extension Audit {
             guard keys.factors.seed.constantTimeEquals(context.keys.factors) else { return nil }
             proofs[epoch] = keys
         }
-        guard items.allSatisfy({ $0.sealedSize > 0 }) else { return nil }
         return StockPart(items, besides: troubled, plus: run.masks, run: run, node: node, proofs: proofs)
     }
     private static let pageOfStock = 4096

@@ -12,7 +12,6 @@ package actor Audit {
 
     let context: OwnerContext
     private let resealer: SourceResealer
-    private let fetcher: ChunkFetcher
     let rolls: RollCall
     private let observer: Observer
     let progress: ProgressMeter<AuditProgress>
@@ -40,7 +39,6 @@ package actor Audit {
         self.context = context
         self.observer = observer
         resealer = SourceResealer(context, tree: tree)
-        fetcher = ChunkFetcher(context)
         rolls = RollCall(context)
         progress = ProgressMeter(AuditProgress(), time: context.time) { observer(.audit($0)) }
     }
@@ -248,7 +246,7 @@ package actor Audit {
             var bytes = 0
             for chunk in Set(group.map(\.chunk)).sorted().compactMap({ chunks[$0] }) {
                 batch.append(chunk)
-                bytes += chunk.sizeToRead
+                bytes += chunk.sealedSize
                 if bytes >= context.settings.auditBatchBytes || batch.count >= Limits.batchMax {
                     challenges.append(try await Challenge(context, node: node, chunks: batch))
                     batch = []
@@ -268,7 +266,8 @@ package actor Audit {
         }
         for (id, indices) in users.sorted(by: { $0.key < $1.key }) {
             try Task.checkCancellation()
-            guard let chunk = chunks[id], let sealed = try await reference(chunk) else { continue }
+            guard let chunk = chunks[id], let sealed = try await resealer.sealed(chunk) else { continue }
+            result.fromSource += 1
             for index in indices { challenges[index].expect(id, sealed) }
         }
         for index in challenges.indices {
@@ -277,22 +276,6 @@ package actor Audit {
             challenges += made
         }
         challenges.removeAll(where: \.chunks.isEmpty)
-    }
-
-    private func reference(_ chunk: CatalogChunk) async throws -> [UInt8]? {
-        if let sealed = try await resealer.sealed(chunk) {
-            result.fromSource += 1
-            return sealed
-        }
-        // Sums need to know how long it is.
-        guard chunk.sealedSize == 0 else { return nil }
-        do {
-            let fetched = try await fetcher.fromHolders(chunk.handle, except: silent)
-            result.fromReplicas += 1
-            return fetched.bytes
-        } catch is ChunkUnavailable {
-            return nil
-        }
     }
 
     private func conclude(
@@ -318,7 +301,7 @@ package actor Audit {
             let given = challenge.evidence(replica.chunk, answer, expires: expires)
             let evidence = isWrong && given == .proof ? .wrongProof : given
             changes.append(judge(replica, evidence))
-            if !replica.state.counts, evidence == .excuse || evidence == .undecided { excuse(node.id) }
+            if !replica.state.counts, evidence == .excuse { excuse(node.id) }
             guard evidence == .proof, case .proof(_, let standing) = answer else { continue }
             result.provenBytes += Int64(sizes[replica.chunk, default: 0])
             // The holder's books are compared with the owner's: what ends earlier than was believed is so recorded, and what
@@ -344,13 +327,13 @@ package actor Audit {
         let verb = LossRule.verb(for: replica, evidence, context.terms)
         switch evidence {
         case .proof: result.valid += 1
-        case .excuse, .undecided: if case .lose = verb {} else { result.undecided += 1 }
+        case .excuse: if case .lose = verb {} else { result.undecided += 1 }
         case .wrongProof, .denial, .damage: break
         }
         return ReplicaChange(replica, verb)
     }
 
-    /// Whoever was asked for a reference copy may have said before that it has none.
+    /// A restore beside this may have heard first that the node has none.
     private func countLost(_ changes: [ReplicaChange], besides counted: Set<ReplicaID>) async throws(CatalogError) {
         let condemned = changes.filter { change in
             guard case .lose = change.verb else { return false }

@@ -33,7 +33,7 @@ package struct AuditCard: Sendable {
             let known = try await context.catalog.chunks(ids.filter { pieces[$0] == nil })
             let held = ids.flatMap { id in pieces[id] ?? [known[id]].compactMap(\.self) }
             let replicas = try await context.catalog.replicas(of: held.map(\.id))
-            for chunk in held where chunk.sealedSize > 0 {
+            for chunk in held {
                 let ownership = try await context.vaults.ownership(of: chunk.epoch)
                 let keys = try ownership.keys(of: chunk.id)
                 let copies = try replicas[chunk.id, default: []].filter(\.state.counts).compactMap { replica in

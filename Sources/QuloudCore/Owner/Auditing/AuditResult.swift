@@ -26,9 +26,8 @@ package struct AuditResult: Sendable, Equatable {
     package var slow: [NodeID: Double] = [:]
     /// Surplus of nodes that had been given up and came back: they may let it go.
     package var released = 0
-    /// Reference copies made again from the owner's files, and fetched from a holder.
+    /// Reference copies made again from the owner's files.
     package var fromSource = 0
-    package var fromReplicas = 0
     /// Replicas that were proved by sums, for which no reference copy is needed.
     package var bySums = 0
     /// Bytes that holders read to answer.

@@ -38,7 +38,7 @@ struct Challenge: Sendable {
 
     /// Takes out what nobody has a reference copy of: that is proved by sums, epoch by epoch.
     mutating func takeUnexpected() async throws -> [Challenge] {
-        let unexpected = chunks.filter { digests[$0.id] == nil && $0.sealedSize > 0 }
+        let unexpected = chunks.filter { digests[$0.id] == nil }
         guard !unexpected.isEmpty else { return [] }
         let taken = Set(unexpected.map(\.id))
         chunks.removeAll { taken.contains($0.id) }
@@ -70,7 +70,7 @@ struct Challenge: Sendable {
 
     /// - Parameter isPatient: waits as long as a node may read.
     func ask(isPatient: Bool = false) async throws -> Answered {
-        let bytes = chunks.reduce(0) { $0 + $1.sizeToRead }
+        let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
         let question = ProofQuestion(
             node: node.id, seed: seed, chunks: chunks.map(\.id), keys: keys, wantsSums: proofs != nil,
             patience: isPatient ? ProofQuestion.longPatience : ProofQuestion.patience(forReading: bytes))
@@ -94,15 +94,10 @@ struct Challenge: Sendable {
         // Sums were checked when they came.
         case .proof where proofs != nil: return .proof
         case .proof(let proof, _):
-            guard let digest = digests[chunk], let key = keys[chunk] else { return .undecided }
+            guard let digest = digests[chunk], let key = keys[chunk] else { return .excuse }
             let expected = StorageProof.answer(
                 key: key, chunk: chunk, node: node.id, seed: seed, expires: expires, digest: digest)
             return proof.constantTimeEquals(expected) ? .proof : .wrongProof
         }
     }
-}
-
-extension CatalogChunk {
-    /// What a holder reads to prove it, at most where that is not known: it was learnt while nobody told.
-    var sizeToRead: Int { sealedSize > 0 ? sealedSize : Limits.sealedChunkSizeMax }
 }

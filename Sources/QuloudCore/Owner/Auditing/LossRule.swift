@@ -12,9 +12,6 @@ package enum LossRule {
         case damage
         /// It answered that it could not read the chunk just now, or left it out of its answer.
         case excuse
-        /// It answered, but there was nothing to compare its proof with: neither the source nor any holder, it included, gave
-        /// the bytes.
-        case undecided
     }
 
     package struct Terms: Sendable {
@@ -43,11 +40,8 @@ package enum LossRule {
         case .wrongProof: return .lose(.refuted, at: terms.now)
         case .denial: return .lose(replica.leaseUntil < terms.now ? .expired : .admitted, at: terms.now)
         case .damage: return .lose(.damaged, at: terms.now)
-        case .undecided where terms.now.since(replica.provenAt) < terms.cover + terms.grace:
-            return .postpone(to: again)
-        // An excuse is no proof: it is good for the grace period, or a node could live on excuses. The same goes for what
-        // nobody could check for so long that it should have been proved meanwhile.
-        case .excuse, .undecided:
+        // An excuse is no proof: it is good for the grace period, or a node could live on excuses.
+        case .excuse:
             let unasked = unasked(replica, terms)
             guard case .suspect(let since, _) = replica.state, terms.now.since(since) - unasked >= terms.grace else {
                 return .suspect(at: terms.now, next: again, unasked: unasked)

@@ -57,8 +57,7 @@ actor ChunkLearner {
     private func learn(_ batch: [LearntChunk]) async throws {
         let found = try await find(batch.flatMap(\.held))
         let now = context.clock.now
-        try await context.catalog.prepare(
-            batch.map { $0.prepared(found.mapValues(Self.size), context.settings, at: now) })
+        try await context.catalog.prepare(batch.map { $0.prepared(context.settings, at: now) })
         let held = found.sorted { $0.key < $1.key }.flatMap(\.value)
         var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, context: context) }
         accepted += try await taken(outOfTrash: held.filter(\.receipt.isOfTrash))
@@ -83,12 +82,6 @@ actor ChunkLearner {
             }
         }
         return taken
-    }
-
-    /// What most receipts say lies in the middle; 0 without any.
-    private static func size(_ receipts: [SignedReceipt]) -> Int {
-        let sizes = receipts.map(\.receipt.size).sorted()
-        return sizes.isEmpty ? 0 : sizes[sizes.count / 2]
     }
 
     private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {

@@ -25,15 +25,14 @@ struct LearntChunk: Sendable {
         accepted.removeAll { mine.contains($0.replica.chunk) && chosen[$0.replica.chunk] != $0.replica.node }
     }
 
-    /// - Parameter sizes: of what was found, in bytes.
-    func prepared(_ sizes: [ChunkID: Int], _ settings: OwnerSettings, at now: Timestamp) -> PreparedChunk {
+    func prepared(_ settings: OwnerSettings, at now: Timestamp) -> PreparedChunk {
         func row(_ id: ChunkID, _ contentKey: Bytes32, _ plainSize: Int, _ size: Int, _ quorum: Int) -> CatalogChunk {
             CatalogChunk(
                 id: id, epoch: ref.epoch, fingerprint: nil, contentKey: contentKey, plainSize: plainSize,
                 sealedSize: size, purpose: purpose, quorum: quorum, createdAt: now)
         }
         guard let pieces else {
-            let size = sizes[ref.id, default: 0]
+            let size = ref.sealedSize
             let isCopied = purpose == .metadata || size < settings.cutFrom
             let chunk = row(
                 ref.id, ref.contentKey, ref.plainSize, size, isCopied ? settings.copies : settings.quorum)

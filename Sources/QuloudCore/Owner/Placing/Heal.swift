@@ -165,7 +165,7 @@ package struct Heal: Sendable {
             if case .belowQuorum(isLast: false) = need { try await learn(page, resealer, fetcher) }
             let replicas = try await context.catalog.replicas(of: page.map(\.id))
             for chunk in page where left > 0 {
-                left -= Int64(chunk.sizeToRead)
+                left -= Int64(chunk.sealedSize)
                 result.chunks += 1
                 progress.update { $0.chunks += 1 }
                 let missing = try await MissingPieces(chunk, in: context.catalog, besides: leaving)

@@ -32,7 +32,7 @@ struct LeavingCopies: Sendable {
                 position = last.chunk
                 let chunks = try await context.catalog.chunks(page.map(\.chunk))
                 let copies = page.prefix { copy in
-                    defer { wanted -= Int64(chunks[copy.chunk]?.sizeToRead ?? 0) }
+                    defer { wanted -= Int64(chunks[copy.chunk]?.sealedSize ?? 0) }
                     return wanted > 0
                 }
                 let free = try await replaced(Array(copies), chunks, besides: silent)

@@ -6,7 +6,7 @@ extension ChunkFetcher {
         var pieces = try await context.catalog.pieces(of: [chunk])[chunk, default: []]
         var whole = pieces.isEmpty ? nil : try await context.catalog.chunks([chunk])[chunk]
         if pieces.isEmpty, let ref, let told = context.told.list(of: chunk) {
-            let learnt = LearntChunk(ref, .data, told).prepared([:], context.settings, at: context.time.now)
+            let learnt = LearntChunk(ref, .data, told).prepared(context.settings, at: context.time.now)
             (whole, pieces) = (learnt.chunk, learnt.pieces)
         }
         guard let cutter = whole.flatMap({ PieceCutter($0) }) else { return nil }

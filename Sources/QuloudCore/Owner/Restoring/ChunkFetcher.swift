@@ -21,7 +21,7 @@ package struct ChunkFetcher: Sendable {
     /// The plaintext of a chunk.
     package func open(_ ref: ChunkRef) async throws -> OpenedChunk {
         if let local = try await local(ref.id) { return try SealedChunk.open(local, ref: ref) }
-        let opened = try await fromHolders(ref.handle, except: [], size: ref.plainSize, ref: ref) { sealed in
+        let opened = try await fromHolders(ref.handle, except: [], size: ref.sealedSize, ref: ref) { sealed in
             Result { () throws(SealError) in try SealedChunk.open(checked: sealed, ref: ref) }
         }
         return try opened.get()
