@@ -219,6 +219,22 @@ extension SystemTests {
             }
         }
 
+        /// A machine that was put back from an image does not know what it backed up later.
+        @Test func anOldCatalogLetsNothingGo() async throws {
+            try await withStock { world, holders, owner, _ in
+                let later = try world.owner(connection: owner.connection) { $0.guardFor = .zero }
+                _ = try await later.recover()
+                later.tree.write("/home/new", testBytes(300_000, seed: 77))
+                try await later.backup()
+                let wanted = try await later.replicaMap()
+                owner.live(.seconds(2 * 86_400))
+                #expect(try await owner.audit().lost.isEmpty)
+                for holder in holders {
+                    #expect(try await holder.holdings().allSatisfy { wanted[$0.chunk] == nil || $0.state == .stored })
+                }
+            }
+        }
+
         /// Each audit is another process, as far as it knows; and the node has its record in the index.
         @Test func aRunGoesOnAfterARestart() async throws {
             try await World.with(holders: 1) { world, holders in

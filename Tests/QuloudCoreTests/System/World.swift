@@ -44,12 +44,15 @@ final class World: Sendable {
         return holder
     }
 
-    /// - Parameter catalog: what it knows already; nothing if not given.
+    /// - Parameters:
+    ///   - catalog: what it knows already; nothing if not given.
+    ///   - connection: that of another owner, to be the same member.
     func owner(
         _ root: UInt8 = 1, catalog: InMemoryOwnerCatalog = InMemoryOwnerCatalog(), ownNode: NodeID? = nil,
+        connection: SimulatedConnection? = nil,
         edit: (inout OwnerSettings) -> Void = { _ in }
     ) throws -> TestOwner {
-        try TestOwner(root, catalog, in: self, ownNode: ownNode, edit: edit)
+        try TestOwner(root, catalog, connection ?? fabric.owner(), in: self, ownNode: ownNode, edit: edit)
     }
 
     private func end() async {
@@ -136,7 +139,8 @@ struct TestOwner: Sendable {
     let databases: InMemoryDatabases
 
     fileprivate init(
-        _ root: UInt8, _ catalog: InMemoryOwnerCatalog, in world: World, ownNode: NodeID?,
+        _ root: UInt8, _ catalog: InMemoryOwnerCatalog, _ connection: SimulatedConnection, in world: World,
+        ownNode: NodeID?,
         edit: (inout OwnerSettings) -> Void
     ) throws {
         var settings = OwnerSettings()
@@ -145,7 +149,7 @@ struct TestOwner: Sendable {
         settings.brokerPatience = .seconds(2000)
         edit(&settings)
         self.catalog = catalog
-        connection = world.fabric.owner()
+        self.connection = connection
         tree = InMemoryTree()
         databases = InMemoryDatabases(tree)
         time = world.time

@@ -34,8 +34,9 @@ extension Audit {
     /// reads for ever: chunk by chunk, what gets no answer is as good as an excuse.
     private func single(out replicas: [Replica], at node: NodeID) async throws {
         var misses = 0
+        let deadline = context.time.uptime + Self.asideMax
         for replica in replicas {
-            if misses < Self.missesMax {
+            if misses < Self.missesMax, context.time.uptime < deadline {
                 silent.remove(node)
                 result.challenged -= 1
                 try await audit([replica])

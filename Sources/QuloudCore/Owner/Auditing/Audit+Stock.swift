@@ -3,7 +3,7 @@ import QuloudCrypto
 /// Nodes that keep much are not asked for one list of chunks after another: they go through all they have at their own pace, and prove it by
 /// sums that grow from window to window (`TakeStock`). What does not agree with the owner's books is challenged chunk by chunk.
 extension Audit {
-    private enum Answer: Sendable {
+    enum StockAnswer: Sendable {
         case content(StockResponse.Content)
         /// It does not answer, or does not know of this.
         case nothing
@@ -105,8 +105,8 @@ extension Audit {
     /// Asks all at once. With each answer, how long it took.
     private func nextWindows(
         of nodes: [KnownNode], _ runs: [NodeID: StockRun]
-    ) async throws -> [(KnownNode, Answer, Duration)] {
-        try await withThrowingTaskGroup(of: (KnownNode, Answer, Duration).self) { group in
+    ) async throws -> [(KnownNode, StockAnswer, Duration)] {
+        try await withThrowingTaskGroup(of: (KnownNode, StockAnswer, Duration).self) { group in
             for node in nodes {
                 guard let run = runs[node.id] else { continue }
                 group.addTask { [time = context.time] in
@@ -115,7 +115,7 @@ extension Audit {
                     return (node, answer, time.uptime - start)
                 }
             }
-            var answers: [(KnownNode, Answer, Duration)] = []
+            var answers: [(KnownNode, StockAnswer, Duration)] = []
             for try await answer in group { answers.append(answer) }
             return answers
         }
@@ -125,7 +125,7 @@ extension Audit {
         try await catalog.stockRuns().compactMapValues { try? StockRun(encoded: $0) }
     }
 
-    private func freshRun(behind start: ChunkID? = nil, after run: StockRun? = nil) -> StockRun {
+    func freshRun(behind start: ChunkID? = nil, after run: StockRun? = nil) -> StockRun {
         StockRun(seed: context.entropy.bytes32(), began: context.clock.now, behind: start, idle: run?.idle ?? 0)
     }
 
@@ -135,7 +135,9 @@ extension Audit {
         case isImpossible
     }
 
-    private func take(_ answer: Answer, of node: KnownNode, _ run: StockRun, askedAt: Timestamp) async throws -> Step {
+    private func take(_ answer: StockAnswer, of node: KnownNode, _ run: StockRun, askedAt: Timestamp) async throws
+        -> Step
+    {
         guard case .content(let content) = answer else {
             return try await askForLists(run, at: node)
         }
@@ -253,37 +255,7 @@ extension Audit {
         try await audit(replicas.filter { $0.node == node && $0.state.counts })
     }
 
-    /// What the node keeps and no book tells of it may go.
-    private func releaseStrays(at node: NodeID, behind start: ChunkID?, upTo end: ChunkID?) async throws {
-        var (position, strangers) = (start, 0)
-        while case .content(.names(let names, let isAll)) = try await ask(node, .names, freshRun(behind: position)) {
-            let here = names.filter { name in end.map { name <= $0 } ?? true }
-            let replicas = try await context.catalog.replicas(of: here)
-            let released = try await context.catalog.stock(
-                at: node, after: position, before: Timestamp(milliseconds: .min), limit: Self.pageOfStock)
-            let known = Set(released.map(\.chunk)).union(replicas.filter { $0.value.contains { $0.node == node } }.keys)
-            let unknown = here.filter { !known.contains($0) }
-            let strays = try await settled(unknown)
-            if !strays.isEmpty, strays.count <= Limits.batchMax {
-                try await ReleaseChunks(context).release(strays, at: node)
-            }
-            strangers += strays.count
-            guard here.count == names.count,
-                StockPace.leadOn(names, isAll: isAll, behind: position, strangers: strangers)
-            else { return }
-            position = names.last
-        }
-    }
-
-    /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.
-    private func settled(_ strays: [ChunkID]) async throws(CatalogError) -> [ChunkID] {
-        let longAgo = context.time.now.advanced(by: .seconds(-86_400))
-        let isQuiet = try await context.catalog.mailboxes().first.map { $0.createdAt < longAgo } ?? true
-        let wanted = try await context.catalog.chunks(strays)
-        return strays.filter { wanted[$0].map { isQuiet && $0.createdAt < longAgo } ?? true }
-    }
-
-    private func ask(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> Answer {
+    func ask(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> StockAnswer {
         let (context, sent) = (context, Captured())
         do {
             let response = try await context.fabric.ask(node, .prove, timeout: Self.stockPatience) { address in

@@ -32,6 +32,8 @@ package actor Audit {
     private static let pageSize = 384
     /// A look around is good for runs over what is due for so long.
     private static let rollAge: Duration = .seconds(60)
+    /// How long one node is asked one thing after the other while all others wait.
+    static let asideMax: Duration = .seconds(300)
     /// A grace period that ends within a run.
     private static let shortGrace: Duration = .seconds(30)
 

@@ -58,13 +58,17 @@ package struct ReleaseChunks: Sendable {
         }
     }
 
-    /// Has a node let go of what no book tells of: in which epoch it was sealed, the node finds out.
+    /// Has a node let go of what no book tells of: in which epoch it was sealed, the node finds out. Books that are not whole
+    /// release nothing.
     func release(_ strays: [ChunkID], at node: NodeID) async throws {
+        guard try await context.catalog.unlearnt().isEmpty, try await context.catalog.custody().isLearnt else { return }
+        do { try await HistoryGuard(context).check() } catch is HistoryError { return }
         var left = strays
         for epoch in try await context.vaults.all().epochs.map(\.id) + [context.keys.own.epoch] where !left.isEmpty {
             guard let answers = try await ask(node, for: left.map { ChunkHandle($0, in: epoch) }) else { return }
             left = zip(left, answers).compactMap { $1 == .refused ? $0 : nil }
         }
+        try await keep(strays, at: node)
     }
 
     /// `nil` when the node does not answer.
