@@ -19,12 +19,16 @@ package protocol StockCatalog: Sendable {
         at node: NodeID, after chunk: ChunkID?, before moment: Timestamp, limit: Int
     ) async throws(CatalogError) -> [StockItem]
     /// Counting copies at a node that were placed before `moment`, behind one chunk and up to another, were proved then, if it is said, and are to be
-    /// challenged next at `next`. Returns how many.
+    /// challenged next at `next`; without a proof, no later than they were. Returns how many.
     @discardableResult
     func note(
         stockAt node: NodeID, after first: ChunkID?, upTo last: ChunkID?, placedBefore moment: Timestamp,
         provenAt proof: Timestamp?, next: Timestamp
     ) async throws(CatalogError) -> Int
+    /// Unproved and suspect copies that became due between two moments, the most overdue first.
+    func doubtsDue(
+        after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
+    ) async throws(CatalogError) -> [Replica]
     func stockRuns() async throws(CatalogError) -> [NodeID: [UInt8]]
     /// `nil` when there is none any more.
     func keep(stockRun: [UInt8]?, of node: NodeID) async throws(CatalogError)

@@ -40,7 +40,8 @@ extension SQLiteOwnerCatalog: StockCatalog {
             try database.run(
                 """
                 UPDATE replicas SET state = iif(?1 IS NULL, state, 0), state_at = iif(?1 IS NULL, state_at, NULL),
-                    detail = iif(?1 IS NULL, detail, NULL), proven_at = max(proven_at, ifnull(?1, proven_at)), next_audit = ?2
+                    detail = iif(?1 IS NULL, detail, NULL), proven_at = max(proven_at, ifnull(?1, proven_at)),
+                    next_audit = iif(?1 IS NULL, min(next_audit, ?2), ?2)
                 WHERE node = (SELECT key FROM nodes WHERE id = ?3) AND state <= 2 AND since < ?4
                     AND ordinal >= ?5 AND (ordinal > ?5 OR (SELECT id FROM chunks WHERE number = chunk) > ?6)
                     AND ordinal <= ?7 AND (ordinal < ?7 OR (SELECT id FROM chunks WHERE number = chunk) <= ?8)
@@ -49,6 +50,20 @@ extension SQLiteOwnerCatalog: StockCatalog {
                 first.map { .id($0) } ?? .blob([]), last.map { ReplicaRows.ordinal(of: $0) } ?? .integer(Int64.max),
                 last.map { .id($0) } ?? .blob([UInt8](repeating: 255, count: 33)))
             return database.changedRows
+        }
+    }
+
+    package func doubtsDue(
+        after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
+    ) throws(CatalogError) -> [Replica] {
+        try read { (database) throws(DatabaseError) in
+            try database.rows(
+                """
+                SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_audit ON r.node = n.key
+                CROSS JOIN chunks c ON c.number = r.chunk
+                WHERE n.id = ? AND r.state <= 2 AND r.state > 0 AND r.next_audit > ? AND r.next_audit <= ?
+                ORDER BY r.next_audit LIMIT ?
+                """, .id(node), .time(start), .time(moment), .integer(max(limit, 0)), map: ReplicaRows.replica)
         }
     }
 

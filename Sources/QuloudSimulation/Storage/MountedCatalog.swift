@@ -424,6 +424,12 @@ extension MountedCatalog: StockCatalog {
                 stockAt: node, after: first, upTo: last, placedBefore: moment, provenAt: proof, next: next)
         }
     }
+    func doubtsDue(
+        after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
+    ) async throws(CatalogError) -> [Replica] {
+        try await look()
+        return try await inner.doubtsDue(after: start, by: moment, on: node, limit: limit)
+    }
     func stockRuns() async throws(CatalogError) -> [NodeID: [UInt8]] {
         try await look()
         return try await inner.stockRuns()

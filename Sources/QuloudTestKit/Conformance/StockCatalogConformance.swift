@@ -65,13 +65,18 @@ package enum StockCatalogConformance: String, ConformanceRule {
         let replicas = try await catalog.replicas(after: nil, on: nil, limit: 9)
         try require(replicas.map { $0.state == .valid }, is: [false, true, false, true, false], "which were proved")
         try require(replicas.map { $0.provenAt == proof }, is: [false, true, false, true, false], "and when")
-        // Only the time of the next challenge.
+        // Without a proof nothing is put off.
         let all = try await catalog.note(
             stockAt: .numbered(5), after: nil, upTo: nil, placedBefore: Self.later, provenAt: nil, next: Self.later)
-        try require(all, is: 5, "copies that were put off")
+        try require(all, is: 5, "copies that were meant")
         let later = try await catalog.replicas(after: nil, on: nil, limit: 9)
-        try require(Set(later.map(\.nextAudit)), is: [Self.later], "their next challenge")
+        try require(later.map(\.nextAudit), is: replicas.map { min($0.nextAudit, Self.later) }, "their next challenge")
         try require(later.map(\.state), is: replicas.map(\.state), "their states")
+        for (start, end, count) in [(199, 2000, 3), (200, 2000, 0), (0, 199, 0)] as [(Int64, Int64, Int)] {
+            let doubts = try await catalog.doubtsDue(
+                after: Timestamp(seconds: start), by: Timestamp(seconds: end), on: .numbered(5), limit: 9)
+            try require(doubts.count, is: count, "doubts that became due after \(start) and by \(end)")
+        }
     }
 
     private func checkRuns(_ subject: PortUnderTest<any OwnerCatalog>) async throws {

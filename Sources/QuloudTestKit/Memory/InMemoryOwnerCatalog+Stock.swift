@@ -32,12 +32,19 @@ extension InMemoryOwnerCatalog: StockCatalog {
             }
             for replica in meant {
                 var noted = replica
-                noted.nextAudit = next
+                noted.nextAudit = proof == nil ? min(replica.nextAudit, next) : next
                 if let proof { (noted.state, noted.provenAt) = (.valid, max(replica.provenAt, proof)) }
                 state.replicas[replica.chunk]?[node] = noted
             }
             return meant.count
         }
+    }
+
+    package func doubtsDue(
+        after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
+    ) async throws(CatalogError) -> [Replica] {
+        let due = try await replicasDue(by: moment, on: node, limit: .max)
+        return Array(due.filter { $0.state != .valid && $0.nextAudit > start }.prefix(max(limit, 0)))
     }
 
     package func stockRuns() async throws(CatalogError) -> [NodeID: [UInt8]] { state.withLock(\.stockRuns) }

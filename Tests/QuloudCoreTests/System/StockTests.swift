@@ -198,6 +198,53 @@ extension SystemTests {
             }
         }
 
+        /// It keeps the first page of the owner's books, and says that this is all.
+        @Test(arguments: [Audit.Scope.all(on: nil), .due])
+        func aNodeDoesNotSayWhereItsStockEnds(_ scope: Audit.Scope) async throws {
+            try await withStock { world, holders, first, _ in
+                let owner = try world.owner(catalog: first.catalog, connection: first.connection) { $0.stockFrom = 1 }
+                let (keys, all) = (holders[0].keys, try await holders[0].holdings().sorted { $0.chunk < $1.chunk })
+                try await holders[0].index.remove(all.dropFirst(4).map(\.key))
+                holders[0].cheat.withLock { cheat in
+                    cheat = { question, honest in
+                        let hash = SHA256.hash(question.request)
+                        if let asked = try? StockRequest.parse(question.request), asked.wish == .sums {
+                            let tag = question.sender.map(keys.memberTag) ?? []
+                            let record = try? await holders[0].index.stockRecord(of: tag).map {
+                                try StockRecord(encoded: $0)
+                            }
+                            return StockResponse(
+                                node: keys.id, time: asked.context.issued, .sums(record?.now ?? ProofSums())
+                            )
+                            .signed(by: keys.identity, request: hash)
+                        }
+                        let answer = await honest(question)
+                        guard let response = try? StockResponse.verified(answer ?? [], from: keys.id, request: hash),
+                            case .window(var window) = response.content
+                        else { return answer }
+                        window.last = all[2].chunk
+                        return StockResponse(node: keys.id, time: response.time, .window(window)).signed(
+                            by: keys.identity, request: hash)
+                    }
+                }
+                owner.pass(.seconds(40 * 86_400))
+                #expect(try await owner.audit(scope).lost.map(\.chunk).sorted() == all.dropFirst(4).map(\.chunk))
+            }
+        }
+
+        /// At a node that runs all the time, copies become due one by one.
+        @Test func theFirstOldProofBeginsARun() async throws {
+            try await withStock { world, _, owner, _ in
+                let lists = try world.owner(catalog: owner.catalog, connection: owner.connection)
+                _ = try await lists.audit()
+                let (node, first) = try #require(try await owner.catalog.nextAudits().min { $0.value < $1.value })
+                owner.pass(first.since(owner.time.now) + .seconds(1))
+                _ = try await owner.audit(.due)
+                let rows = try await owner.catalog.replicas(after: nil, on: node, limit: 10_000)
+                #expect(rows.count >= 5 && rows.allSatisfy { $0.provenAt >= first })
+            }
+        }
+
         /// A chunk that no book tells of would make every sum wrong.
         @Test func straysAreLetGo() async throws {
             try await withStock { _, holders, owner, _ in
@@ -253,7 +300,15 @@ extension SystemTests {
                 #expect(progress.share == run.share && progress.share > 0 && progress.share < 1)
                 #expect(progress.timeLeft ?? .zero > .zero)
                 #expect(try await owner.catalog.stockRuns()[holders[0].id] == nil, "the fast one is done")
-                for _ in 0..<9 where try await !owner.catalog.stockRuns().isEmpty { _ = try await owner.audit(.due) }
+                slow.cheat.withLock { $0 = { _, _ in nil } }
+                _ = try await owner.audit(.due)
+                #expect(try await owner.catalog.stockRuns()[slow.id] == kept, "it was away for a window")
+                let restarted = AnswerQuestions(slow.context)
+                slow.cheat.withLock { $0 = { question, _ in await restarted.answer(question) } }
+                for _ in 0..<12 where try await !owner.catalog.stockRuns().isEmpty {
+                    _ = try await owner.lookAround(after: .seconds(60))
+                    _ = try await owner.audit(.due)
+                }
                 let proved = try await owner.catalog.replicas(after: nil, on: slow.id, limit: 10_000)
                 #expect(proved.allSatisfy { $0.provenAt >= run.began }, "what was read before counts, too")
             }

@@ -16,7 +16,7 @@ extension Audit {
         for node in try await context.catalog.summary().byNode
         where !silent.contains(node.node.id) && (one == nil || one == node.node.id) {
             total += node.replicas.counting
-            guard let run = runs[node.node.id], !run.wasPaused else { continue }
+            guard let run = runs[node.node.id], !run.hasEnded else { continue }
             done += Int(run.share * Double(node.replicas.counting))
         }
         progress.update { [total, done] in
@@ -35,46 +35,49 @@ extension Audit {
         }.map(\.node)
     }
 
-    /// A window of each node that is gone through, or on which much is due.
+    private var stockSchedule: StockSchedule { StockSchedule(cover: context.settings.coverWithin) }
+
+    /// A window of each node that is gone through, or whose time has come.
     func takeStockThatIsDue() async throws {
-        let runs = try await Self.runs(in: context.catalog)
-        let (now, least) = (context.time.now, context.settings.stockFrom)
+        let (runs, now) = (try await Self.runs(in: context.catalog), context.clock.now)
         var wanted: [KnownNode] = []
-        for node in try await largeNodes(nil) {
-            let run = runs[node.id]
-            if run?.isPaused(at: now) == true { continue }
-            if run?.wasPaused ?? true {
-                guard try await context.catalog.replicasDue(by: now, on: node.id, limit: least).count >= least else {
-                    continue
+        for one in try await context.catalog.summary().byNode where !silent.contains(one.node.id) {
+            let (node, run) = (one.node, runs[one.node.id])
+            if let run, !run.hasEnded {
+                if stockSchedule.isInTime(run, now: now) {
+                    wanted.append(node)
+                } else {
+                    try await breakOff(run, at: node)
                 }
-                // Nothing of it is asked for one by one until this has come to an end, or should have.
-                try await context.catalog.note(
-                    stockAt: node.id, after: nil, upTo: nil, placedBefore: now, provenAt: nil,
-                    next: now.advanced(by: stockWithin))
+            } else if one.replicas.counting >= context.settings.stockFrom {
+                let first = try await context.catalog.replicasDue(by: now, on: node.id, limit: 1).first
+                if stockSchedule.begins(for: first, oldestProof: one.oldestProof, after: run, now: now) {
+                    wanted.append(node)
+                }
             }
-            wanted.append(node)
         }
-        _ = try await takeStock(at: wanted, windows: 1)
+        _ = try await takeStock(at: wanted)
     }
 
-    /// What a node may take for everything that it keeps.
-    private var stockWithin: Duration { context.settings.coverWithin / 10 }
+    /// What was read so far counts, if the node shows its sums. The rest is asked for in lists.
+    private func breakOff(_ run: StockRun, at node: KnownNode) async throws {
+        _ = try await close(run, at: node)
+        try await context.catalog.keep(stockRun: run.ended(at: context.time.now).encoded, of: node.id)
+    }
 
-    /// - Parameter windows: how many at most; nodes are gone on with from there later.
+    /// To the end; by the schedule, one window of each.
     /// - Returns: nodes that need no other challenges now.
-    func takeStock(at nodes: [KnownNode], windows: Int = .max) async throws -> Set<NodeID> {
+    func takeStock(at nodes: [KnownNode]) async throws -> Set<NodeID> {
         var runs: [NodeID: StockRun] = [:]
         let (kept, now) = (try await Self.runs(in: context.catalog), context.time.now)
         for node in nodes where kept[node.id]?.isPaused(at: now) != true {
-            runs[node.id] = kept[node.id].flatMap { $0.wasPaused ? nil : $0 } ?? freshRun()
+            runs[node.id] = kept[node.id].flatMap { $0.hasEnded ? nil : $0 } ?? freshRun()
         }
         var (open, done) = (nodes.filter { runs[$0.id] != nil }, Set<NodeID>())
         var first = runs.mapValues(\.share)
         let start = context.time.uptime
-        var number = 0
-        while !open.isEmpty, number < windows {
+        repeat {
             try Task.checkCancellation()
-            number += 1
             let now = context.clock.now
             let answers = try await nextWindows(of: open, runs)
             open = []
@@ -93,13 +96,14 @@ extension Audit {
             // Nobody waits for days on end: the schedule goes on with these.
             let elapsed = context.time.uptime - start
             for (node, share) in open.map({ ($0.id, runs[$0.id]?.share ?? 0) })
-            where StockPace.isHopeless(from: first[node] ?? 0, to: share, in: elapsed, within: stockWithin) {
+            where StockPace.isHopeless(from: first[node] ?? 0, to: share, in: elapsed, within: stockSchedule.allowance)
+            {
                 result.slow[node] = share
                 done.insert(node)
             }
             open.removeAll { done.contains($0.id) }
-        }
-        return done.union(open.map(\.id))
+        } while !open.isEmpty && !isScheduled
+        return done
     }
 
     /// Asks all at once. With each answer, how long it took.
@@ -126,7 +130,7 @@ extension Audit {
     }
 
     func freshRun(behind start: ChunkID? = nil, after run: StockRun? = nil) -> StockRun {
-        StockRun(seed: context.entropy.bytes32(), began: context.clock.now, behind: start, idle: run?.idle ?? 0)
+        StockRun(seed: context.entropy.bytes32(), began: context.clock.now, behind: start, after: run)
     }
 
     private enum Step {
@@ -138,9 +142,7 @@ extension Audit {
     private func take(_ answer: StockAnswer, of node: KnownNode, _ run: StockRun, askedAt: Timestamp) async throws
         -> Step
     {
-        guard case .content(let content) = answer else {
-            return try await askForLists(run, at: node)
-        }
+        guard case .content(let content) = answer else { return try await missed(run, at: node) }
         answering.insert(node.id)
         try await rolls.note(answered: [node.id], challenge: true)
         guard run.idle <= StockPace.idleMax else { return try await askForLists(run, at: node) }
@@ -156,9 +158,10 @@ extension Audit {
         guard part.isThat(of: window) else {
             // What came before is right, as far as it goes; this window is looked at chunk by chunk.
             guard try await close(run, at: node) else { return try await askForLists(run, at: node) }
-            try await audit(windowOf: node.id, behind: run.position, upTo: window.isEnd ? nil : end)
+            try await hasten(at: node.id, behind: run.position, upTo: window.isEnd ? nil : end)
+            if !isScheduled { try await audit(windowOf: node.id, behind: run.position, upTo: window.isEnd ? nil : end) }
             try await releaseStrays(at: node.id, behind: run.position, upTo: window.isEnd ? nil : end)
-            return window.isEnd ? .isDone : try await keep(freshRun(behind: end, after: run), of: node.id)
+            return try await goOn(from: run, behind: window, at: node.id)
         }
         if !window.troubles.isEmpty { try await audit(window.troubles.map(\.chunk), at: node.id) }
         var next = run
@@ -174,16 +177,40 @@ extension Audit {
             return try await keep(next, of: node.id)
         }
         guard try await close(next, at: node) else { return try await askForLists(run, at: node) }
-        return window.isEnd ? .isDone : try await keep(freshRun(behind: end, after: run), of: node.id)
+        return try await goOn(from: run, behind: window, at: node.id)
+    }
+
+    /// With new sums, or to the end. A run that left something unproved stays on record.
+    private func goOn(from run: StockRun, behind window: StockWindow, at node: NodeID) async throws -> Step {
+        guard window.isEnd else { return try await keep(freshRun(behind: window.last, after: run), of: node) }
+        let oldest = try await context.catalog.summary().byNode.first { $0.node.id == node }?.oldestProof
+        let record = run.isSettled(oldestProof: oldest) ? nil : run.ended(at: context.time.now).encoded
+        try await context.catalog.keep(stockRun: record, of: node)
+        return .isDone
+    }
+
+    /// A node that restarts, or is away, goes on later from where it was.
+    private func missed(_ run: StockRun, at node: KnownNode) async throws -> Step {
+        var run = run
+        let roll = try await rolls.run()
+        take(roll)
+        if roll.present.contains(node.id) { run.noteIdle() } else { silent.insert(node.id) }
+        guard run.idle <= StockPace.idleMax else { return try await askForLists(run, at: node) }
+        if isScheduled || run.isBegun { _ = try await keep(run, of: node.id) }
+        return .isImpossible
     }
 
     /// What a node cannot or will not prove by sums is challenged chunk by chunk: nothing escapes that way.
     private func askForLists(_ run: StockRun, at node: KnownNode) async throws(CatalogError) -> Step {
-        let now = context.time.now
-        try await context.catalog.keep(stockRun: run.paused(at: now).encoded, of: node.id)
-        try await context.catalog.note(
-            stockAt: node.id, after: nil, upTo: nil, placedBefore: now, provenAt: nil, next: now)
+        try await hasten(at: node.id, behind: nil, upTo: nil)
+        try await context.catalog.keep(stockRun: run.paused(at: context.time.now).encoded, of: node.id)
         return .isImpossible
+    }
+
+    private func hasten(at node: NodeID, behind start: ChunkID?, upTo end: ChunkID?) async throws(CatalogError) {
+        let now = context.time.now
+        try await context.catalog.note(
+            stockAt: node, after: start, upTo: end, placedBefore: now, provenAt: nil, next: now)
     }
 
     private func keep(_ run: StockRun, of node: NodeID) async throws(CatalogError) -> Step {
@@ -199,9 +226,11 @@ extension Audit {
         var (items, position, proofs) = ([StockItem](), run.position, [EpochID: ProofKeys]())
         while true {
             let page = try await context.catalog.stock(
-                at: node, after: position, before: askedAt, limit: Self.pageOfStock)
-            items += page.filter { item in window.isEnd || end.map { item.chunk <= $0 } ?? false }
-            guard let last = page.last, page.count == Self.pageOfStock, end.map({ last.chunk <= $0 }) ?? true else {
+                at: node, after: position, before: askedAt, limit: pageOfStock)
+            let within = page.filter { item in window.isEnd || end.map { item.chunk <= $0 } ?? false }
+            items += within
+            // More than the node tells of are enough to see that they differ.
+            guard let last = page.last, within.count == pageOfStock, items.count <= window.count + troubled.count else {
                 break
             }
             position = last.chunk
@@ -214,18 +243,16 @@ extension Audit {
         }
         return StockPart(items, besides: troubled, plus: run.masks, run: run, node: node, proofs: proofs)
     }
-    private static let pageOfStock = 4096
+    private var pageOfStock: Int { 4 * context.settings.stockFrom }
 
     /// Has the node show the sums over all of a run. False when they are wrong, or it cannot.
     private func close(_ run: StockRun, at node: KnownNode) async throws -> Bool {
-        try await context.catalog.keep(stockRun: nil, of: node.id)
         guard run.isBegun else { return true }
         let answer = try await ask(node.id, .sums, run)
         guard case .content(.sums(let sums)) = answer,
             context.keys.ownership.proofs.factors.hold(sums, masks: run.masks)
         else { return false }
-        let next = AuditSchedule.next(
-            after: context.time.now, cover: context.settings.coverWithin, draw: context.entropy.unit())
+        let next = stockSchedule.next(after: run.began, draw: context.entropy.unit())
         var count = 0
         for range in run.proved {
             count += try await context.catalog.note(

@@ -22,6 +22,8 @@ package actor Audit {
     var unanswered: [NodeID: [Replica]] = [:]
     /// Whether those that are asked now get all the time that a node may read.
     var isPatient = false
+    /// Whether this run is one of many short ones, for whose end nobody waits.
+    private(set) var isScheduled = false
     /// Nodes that answered a challenge in this run.
     var answering: Set<NodeID> = []
     /// How nodes did in this round.
@@ -63,6 +65,7 @@ package actor Audit {
                 position = (last.chunk, last.node)
             }
         case .due:
+            isScheduled = true
             try await takeStockThatIsDue()
             try await audit(try await due())
         case .sample(let count):
@@ -90,7 +93,7 @@ package actor Audit {
         let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
         if isDue { return true }
         let here = context.attendance.roll(since: uptime - RollCall.every * 2)?.present ?? []
-        let runs = try await Self.runs(in: context.catalog).filter { !$0.value.wasPaused && !resting.contains($0.key) }
+        let runs = try await Self.runs(in: context.catalog).filter { !$0.value.hasEnded && !resting.contains($0.key) }
         if runs.contains(where: { here.contains($0.key) }) { return true }
         for node in here.subtracting(context.attendance.excused(at: uptime)).sorted() {
             let lost = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: 1)
@@ -132,14 +135,17 @@ package actor Audit {
 
     /// What is due on nodes that are there, and what was lost by the silence of nodes that are back; one page in all.
     private func due() async throws -> [Replica] {
-        let now = context.time.now
+        let (runs, now) = (try await Self.runs(in: context.catalog), context.time.now)
         let here = nodes.keys.filter { !silent.contains($0) }.sorted()
         let waiting = try await context.catalog.nextAudits().filter { here.contains($0.key) && $0.value <= now }
         var found: [Replica] = []
         for (node, _) in waiting.sorted(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let share = max(16, Self.pageSize / waiting.count)
-            found += try await context.catalog.replicasDue(
-                by: now, on: node, limit: min(share, Self.pageSize - found.count))
+            let share = min(max(16, Self.pageSize / waiting.count), Self.pageSize - found.count)
+            if let run = runs[node], !run.hasEnded {
+                found += try await context.catalog.doubtsDue(after: run.opened, by: now, on: node, limit: share)
+            } else {
+                found += try await context.catalog.replicasDue(by: now, on: node, limit: share)
+            }
         }
         let excused = context.attendance.excused(at: context.time.uptime)
         for node in here where found.count < Self.pageSize && !excused.contains(node) {

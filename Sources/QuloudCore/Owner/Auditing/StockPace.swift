@@ -49,7 +49,7 @@ extension Audit {
     /// Of nodes that are going through all that they keep, here or since an earlier run.
     package static func progress(in context: OwnerContext) async throws(CatalogError) -> [NodeID: StockProgress] {
         let now = context.time.now
-        return try await runs(in: context.catalog).filter { $0.value.isBegun && !$0.value.wasPaused }.mapValues { run in
+        return try await runs(in: context.catalog).filter { $0.value.isBegun && !$0.value.hasEnded }.mapValues { run in
             StockProgress(
                 share: run.share,
                 timeLeft: StockPace.timeLeft(from: run.firstShare, to: run.share, in: now.since(run.began)))

@@ -4,6 +4,8 @@ import QuloudCrypto
 struct StockRun: Sendable, Equatable {
     let seed: Bytes32
     let began: Timestamp
+    /// When the first of the runs began that this one goes on from.
+    let opened: Timestamp
     /// Behind which it began, and up to where it came.
     let start: ChunkID?
     private(set) var position: ChunkID?
@@ -13,26 +15,30 @@ struct StockRun: Sendable, Equatable {
     private(set) var bytes: Int64 = 0
     /// Chunks that the node left out of its sums.
     private(set) var skipped: [ChunkID] = []
-    /// Windows that only made it longer.
+    /// Questions that only made it longer.
     private(set) var idle = 0
     /// Until then the node is asked for lists: this cannot be done with it.
     private(set) var pausedUntil = Timestamp(milliseconds: 0)
     private static let pause: Duration = .seconds(86_400)
 
-    /// What it knows is worth nothing any more, once the pause is over.
-    var wasPaused: Bool { pausedUntil.milliseconds > 0 }
+    var hasEnded: Bool { pausedUntil.milliseconds > 0 }
     func isPaused(at moment: Timestamp) -> Bool { moment < pausedUntil }
-    func paused(at moment: Timestamp) -> StockRun {
+    func paused(at moment: Timestamp) -> StockRun { ended(at: moment.advanced(by: Self.pause)) }
+    func ended(at moment: Timestamp) -> StockRun {
         var run = self
-        run.pausedUntil = moment.advanced(by: Self.pause)
+        run.pausedUntil = moment
         return run
     }
 
+    /// Whether all that counts at its node was proved since it was opened, in whatever way.
+    func isSettled(oldestProof: Timestamp?) -> Bool { oldestProof.map { $0 >= opened } ?? true }
+
     var isBegun: Bool { chunks > 0 || position != start }
 
-    /// - Parameter idle: of the runs that this one goes on from.
-    init(seed: Bytes32, began: Timestamp, behind start: ChunkID? = nil, idle: Int = 0) {
-        (self.seed, self.began, self.start, position, self.idle) = (seed, began, start, start, idle)
+    /// - Parameter earlier: the run that this one goes on from.
+    init(seed: Bytes32, began: Timestamp, behind start: ChunkID? = nil, after earlier: StockRun? = nil) {
+        (self.seed, self.began, self.start, position) = (seed, began, start, start)
+        (opened, idle) = (earlier?.opened ?? began, earlier?.idle ?? 0)
     }
 
     /// How much of everything is behind it, 0 to 1: ids are spread evenly.
@@ -68,6 +74,7 @@ struct StockRun: Sendable, Equatable {
         var writer = WireWriter(capacity: 160)
         writer.put(seed)
         writer.put(began)
+        writer.put(opened)
         for place in [start, position] { writer.put(place ?? ChunkID(Bytes32())) }
         writer.put(masks)
         writer.put(UInt64(clamping: chunks))
@@ -81,7 +88,7 @@ struct StockRun: Sendable, Equatable {
 
     init(encoded: [UInt8]) throws(WireError) {
         var reader = WireReader(encoded)
-        (seed, began) = (try reader.bytes32(), try reader.timestamp())
+        (seed, began, opened) = (try reader.bytes32(), try reader.timestamp(), try reader.timestamp())
         let places = (try reader.id(ChunkID.self), try reader.id(ChunkID.self))
         (start, position) = (places.0.value.isZero ? nil : places.0, places.1.value.isZero ? nil : places.1)
         (masks, chunks) = (try reader.integer(), Int(clamping: try reader.integer(UInt64.self)))
@@ -120,5 +127,6 @@ struct StockPart: Sendable {
         var digest = StockDigest()
         for item in items { digest.add(item.chunk) }
         return items.count == window.count && digest == window.digest
+            && items.last.map { item in window.last.map { item.chunk <= $0 } ?? false } ?? true
     }
 }
