@@ -69,7 +69,25 @@ extension SystemTests {
                 }
                 let healed = try await again.heal()
                 #expect(healed.stillBelow == 0 && healed.chunks > 0)
-                #expect((healed.replicasPlaced == 0) == proves)
+                #expect((healed.replicasPlaced == 0) == proves && (healed.fetchedBytes == 0) == proves)
+            }
+        }
+
+        @Test func emptyWordsAreHeardAFewTimesOnly() async throws {
+            try await World.with(holders: 3) { world, holders in
+                let owner = try world.owner()
+                owner.tree.write("/home/one", [1])
+                let chunk = try await owner.backup().snapshot.manifest.id
+                owner.catalog.forget(ReplicaID(chunk, at: holders[0].id))
+                try await holders[0].deleteBlobs()
+                let (rows, first) = (try await holders[0].holdings(), world.crossings.value.count)
+                var unlisted = UnlistedCopies(owner.context, SourceResealer(owner.context, tree: owner.tree))
+                for _ in 0..<10 {
+                    try await holders[0].index.commit(rows)
+                    try await unlisted.learn(Array(try await owner.catalog.chunks([chunk]).values))
+                }
+                let asked = world.crossings.value[first...].count { $0.kind == .question(.prove) }
+                #expect((1...UnlistedCopies.disappointmentsMax).contains(asked))
             }
         }
     }

@@ -174,8 +174,10 @@ package actor Audit {
             $0.challenged += waiting.count
             $0.total = max($0.total, $0.challenged)
         }
-        var challenges = try await plan(waiting, chunks: chunks)
-        try await fillDigests(&challenges, chunks: chunks)
+        let prepared = try await plan(waiting, chunks: chunks).prepared(by: resealer)
+        result.fromSource += prepared.fromSource
+        result.bySums += prepared.bySums
+        var challenges = prepared.challenges
         let byPair = Dictionary(waiting.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
         while !challenges.isEmpty { challenges = try await ask(challenges, byPair) }
         try await context.note(records)
@@ -264,26 +266,6 @@ package actor Audit {
             if !batch.isEmpty { challenges.append(try await Challenge(context, node: node, chunks: batch)) }
         }
         return challenges
-    }
-
-    /// Gets each chunk's reference copy once and digests it under every node's seed.
-    private func fillDigests(_ challenges: inout [Challenge], chunks: [ChunkID: CatalogChunk]) async throws {
-        var users: [ChunkID: [Int]] = [:]
-        for (index, challenge) in challenges.enumerated() {
-            for chunk in challenge.chunks { users[chunk.id, default: []].append(index) }
-        }
-        for (id, indices) in users.sorted(by: { $0.key < $1.key }) {
-            try Task.checkCancellation()
-            guard let chunk = chunks[id], let sealed = try await resealer.sealed(chunk) else { continue }
-            result.fromSource += 1
-            for index in indices { challenges[index].expect(id, sealed) }
-        }
-        for index in challenges.indices {
-            let made = try await challenges[index].takeUnexpected()
-            result.bySums += made.reduce(0) { $0 + $1.chunks.count }
-            challenges += made
-        }
-        challenges.removeAll(where: \.chunks.isEmpty)
     }
 
     private func conclude(

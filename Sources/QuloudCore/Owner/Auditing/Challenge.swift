@@ -101,3 +101,27 @@ struct Challenge: Sendable {
         }
     }
 }
+
+extension [Challenge] {
+    /// Ready to be asked: each chunk is made again once, and digested under every node's seed; what has no source is asked for by sums.
+    /// - Returns: also how many chunks were made again, and how many copies are left to sums.
+    func prepared(
+        by resealer: SourceResealer
+    ) async throws -> (challenges: [Challenge], fromSource: Int, bySums: Int) {
+        var users: [ChunkID: (chunk: CatalogChunk, indices: [Int])] = [:]
+        for (index, challenge) in enumerated() {
+            for chunk in challenge.chunks { users[chunk.id, default: (chunk, [])].indices.append(index) }
+        }
+        var (challenges, bySums, fromSource) = (self, [Challenge](), 0)
+        for (id, use) in users.sorted(by: { $0.key < $1.key }) {
+            try Task.checkCancellation()
+            guard let sealed = try await resealer.sealed(use.chunk) else { continue }
+            fromSource += 1
+            for index in use.indices { challenges[index].expect(id, sealed) }
+        }
+        for index in indices { bySums += try await challenges[index].takeUnexpected() }
+        return (
+            challenges.filter { !$0.chunks.isEmpty } + bySums, fromSource, bySums.reduce(0) { $0 + $1.chunks.count }
+        )
+    }
+}

@@ -26,7 +26,7 @@ package struct HealResult: Sendable, Equatable {
 
 /// Places new replicas for those that were lost or never came, from the unchanged source or from a replica that is left.
 package struct Heal: Sendable {
-    let context: OwnerContext
+    private let context: OwnerContext
     private let tree: any SourceTree
     private let observer: Observer
 
@@ -52,6 +52,7 @@ package struct Heal: Sendable {
                 let last = try await pass(.belowQuorum(isLast: true), besides: going)
                 result.healed += last.healed
                 result.replicasPlaced += last.replicasPlaced
+                result.fetchedBytes += last.fetchedBytes
                 result.stillBelow = last.stillBelow
             }
         }
@@ -60,7 +61,9 @@ package struct Heal: Sendable {
         }
         for (node, notice) in leaving.sorted(by: { $0.key < $1.key }) {
             let need = Need.leaving(node, bytes: notice.bytes)
-            result.replicasPlaced += try await pass(need, besides: going.union([node])).replicasPlaced
+            let moved = try await pass(need, besides: going.union([node]))
+            result.replicasPlaced += moved.replicasPlaced
+            result.fetchedBytes += moved.fetchedBytes
         }
         return result
     }
@@ -155,6 +158,7 @@ package struct Heal: Sendable {
     ) async throws -> HealResult {
         let resealer = SourceResealer(context, tree: tree)
         let fetcher = ChunkFetcher(context)
+        var unlisted = UnlistedCopies(context, resealer)
         var result = HealResult()
         var position: ChunkID?
         var left = need.bytes
@@ -162,7 +166,7 @@ package struct Heal: Sendable {
             let page = try await need.page(after: position, of: context.catalog)
             guard let last = page.last, left > 0 else { return result }
             position = last.id
-            if case .belowQuorum(isLast: false) = need { try await learn(page, resealer, fetcher) }
+            if case .belowQuorum(isLast: false) = need { try await unlisted.learn(page) }
             let replicas = try await context.catalog.replicas(of: page.map(\.id))
             for chunk in page where left > 0 {
                 left -= Int64(chunk.sealedSize)
@@ -214,7 +218,7 @@ package struct Heal: Sendable {
         return holders.subtracting(all).count >= wanted ? all : holding
     }
 
-    func sealed(
+    private func sealed(
         _ chunk: CatalogChunk, _ resealer: SourceResealer, _ fetcher: ChunkFetcher, _ result: inout HealResult
     ) async throws -> [UInt8]? {
         if let place = chunk.piece { return try await piece(chunk, place, resealer, fetcher, &result) }
