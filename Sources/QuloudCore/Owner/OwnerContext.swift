@@ -161,6 +161,8 @@ package struct OwnerSettings: Sendable {
 
     /// On how many nodes is what does not lie in pieces: as many may be lost with it as with what does.
     package var copies: Int { max(quorum, (pieces?.spare ?? 0) + 1) }
+    /// So many nodes may be lost with any chunk that is placed by these settings.
+    package var spare: Int { pieces?.spare ?? quorum - 1 }
     /// The most nodes that a chunk is on.
     package var places: Int { max(copies, pieces?.total ?? 0) }
 }

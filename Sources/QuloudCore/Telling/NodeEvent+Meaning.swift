@@ -102,6 +102,8 @@ extension NodeEvent {
         case .chunkUnhealed: .init(.warning, "A chunk cannot be healed.", [.subject], isKept: false)
         case .placingBehind:
             .init(.warning, "What earlier runs left on too few holders is not complete yet.", [.subject])
+        case .placingWeaker:
+            .init(.warning, "A backup needs chunks that were placed less safely than it wants.", [.subject])
         case .receiptsVoid: .init(.warning, "Holders sent receipts that do not count.", [.subject])
         case .drillFinished: .init(.info, "Some files were restored for a trial.", [.set, .files, .failed, .seconds])
         case .restoreFinished:

@@ -61,6 +61,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case healFinished = "heal.finished"
     case chunkUnhealed = "chunk.unhealed"
     case placingBehind = "placing.behind"
+    case placingWeaker = "placing.weaker"
     case receiptsVoid = "receipts.void"
     case drillFinished = "drill.finished"
     case restoreFinished = "restore.finished"

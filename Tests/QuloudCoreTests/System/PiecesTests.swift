@@ -103,6 +103,39 @@ extension SystemTests {
             }
         }
 
+        @Test func whatSetsShareIsSealedAnewForTheSafest() async throws {
+            try await inPieces(holders: 4, "3 of 4") { world, holders, cheap in
+                let safe = try owner(in: world, "1 of 4", catalog: cheap.catalog)
+                safe.tree.fillHome()
+                try await cheap.backup()
+                let kept = try await safe.backup().snapshot.id
+                try await cheap.backup()
+                #expect([cheap, safe].map { $0.notes.value.contains { $0.event == .placingWeaker } } == [false, true])
+                try await cheap.context.vaults.rotate(KeyRing.usual)
+                _ = try await Reseal(cheap.context, tree: cheap.tree) {
+                    ($0.id == kept ? safe : cheap).context.settings
+                }
+                .run(KeyRing.usual)
+                for holder in holders[..<3] { try await holder.deleteBlobs() }
+                let snapshot = try #require(try await cheap.catalog.snapshots().first { $0.id == kept })
+                #expect(try await cheap.restore(snapshot) == safe.original)
+            }
+        }
+
+        @Test func sealingAnewMakesNothingLessSafe() async throws {
+            try await inPieces(holders: 4, "2 of 4") { world, _, first in
+                let snapshot = try await first.backup().snapshot
+                let greedy = try owner(in: world, "4 of 7", catalog: first.catalog)
+                try await greedy.context.vaults.rotate(KeyRing.usual)
+                for _ in 0..<2 {
+                    await #expect(throws: VaultError.lessSafe) {
+                        try await Reseal(greedy.context, tree: first.tree).run(KeyRing.usual)
+                    }
+                }
+                #expect(try await first.catalog.snapshots() == [snapshot])
+            }
+        }
+
         @Test func moreLossesThanAreAllowedAreSaid() async throws {
             try await inPieces(holders: 5) { _, holders, owner in
                 try await owner.backup()

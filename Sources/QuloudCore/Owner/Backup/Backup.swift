@@ -110,17 +110,24 @@ package struct Backup: Sendable {
         let copies = try await HeadKeeper(context).spread(written.head).kept.count
         // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
         if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
-        if context.settings.usualQuorum != nil || context.settings.pieces != nil { try await raiseQuorum(of: snapshot) }
-        var below = try await belowQuorum(snapshot, written.head)
-        if below > 0, made.placement.partial == 0 {
-            try await completeEarlierRuns()
-            below = try await belowQuorum(snapshot, written.head)
-        }
+        let below = try await completeKnownChunks(of: snapshot, written.head, after: made.placement)
         let hasEnded = try await RenewLeases(context).ended(atMost: 1) > 0
         return BackupResult(
             snapshot: snapshot, progress: progress.value, placement: made.placement, headCopies: copies,
             chunksBelowQuorum: below, isProtected: below == 0 && !hasEnded && copies >= context.settings.copies,
             idleExcludes: await walk.idleExcludes)
+    }
+
+    /// Brings what was stored before onto as many nodes as this backup wants. Returns how many chunks are on too few all the same.
+    private func completeKnownChunks(
+        of snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary
+    ) async throws -> Int {
+        if context.settings.usualQuorum != nil || context.settings.pieces != nil { try await raiseQuorum(of: snapshot) }
+        try await warnOfWeakerChunks(in: snapshot)
+        let below = try await belowQuorum(snapshot, head)
+        guard below > 0, placement.partial == 0 else { return below }
+        try await completeEarlierRuns()
+        return try await belowQuorum(snapshot, head)
     }
 
     /// Names that lead to something new from now on.
@@ -159,9 +166,24 @@ package struct Backup: Sendable {
         try await context.catalog.raiseQuorum(of: leading, to: context.settings.copies)
         guard context.settings.usualQuorum != nil else { return }
         for part in parts {
-            let chunks = try await reader.records(in: part).flatMap { $0.segments.map(\.chunk.id) }
-            try await context.catalog.raiseQuorum(of: Array(Set(chunks + part.map(\.id))), to: quorum)
+            try await context.catalog.raiseQuorum(of: reader.chunks(in: part) + part.map(\.id), to: quorum)
         }
+    }
+
+    /// A chunk stays as it was placed first, by another set or by an earlier setting.
+    private func warnOfWeakerChunks(in snapshot: Snapshot) async throws {
+        guard try await context.catalog.summary().chunksInPieces > 0 || context.settings.pieces != nil else { return }
+        let (reader, wanted) = (ManifestReader(context), context.settings.spare)
+        var least = wanted
+        for part in try await reader.root(of: snapshot).parts {
+            let chunks = try await context.catalog.chunks(reader.chunks(in: part)).values
+            least = chunks.map(\.spare).reduce(least, min)
+        }
+        guard least < wanted else { return }
+        let text =
+            "some of this was stored before in a way that lets \(least) of its holders be lost, not \(wanted): "
+            + "quloud key rotate --reseal places it anew"
+        observer(.note(Note(.placingWeaker, text)))
     }
 
     /// A disk that is not mounted looks like an empty folder.

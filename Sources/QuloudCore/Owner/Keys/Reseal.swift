@@ -8,7 +8,7 @@ package struct ResealResult: Sendable, Equatable {
     package init() {}
 }
 
-/// Moves what was sealed in earlier epochs of a vault into its newest: one snapshot after the other, the newest first. Each can be restored
+/// Moves what was sealed in earlier epochs of a vault into its newest: one snapshot after the other, the safest and newest first. Each can be restored
 /// at any moment: its new manifest takes the place of the old one when all of it is placed. What was moved before an interruption is not moved
 /// again. The old chunks go with the next pruning.
 package struct Reseal: Sendable {
@@ -26,7 +26,7 @@ package struct Reseal: Sendable {
         self.settings = settings ?? { _ in context.settings }
     }
 
-    /// - Throws: `VaultError` when there is no such vault; `BackupError.unplaced`, `HistoryError`.
+    /// - Throws: `VaultError` when there is no such vault, or something would be less safe; `BackupError.unplaced`, `HistoryError`.
     package func run(_ name: String) async throws -> ResealResult {
         let ring = try await context.vaults.all()
         guard let newest = ring.current(name) else { throw VaultError.unknown(name) }
@@ -38,7 +38,9 @@ package struct Reseal: Sendable {
         try await HistoryGuard(context).check()
         let vault = try await context.vaults.keys(of: newest.id)
         var result = ResealResult()
-        for snapshot in try await context.catalog.snapshots().reversed() {
+        // What several sets share lies as the first of them wants it.
+        let snapshots = try await context.catalog.snapshots().reversed()
+        for snapshot in snapshots.sorted(by: { settings($0).spare > settings($1).spare }) {
             guard try await isOf(earlier, snapshot) else { continue }
             let moved = try await move(snapshot, from: earlier, to: vault)
             result.snapshots += 1
@@ -83,9 +85,22 @@ package struct Reseal: Sendable {
         }
         guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await mover.noteSuccessors()
+        guard try await staysAsSafe(snapshot, leaving: earlier) else { throw VaultError.lessSafe }
         let written = try await writer.finish(draft)
         try await HeadKeeper(context).spread(written.head)
         return await mover.counts
+    }
+
+    /// Whether each new chunk outlives as many losses as the old one does, or as many as are wanted.
+    private func staysAsSafe(_ snapshot: Snapshot, leaving earlier: Set<EpochID>) async throws -> Bool {
+        let (reader, wanted) = (ManifestReader(context), settings(snapshot).spare)
+        for part in try await reader.root(of: snapshot).parts {
+            for old in try await context.catalog.chunks(reader.chunks(in: part)).values {
+                guard let new = try await context.catalog.successor(of: old.id, outside: earlier) else { continue }
+                if new.spareNow < min(old.spareNow, wanted) { return false }
+            }
+        }
+        return true
     }
 
     /// What is remembered of files leads to the new chunks, or the next backup would read all of them.

@@ -50,6 +50,8 @@ package enum VaultError: Error, Sendable, Equatable {
     case tooMany
     /// Snapshots whose manifests nobody has given back since a recovery.
     case unlearnt(Int)
+    /// What was sealed anew would outlive fewer lost nodes than what it is to replace.
+    case lessSafe
 }
 
 extension VaultError: ExplainedError {
@@ -64,6 +66,10 @@ extension VaultError: ExplainedError {
             Failure(
                 .failed, "this owner has as many keys as there can be",
                 hint: "use a vault for many backups, not one for each")
+        case .lessSafe:
+            Failure(
+                .partly, "a snapshot would outlive fewer lost holders than now: it keeps its old chunks",
+                hint: "start all holders, or choose pieces that fit (quloud plan); then run quloud key rotate --reseal")
         case .unlearnt(let count):
             Failure(
                 .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was moved",

@@ -55,3 +55,10 @@ package struct ManifestReader: Sendable {
         return (records, parser.pieces)
     }
 }
+
+extension ManifestReader {
+    /// The chunks that the files of a part lie in, each once.
+    func chunks(in part: [ChunkRef]) async throws -> [ChunkID] {
+        Array(Set(try await records(in: part).flatMap { $0.segments.map(\.chunk.id) }))
+    }
+}
