@@ -136,6 +136,20 @@ extension SystemTests {
             }
         }
 
+        @Test func whatHealingFindsLostIsHealedToo() async throws {
+            try await inPieces(holders: 4, "2 of 4") { _, holders, owner in
+                try await owner.backup()
+                owner.tree.remove("/home")
+                try await holders[0].deleteBlobs()
+                _ = try await owner.audit()
+                try await holders[1].deleteBlobs()
+                let healed = try await owner.heal()
+                let summary = try await owner.catalog.summary()
+                #expect(healed.stillBelow == 0 && summary.chunksBelowQuorum == 0)
+                #expect((1...2 * summary.sealedBytes).contains(healed.fetchedBytes), "each chunk once in a pass")
+            }
+        }
+
         @Test func moreLossesThanAreAllowedAreSaid() async throws {
             try await inPieces(holders: 5) { _, holders, owner in
                 try await owner.backup()

@@ -47,13 +47,15 @@ package struct Heal: Sendable {
         if try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty {
             let found = try await pass(.belowQuorum(isLast: false), besides: going)
             result.take(found)
-            if found.stillBelow > 0 {
+            // Fetching may have shown more losses.
+            if try await stillBelow(besides: found) > 0 {
                 // Those that were to take them did not: now those are asked, too, that lost them once.
                 let last = try await pass(.belowQuorum(isLast: true), besides: going)
-                result.healed += last.healed
                 result.replicasPlaced += last.replicasPlaced
                 result.fetchedBytes += last.fetchedBytes
-                result.stillBelow = last.stillBelow
+                result.stillBelow = try await stillBelow(besides: last)
+                result.unrecoverable = last.unrecoverable
+                result.healed = max(0, result.chunks - result.stillBelow - result.unrecoverable.count)
             }
         }
         guard result.unmoved > 0, try await Discovery(context).holders().contains(where: \.takesChunks) else {
@@ -66,6 +68,11 @@ package struct Heal: Sendable {
             result.fetchedBytes += moved.fetchedBytes
         }
         return result
+    }
+
+    /// By the catalog, without what the pass could not get back.
+    private func stillBelow(besides pass: HealResult) async throws(CatalogError) -> Int {
+        max(pass.stillBelow, try await context.catalog.summary().chunksBelowQuorum - pass.unrecoverable.count)
     }
 
     /// What nobody needs any more goes first, guarded or not: a node that wants some of its room back may have enough then.
