@@ -101,6 +101,7 @@ import Testing
             ("no other node keeps it", { $0.headCopies = 0 }),
             ("its proofs do not count", { $0.holders[0].clockLeadSeconds = 600 }),
             ("nas does not answer; it last did 2 min ago", { $0.holders[0].silentSeconds = 172_800 }),
+            ("too many holders are away", { ($0.spare, $0.holders[0].silentSeconds) = (0, 60) }),
             ("nothing can be restored", { $0.snapshots = 0 }),
             ("every 1 d", { $0.lastSnapshotAt = Samples.now - 4 * day }),
         ]

@@ -17,7 +17,7 @@ enum ConfigurationCheck {
     }
 
     static func pieces(_ text: String) -> String? {
-        guard !text.isEmpty, PieceCounts(text) == nil else { return nil }
+        guard !text.isEmpty, text != "none", PieceCounts(text) == nil else { return nil }
         return
             "is not valid; write for example \"4 of 8\": at most \(PieceCounts.totalMax) in all, of which 1 to \(PieceCounts.spareMax) may be lost"
     }

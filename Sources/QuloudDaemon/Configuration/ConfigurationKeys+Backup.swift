@@ -41,7 +41,7 @@ extension ConfigurationKey {
         .text(
             backup, "pieces", \.backup.pieces,
             "The same as [owner] pieces, for this set; \"none\" for copies. Empty: as that says.",
-            check: { $0 == "none" ? nil : ConfigurationCheck.pieces($0) }),
+            check: ConfigurationCheck.pieces),
         .text(
             backup, "before", \.backup.before,
             """

@@ -217,8 +217,9 @@ extension OwnerStatus {
     }
 
     private func holderFindings(_ time: TimeText) -> [Finding] {
-        let isAnybodyHere = holders.contains { $0.valid + $0.unproved + $0.suspect > 0 && $0.silentSeconds == nil }
-        return holders.filter { $0.valid + $0.unproved + $0.suspect > 0 }.flatMap { holder in
+        let keeping = holders.filter { $0.valid + $0.unproved + $0.suspect > 0 }
+        let isTooMany = keeping.count { $0.silentSeconds != nil } > min(spare ?? .max, keeping.count - 1)
+        return keeping.flatMap { holder in
             let label = holder.label.isEmpty ? "node \(shortID(holder.node))" : holder.label
             let name = SafeText.line(holder.name ?? label)
             var findings: [Finding] = []
@@ -255,8 +256,9 @@ extension OwnerStatus {
             if let silent = holder.silentSeconds {
                 findings.append(
                     Finding(
-                        isAnybodyHere && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
-                        "\(name) does not answer; it last did \(time.relative(holder.lastSeen))",
+                        !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
+                        "\(name) does not answer; it last did \(time.relative(holder.lastSeen))"
+                            + (isTooMany ? "; too many holders are away for a whole restore" : ""),
                         hint:
                             "is it switched on? After \(HumanText.duration(Duration(reported: graceSeconds))) of silence its copies are "
                             + "replaced"))

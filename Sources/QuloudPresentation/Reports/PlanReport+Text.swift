@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 extension PlanReport {
@@ -18,7 +19,12 @@ extension PlanReport {
         }
         let there = presence.map { "; they were there for \(Int($0 * 100)) % of the last 30 days" } ?? ""
         return "\(HumanText.count(nodes, "other node")), of which each is lost within a month with a chance of "
-            + "\(Self.factor(lostPercent)) %\(there):\n\n\(table.text)\n\(advice)\n"
+            + "\(Self.factor(lostPercent)) %\(there):\n\n\(table.text)\n\(misfit)\(advice)\n"
+    }
+
+    private var misfit: String {
+        guard let counts = current.flatMap({ PieceCounts($0) }), counts.total > nodes else { return "" }
+        return "\"\(counts)\", as it is now, takes \(counts.total) other nodes.\n"
     }
 
     private var advice: String {
@@ -26,7 +32,8 @@ extension PlanReport {
         guard !isCurrent(best) else {
             return "It is as it should be: what is cheaper is less safe, or leaves no node for a lost piece to go to."
         }
-        let setting = best.pieces.map { "pieces = \"\($0)\"" } ?? "quorum = \(best.copies ?? quorum)"
+        let copies = "quorum = \(best.copies ?? quorum)" + (current == nil ? "" : " and pieces = \"none\"")
+        let setting = best.pieces.map { "pieces = \"\($0)\"" } ?? copies
         return "The cheapest that is as safe as copies: [owner] \(setting), for what is backed up from then on."
     }
 

@@ -304,6 +304,7 @@ package struct OwnerService: Sendable {
             drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
             hold: background.hold)
         status.chunksInPieces = try await context.catalog.summary().chunksInPieces
+        status.spare = sets.all.map { $0.placing(context.settings).spare }.reduce(context.settings.spare, min)
         status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
         status.add(try await context.records())
         status.work = board.work

@@ -63,6 +63,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var quorum: Int
     /// Chunks that lie in pieces, whatever new ones do.
     package var chunksInPieces = 0
+    /// So many holders may be away, by the weakest of the settings of the owner and its sets.
+    package var spare: Int?
     /// That this catalog is not the newest, as last seen, in words; nil when nothing is wrong with it.
     package var historyProblem: String?
     /// That this machine's clock is off, as last seen, in words; nil when it is not, or nobody was asked yet.
