@@ -17,6 +17,7 @@ enum Main {
         repeatably()
         if arguments.first == "--worker" { exit(Worker.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--haul" { exit(HaulReport.run(Array(arguments.dropFirst()))) }
+        if arguments.first == "--long-tail" { exit(LongTailReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--year" { exit(YearReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--cheats" { exit(CheatReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--durability" { exit(DurabilityReport.run(Array(arguments.dropFirst()))) }

@@ -6,6 +6,7 @@ struct Request {
         Usage: scripts/simulate [--debug] [--seconds S | --seeds N | --seed N [--verbose]] [--jobs J] [--first SEED]
                                 [--until INVARIANT]
                scripts/simulate [--debug] --haul GIB
+               scripts/simulate [--debug] --long-tail
                scripts/simulate [--debug] --year [DAYS]
                scripts/simulate [--debug] --cheats [SEEDS]
                scripts/simulate [--debug] --crashes [EVERY [FIRST]]
@@ -18,6 +19,7 @@ struct Request {
           --first SEED    the first seed (1)
           --jobs J        processes at the same time (one for each core)
           --haul GIB      sends so many gibibytes over 1 Mbit/s with 300 ms there and back, in simulated time, with cuts
+          --long-tail     restores copies and pieces from friends of whom one has a slow line
           --year DAYS     lets a household back up for so many days (365), and shows month by month what that takes
           --cheats SEEDS  lets a holder cheat in every way that is known, under so many seeds (100), and counts how often audits catch it
           --crashes       ends an owner at every write, or every so many from the first on, while chunks in pieces are placed, healed and forgotten, and starts it again

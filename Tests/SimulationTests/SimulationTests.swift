@@ -34,6 +34,11 @@ import Testing
         #expect(run.exit == .code(0) && run.output.contains("everything arrived"), "\(run.output)")
     }
 
+    @Test func aRestoreDoesNotWaitForTheSlowestFriend() async throws {
+        let run = try await simulate("--long-tail")
+        #expect(run.exit == .code(0) && run.output.contains("nobody waits"), "\(run.output)")
+    }
+
     /// With two friends lost and the household's machine, too. Over a whole year: `scripts/simulate --year`.
     @Test func twoMonthsOfAHouseholdGoAsPromised() async throws {
         let run = try await simulate("--year", "60")

@@ -69,6 +69,11 @@ package struct LinkPace: Sendable, Equatable {
         return min(.milliseconds(Int64(seconds * 1000)), Self.longest)
     }
 
+    /// How long `bytes` more will take behind all that is under way. A link that is not known yet is worth one try at a time.
+    func wait(for bytes: Int) -> Duration {
+        .seconds(speed.map { Double(underWay + bytes) / max(Self.slowest, $0) } ?? Double(underWay) / guess)
+    }
+
     /// Bytes that may be under way.
     /// - Parameter range: what is needed to get anything through at all, and what is enough for any link.
     package func width(within range: ClosedRange<Int>) -> Int {

@@ -22,10 +22,13 @@ final class CheatingHolder: Sendable {
     private let work = Mutex<[Task<Void, Never>]>([])
 
     /// - Parameter auditRate: bytes in a second.
-    init(_ number: UInt8, _ fabric: SimulatedFabric, _ clock: NodeClock, auditRate: Int64? = nil) throws {
+    init(
+        _ number: UInt8, _ fabric: SimulatedFabric, _ clock: NodeClock, auditRate: Int64? = nil,
+        over line: SimulatedLine? = nil
+    ) throws {
         keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
         store = CheatingStore(keys)
-        connection = fabric.holder(keys.id)
+        connection = fabric.holder(keys.id, over: line)
         var settings = HolderSettings()
         (settings.reserveFreeBytes, settings.auditRate) = (0, auditRate)
         context = HolderContext(

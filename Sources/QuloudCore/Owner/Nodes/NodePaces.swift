@@ -23,6 +23,12 @@ package final class NodePaces: Sendable {
         paces.withLock { ($0[node] ?? LinkPace()).allowance(for: bytes) }
     }
 
+    /// Who would be through with one more chunk sooner has a lower rank; those that are about as fast have the same.
+    func rank(of node: NodeID) -> Int {
+        let wait = paces.withLock { $0[node]?.wait(for: Limits.sealedChunkSizeMax) } ?? .zero
+        return Int(wait / .milliseconds(500))
+    }
+
     /// Whether anything is known of it.
     func isKnown(_ node: NodeID) -> Bool { paces.withLock { $0[node]?.speed != nil } }
 }

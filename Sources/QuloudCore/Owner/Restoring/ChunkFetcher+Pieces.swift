@@ -14,8 +14,8 @@ extension ChunkFetcher {
         let sources = pieces.map { piece in
             let nodes = replicas[piece.id, default: []].filter { $0.state.counts && !except.contains($0.node) }
                 .map(\.node)
-            return PieceSource(
-                piece: piece, nodes: nodes, isSilent: nodes.allSatisfy { context.silence.isSilent($0) })
+            let ranks = nodes.filter { !context.silence.isSilent($0) }.map(context.paces.giving.rank)
+            return PieceSource(piece: piece, nodes: nodes, rank: ranks.min() ?? .max)
         }
         var search = PieceSearch(needed: cutter.counts.needed)
         // At first those that are known to be somewhere; then whatever anybody has.
@@ -97,14 +97,15 @@ extension ChunkFetcher {
 private struct PieceSource: Sendable {
     let piece: CatalogChunk
     let nodes: [NodeID]
-    let isSilent: Bool
+    /// As `NodePaces.rank`; the highest for the silent.
+    let rank: Int
     var number: Int { piece.piece?.number ?? 0 }
 }
 
 extension [PieceSource] {
-    /// The first pieces need no working out.
+    /// The fastest; of equals the first pieces, which need no working out.
     fileprivate var bestFirst: [PieceSource] {
-        sorted { ($0.isSilent ? 1 : 0, $0.number) < ($1.isSilent ? 1 : 0, $1.number) }
+        sorted { ($0.rank, $0.number) < ($1.rank, $1.number) }
     }
 }
 

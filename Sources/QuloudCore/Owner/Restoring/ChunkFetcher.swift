@@ -90,7 +90,7 @@ package struct ChunkFetcher: Sendable {
     ) async throws -> Value {
         var search = Search(refusing: except, size: size)
         let known = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
-        let order = shuffled(known.filter { !except.contains($0.node) })
+        let order = bestFirst(known.filter { !except.contains($0.node) })
         for round in 0..<(effort == .known ? 1 : 2) {
             for replica in order {
                 guard let patience = patience(with: replica, isAgain: round > 0) else { continue }
@@ -188,13 +188,15 @@ package struct ChunkFetcher: Sendable {
         }
     }
 
-    /// Valid ones first, in random order, so that the load spreads.
-    private func shuffled(_ replicas: [Replica]) -> [Replica] {
-        replicas.map { replica -> (rank: Double, replica: Replica) in
-            switch replica.state {
-            case .valid: (context.entropy.unit(), replica)
-            case .unproved, .suspect: (1 + context.entropy.unit(), replica)
-            case .lost: (2 + context.entropy.unit(), replica)
+    /// The fastest first, of those that nobody doubts; equals in random order, so that the load spreads.
+    private func bestFirst(_ replicas: [Replica]) -> [Replica] {
+        replicas.map { replica -> (rank: (Int, Int, Double), replica: Replica) in
+            let (pace, draw) = (context.paces.giving.rank(of: replica.node), context.entropy.unit())
+            return switch replica.state {
+            case .valid: ((0, pace, draw), replica)
+            case .unproved: ((0, pace, 1 + draw), replica)
+            case .suspect: ((1, pace, draw), replica)
+            case .lost: ((2, pace, draw), replica)
             }
         }.sorted { $0.rank < $1.rank }.map(\.replica)
     }
