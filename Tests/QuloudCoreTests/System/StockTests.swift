@@ -232,6 +232,29 @@ extension SystemTests {
             }
         }
 
+        /// It is there whenever the owner looks around, and gone as soon as it is asked for a proof.
+        @Test func aNodeThatDucksIsGivenUp() async throws {
+            try await withStock { world, holders, first, _ in
+                let owner = try world.owner(catalog: first.catalog, connection: first.connection) {
+                    ($0.stockFrom, $0.coverWithin, $0.grace) = (5, .seconds(3600), .seconds(4 * 3600))
+                }
+                let isHiding = Shared(false)
+                holders[0].cheat.withLock { cheat in
+                    cheat = { question, honest in
+                        if question.kind == .prove { isHiding.withLock { $0 = true } }
+                        return isHiding.value ? nil : await honest(question)
+                    }
+                }
+                func counts() async throws -> Bool { try await owner.catalog.nextAudits()[holders[0].id] != nil }
+                for _ in 0..<14 where try await counts() {
+                    isHiding.withLock { $0 = false }
+                    owner.live(.seconds(7200))
+                    _ = try await owner.audit(.due)
+                }
+                #expect(try await !counts())
+            }
+        }
+
         /// At a node that runs all the time, copies become due one by one.
         @Test func theFirstOldProofBeginsARun() async throws {
             try await withStock { world, _, owner, _ in

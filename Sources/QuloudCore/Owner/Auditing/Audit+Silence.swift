@@ -26,6 +26,8 @@ extension Audit {
             let again = context.time.now.advanced(by: context.settings.retryAfter)
             try await context.catalog.apply(replicas.map { ReplicaChange($0, .postpone(to: again)) })
         }
+        // Being away just then is no way out. What it owes stays due, so it can end its silence as soon as it is back.
+        if isScheduled { try await note(owing: Set(waiting.keys).subtracting(roll.present)) }
         try await note(owing: Set(unanswered.keys))
         unanswered = [:]
     }
@@ -53,11 +55,14 @@ extension Audit {
     /// After so many in a row nobody waits for the rest.
     private static let missesMax = 4
 
-    /// Whoever else answers shows that the broker works.
+    /// Only while the broker works: it brings other answers, or gives its time.
     func note(owing: Set<NodeID>) async throws {
         guard !owing.isEmpty else { return }
         let here = try await Discovery(context).holders(expecting: owing, isForThem: true).map(\.node)
-        for (node, silence) in try await rolls.note(missed: owing.intersection(here), owesProof: true) {
+        let hiding = isScheduled ? context.attendance.vanishedAgain(owing.subtracting(here)) : []
+        if !hiding.isEmpty { _ = try await context.leadOverBroker() }
+        let meant = owing.intersection(here).union(hiding)
+        for (node, silence) in try await rolls.note(missed: meant, owesProof: true) {
             result.silent[node, default: .init()].silence = silence
             guard LossRule.isLost(silence, grace: context.settings.grace) else { continue }
             result.silent[node, default: .init()].givenUp += try await rolls.giveUp(node)

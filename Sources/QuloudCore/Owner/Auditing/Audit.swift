@@ -18,6 +18,8 @@ package actor Audit {
     private var nodes: [NodeID: KnownNode] = [:]
     /// Nodes that are not asked any more in this run.
     var silent: Set<NodeID> = []
+    /// Nodes that answered when this run began. One that was given up is neither here nor silent, until it is back.
+    private var present: Set<NodeID> = []
     /// Of nodes that are there and let a challenge go by: asked once more at the end.
     var unanswered: [NodeID: [Replica]] = [:]
     /// Whether those that are asked now get all the time that a node may read.
@@ -114,6 +116,7 @@ package actor Audit {
         } else {
             roll = try await rolls.run()
         }
+        present = roll.present
         silent.formUnion(roll.silent.keys)
         take(roll)
         try await passOver(roll.clocksOff)
@@ -148,7 +151,7 @@ package actor Audit {
             }
         }
         let excused = context.attendance.excused(at: context.time.uptime)
-        for node in here where found.count < Self.pageSize && !excused.contains(node) {
+        for node in here where found.count < Self.pageSize && present.contains(node) && !excused.contains(node) {
             found += try await context.catalog.replicasLostBySilence(
                 on: node, after: nil, limit: Self.pageSize - found.count)
         }

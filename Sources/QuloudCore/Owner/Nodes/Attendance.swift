@@ -8,6 +8,7 @@ package final class Attendance: Sendable {
         var roll: (roll: Roll, at: Duration)?
         var excusedUntil: [NodeID: Duration] = [:]
         var answering: Int?
+        var vanished: Set<NodeID> = []
         var swept: Set<NodeID> = []
     }
     private let state = Mutex(State())
@@ -27,6 +28,14 @@ package final class Attendance: Sendable {
     func missed(since uptime: Duration) -> Set<NodeID> {
         state.withLock { Set($0.missedAt.filter { $0.value > uptime }.keys) }
     }
+    /// Nodes were gone right after a challenge. Returns those that were so after the one before, too: a node that dies does it once.
+    func vanishedAgain(_ nodes: Set<NodeID>) -> Set<NodeID> {
+        state.withLock { state in
+            defer { state.vanished.formUnion(nodes) }
+            return state.vanished.intersection(nodes)
+        }
+    }
+    func answeredChallenge(_ nodes: Set<NodeID>) { state.withLock { $0.vanished.subtract(nodes) } }
     /// Nothing came of asking the node for what it was given up with.
     func excuse(_ node: NodeID, until uptime: Duration) { state.withLock { $0.excusedUntil[node] = uptime } }
     func excused(at uptime: Duration) -> Set<NodeID> {

@@ -85,6 +85,7 @@ package struct RollCall: Sendable {
     func note(answered nodes: Set<NodeID>, challenge: Bool = false) async throws(CatalogError) {
         guard !nodes.isEmpty else { return }
         context.attendance.answered(nodes)
+        if challenge { context.attendance.answeredChallenge(nodes) }
         try await context.catalog.answered(nodes.sorted(), challenge: challenge)
     }
 
