@@ -133,6 +133,9 @@ extension SystemTests {
                     }
                 }
                 #expect(try await first.catalog.snapshots() == [snapshot])
+                try await greedy.context.vaults.rotate(KeyRing.usual)
+                let fitting = greedy.context.with(first.context.settings)
+                #expect(try await Reseal(fitting, tree: first.tree).run(KeyRing.usual).snapshots == 1)
             }
         }
 

@@ -107,11 +107,12 @@ extension SystemTests {
                 var interrupted = 0
                 for steps in [5, 20, 40, 60, 80, 120] {
                     let sent = world.crossings.value.count
-                    let move = Task { try await reseal(owner) }
-                    while world.crossings.value.count < sent + steps, !move.isCancelled {
-                        if try await !newest(owner).takesEarlier { break }
-                        await Task.yield()
+                    let isOver = Shared(false)
+                    let move = Task {
+                        defer { isOver.withLock { $0 = true } }
+                        return try await reseal(owner)
                     }
+                    while world.crossings.value.count < sent + steps, !isOver.value { await Task.yield() }
                     move.cancel()
                     if case .failure = await move.result { interrupted += 1 }
                     let snapshot = try #require(try await owner.catalog.snapshots().first)

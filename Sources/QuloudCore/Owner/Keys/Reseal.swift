@@ -71,7 +71,7 @@ package struct Reseal: Sendable {
         let run = try await PlacingRun(context, vault: vault, progress: progress)
         let mover = ChunkMover(context, tree: tree, from: earlier, stage: run.stage)
         let writer = HistoryWriter(context)
-        let (draft, placement) = try await run.placing {
+        let ((moved, draft), placement) = try await run.placing {
             let manifest = ManifestWriter(stage: run.stage, catalog: context.catalog)
             try await ManifestReader(context).records(of: snapshot) { records in
                 var items: [ManifestWriter.Item] = []
@@ -80,19 +80,25 @@ package struct Reseal: Sendable {
                 if await manifest.backlog > 8192 { try await manifest.catchUp() }
             }
             let databases = try await ManifestReader(context).root(of: snapshot).databases
-            let root = try await manifest.finish(naming: databases)
-            return try await writer.draft(.replace(snapshot.led(by: root)), through: run.stage)
+            let moved = snapshot.led(by: try await manifest.finish(naming: databases))
+            return (moved, try await writer.draft(.replace(moved), through: run.stage))
         }
         guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await mover.noteSuccessors()
-        guard try await staysAsSafe(snapshot, leaving: earlier) else { throw VaultError.lessSafe }
+        if try await !staysAsSafe(snapshot, as: moved, leaving: earlier) {
+            // A move that was interrupted left chunks on fewer nodes than wanted.
+            _ = try await Heal(context, tree: tree) { _ in }.run()
+            guard try await staysAsSafe(snapshot, as: moved, leaving: earlier) else { throw VaultError.lessSafe }
+        }
         let written = try await writer.finish(draft)
         try await HeadKeeper(context).spread(written.head)
         return await mover.counts
     }
 
     /// Whether each new chunk outlives as many losses as the old one does, or as many as are wanted.
-    private func staysAsSafe(_ snapshot: Snapshot, leaving earlier: Set<EpochID>) async throws -> Bool {
+    private func staysAsSafe(_ snapshot: Snapshot, as moved: Snapshot, leaving earlier: Set<EpochID>) async throws
+        -> Bool
+    {
         let (reader, wanted) = (ManifestReader(context), settings(snapshot).spare)
         for part in try await reader.root(of: snapshot).parts {
             for old in try await context.catalog.chunks(reader.chunks(in: part)).values {
@@ -100,7 +106,12 @@ package struct Reseal: Sendable {
                 if new.spareNow < min(old.spareNow, wanted) { return false }
             }
         }
-        return true
+        return try await spare(ofManifest: moved) >= min(spare(ofManifest: snapshot), wanted)
+    }
+
+    private func spare(ofManifest snapshot: Snapshot) async throws -> Int {
+        let refs = try await [snapshot.manifest] + ManifestReader(context).root(of: snapshot).parts.joined()
+        return try await context.catalog.chunks(refs.map(\.id)).values.map(\.spareNow).min() ?? 0
     }
 
     /// What is remembered of files leads to the new chunks, or the next backup would read all of them.

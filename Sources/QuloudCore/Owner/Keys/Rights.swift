@@ -69,7 +69,9 @@ extension VaultError: ExplainedError {
         case .lessSafe:
             Failure(
                 .partly, "a snapshot would outlive fewer lost holders than now: it keeps its old chunks",
-                hint: "start all holders, or choose pieces that fit (quloud plan); then run quloud key rotate --reseal")
+                hint:
+                    "start all holders, or choose pieces that fit and run quloud key rotate; then run this again"
+            )
         case .unlearnt(let count):
             Failure(
                 .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was moved",
