@@ -120,7 +120,7 @@ extension SystemTests {
                 // One after the other, as a recovery reads manifests and lists.
                 let chunks = try await owner.replicaMap().keys.sorted().prefix(40)
                 let fetcher = ChunkFetcher(owner.context)
-                for chunk in chunks { _ = try await fetcher.fromHolders(owner.handle(of: chunk), except: []) }
+                for chunk in chunks { _ = try await fetcher.fromHolders(owner.handle(of: chunk)) }
                 for silent in holders.dropFirst() {
                     let asked = world.crossings.value.count {
                         $0.kind == .question(.retrieve) && $0.node == silent.id

@@ -29,6 +29,9 @@ package final class NodePaces: Sendable {
         return Int(wait / .milliseconds(500))
     }
 
+    /// Who was slow once would never be asked again, and could not show that it is faster by now.
+    func forgetIdle() { paces.withLock { $0 = $0.filter { $0.value.underWay > 0 } } }
+
     /// Whether anything is known of it.
     func isKnown(_ node: NodeID) -> Bool { paces.withLock { $0[node]?.speed != nil } }
 }

@@ -246,7 +246,7 @@ package struct Heal: Sendable {
         _ chunk: CatalogChunk, _ place: PiecePlace, _ resealer: SourceResealer, _ fetcher: ChunkFetcher,
         _ result: inout HealResult
     ) async throws -> [UInt8]? {
-        if let copy = try? await fetcher.piece(chunk, .known, except: []) {
+        if let copy = try? await fetcher.piece(chunk, .known) {
             result.fetchedBytes += Int64(copy.count)
             return copy
         }

@@ -2,7 +2,7 @@
 extension ChunkFetcher {
     /// The sealed chunk from whichever pieces come first; `nil` when it does not lie in pieces.
     /// - Throws: `ChunkUnavailable` when too few are to be had.
-    func joined(_ chunk: ChunkID, _ ref: ChunkRef?, except: Set<NodeID>) async throws -> [UInt8]? {
+    func joined(_ chunk: ChunkID, _ ref: ChunkRef?) async throws -> [UInt8]? {
         var pieces = try await context.catalog.pieces(of: [chunk])[chunk, default: []]
         var whole = pieces.isEmpty ? nil : try await context.catalog.chunks([chunk])[chunk]
         if pieces.isEmpty, let ref, let told = context.told.list(of: chunk) {
@@ -12,15 +12,14 @@ extension ChunkFetcher {
         guard let cutter = whole.flatMap({ PieceCutter($0) }) else { return nil }
         let replicas = try await context.catalog.replicas(of: pieces.map(\.id))
         let sources = pieces.map { piece in
-            let nodes = replicas[piece.id, default: []].filter { $0.state.counts && !except.contains($0.node) }
-                .map(\.node)
+            let nodes = replicas[piece.id, default: []].filter(\.state.counts).map(\.node)
             let ranks = nodes.filter { !context.silence.isSilent($0) }.map(context.paces.giving.rank)
             return PieceSource(piece: piece, nodes: nodes, rank: ranks.min() ?? .max)
         }
         var search = PieceSearch(needed: cutter.counts.needed)
         // At first those that are known to be somewhere; then whatever anybody has.
-        try await gather(sources.filter { !$0.nodes.isEmpty }.bestFirst, .known, except, &search)
-        if !search.isDone { try await gather(sources.bestFirst, .anywhere, except, &search, spare: sources.count) }
+        try await gather(sources.filter { !$0.nodes.isEmpty }.bestFirst, .known, &search)
+        if !search.isDone { try await gather(sources.bestFirst, .anywhere, &search, spare: sources.count) }
         guard search.isDone, let sealed = cutter.join(search.found) else {
             let found = "\(search.found.count) of the \(search.needed) pieces that it takes were found"
             throw ChunkUnavailable(chunk: chunk, attempts: [found] + Set(search.attempts).sorted())
@@ -37,7 +36,7 @@ extension ChunkFetcher {
     /// As many as are needed, and `spare` more, are asked for at once, and another one for each that fails or comes late. Who is left behind is asked last from
     /// then on.
     private func gather(
-        _ sources: [PieceSource], _ effort: Effort, _ except: Set<NodeID>, _ search: inout PieceSearch,
+        _ sources: [PieceSource], _ effort: Effort, _ search: inout PieceSearch,
         spare: Int = 0
     ) async throws {
         let time = context.time
@@ -56,7 +55,7 @@ extension ChunkFetcher {
             while !search.isDone {
                 while search.found.count + open.count < search.needed + spare, let next = waiting.popFirst() {
                     open[next.number] = (next, time.uptime)
-                    group.addTask { try await fetch(next, effort, except) }
+                    group.addTask { try await fetch(next, effort) }
                 }
                 guard !open.isEmpty, let event = try await group.next() else { break }
                 switch event {
@@ -78,9 +77,9 @@ extension ChunkFetcher {
         }
     }
 
-    private func fetch(_ source: PieceSource, _ effort: Effort, _ except: Set<NodeID>) async throws -> Event {
+    private func fetch(_ source: PieceSource, _ effort: Effort) async throws -> Event {
         do {
-            return .came(source.number, try await piece(source.piece, effort, except: except))
+            return .came(source.number, try await piece(source.piece, effort))
         } catch let error as ChunkUnavailable {
             return .failed(source.number, error.attempts)
         }

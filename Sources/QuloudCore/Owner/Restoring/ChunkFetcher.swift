@@ -21,7 +21,7 @@ package struct ChunkFetcher: Sendable {
     /// The plaintext of a chunk.
     package func open(_ ref: ChunkRef) async throws -> OpenedChunk {
         if let local = try await local(ref.id) { return try SealedChunk.open(local, ref: ref) }
-        let opened = try await fromHolders(ref.handle, except: [], size: ref.sealedSize, ref: ref) { sealed in
+        let opened = try await fromHolders(ref.handle, size: ref.sealedSize, ref: ref) { sealed in
             Result { () throws(SealError) in try SealedChunk.open(checked: sealed, ref: ref) }
         }
         return try opened.get()
@@ -37,7 +37,7 @@ package struct ChunkFetcher: Sendable {
     /// The sealed chunk: from the catalog where it is kept locally, else from any holder.
     package func sealed(_ chunk: ChunkHandle) async throws -> IdentifiedChunk {
         if let local = try await local(chunk.id) { return local }
-        return try await fromHolders(chunk, except: [])
+        return try await fromHolders(chunk)
     }
 
     private func local(_ chunk: ChunkID) async throws -> IdentifiedChunk? {
@@ -46,8 +46,8 @@ package struct ChunkFetcher: Sendable {
     }
 
     /// From holders only.
-    package func fromHolders(_ chunk: ChunkHandle, except: Set<NodeID>) async throws -> IdentifiedChunk {
-        try await fromHolders(chunk, except: except) { IdentifiedChunk(Array($0), checkedFor: chunk.id) }
+    package func fromHolders(_ chunk: ChunkHandle) async throws -> IdentifiedChunk {
+        try await fromHolders(chunk) { IdentifiedChunk(Array($0), checkedFor: chunk.id) }
     }
 
     /// How hard holders are looked for.
@@ -59,8 +59,8 @@ package struct ChunkFetcher: Sendable {
     }
 
     /// A piece, which is a chunk like any other.
-    func piece(_ piece: CatalogChunk, _ effort: Effort, except: Set<NodeID>) async throws -> [UInt8] {
-        try await copy(of: piece.handle, except: except, size: piece.sealedSize, effort) { Array($0) }
+    func piece(_ piece: CatalogChunk, _ effort: Effort) async throws -> [UInt8] {
+        try await copy(of: piece.handle, size: piece.sealedSize, effort) { Array($0) }
     }
 
     /// - Parameters:
@@ -68,29 +68,29 @@ package struct ChunkFetcher: Sendable {
     ///   - ref: of the same chunk: with it, chunks are found that lie in pieces and are not in the catalog yet.
     ///   - body: gets the sealed bytes where they lie, checked against the chunk's id.
     private func fromHolders<Value: Sendable>(
-        _ chunk: ChunkHandle, except: Set<NodeID>, size: Int = 0, ref: ChunkRef? = nil,
+        _ chunk: ChunkHandle, size: Int = 0, ref: ChunkRef? = nil,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
         // Each piece was checked, and nothing else can come of them.
         do {
-            if let joined = try await joined(chunk.id, ref, except: except) { return joined.withUnsafeBytes(body) }
+            if let joined = try await joined(chunk.id, ref) { return joined.withUnsafeBytes(body) }
         } catch let lost as ChunkUnavailable {
             // Somebody may have all of it from another time.
             guard try await context.catalog.replicas(of: [chunk.id])[chunk.id] != nil else { throw lost }
             do {
-                return try await copy(of: chunk, except: except, size: size, .anywhere, body)
+                return try await copy(of: chunk, size: size, .anywhere, body)
             } catch is ChunkUnavailable { throw lost }
         }
-        return try await copy(of: chunk, except: except, size: size, .anywhere, body)
+        return try await copy(of: chunk, size: size, .anywhere, body)
     }
 
     private func copy<Value: Sendable>(
-        of chunk: ChunkHandle, except: Set<NodeID>, size: Int, _ effort: Effort,
+        of chunk: ChunkHandle, size: Int, _ effort: Effort,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
-        var search = Search(refusing: except, size: size)
+        var search = Search(size: size)
         let known = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
-        let order = bestFirst(known.filter { !except.contains($0.node) })
+        let order = bestFirst(known)
         for round in 0..<(effort == .known ? 1 : 2) {
             for replica in order {
                 guard let patience = patience(with: replica, isAgain: round > 0) else { continue }
@@ -120,7 +120,7 @@ package struct ChunkFetcher: Sendable {
     private struct Search {
         var attempts: [String] = []
         /// Nodes that answered, and did not give it.
-        var refusing: Set<NodeID>
+        var refusing: Set<NodeID> = []
         let size: Int
     }
 
@@ -170,7 +170,7 @@ package struct ChunkFetcher: Sendable {
         try await context.limits.down.pass(size)
         let (pace, time) = (context.paces.giving, context.time)
         let timeout = patience + pace.allowance(for: Limits.sealedChunkSizeMax, at: node)
-        let passage = pace.begin(Limits.sealedChunkSizeMax, at: node, now: time.uptime)
+        let passage = pace.begin(size > 0 ? size : Limits.sealedChunkSizeMax, at: node, now: time.uptime)
         do {
             let value = try await requests.retrieve(chunk, from: node, timeout: timeout) {
                 [limits = context.limits] bytes in

@@ -28,6 +28,7 @@ package struct Restore: Sendable {
                 $0.isCounted = true
             }
         }
+        context.paces.giving.forgetIdle()
         let fetches = WorkQueue<FetchedChunk>()
         let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
