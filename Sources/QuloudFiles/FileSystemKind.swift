@@ -78,6 +78,6 @@ package enum FileSystemKind: Sendable, Equatable, CustomStringConvertible {
     /// Btrfs leaves files without a name out of its log, and others were not looked at.
     var keepsUnnamedFiles: Bool { self == .ext4 || self == .xfs }
 
-    /// Whether to write past the page cache is known to be cheap. Over a network, or through a program, each write would wait for long.
-    var takesUncachedWrites: Bool { self == .ext4 || self == .xfs }
+    /// Whether to go past the page cache is known to be cheap. Over a network, or through a program, each call would wait for long.
+    var bypassesCacheWell: Bool { self == .ext4 || self == .xfs }
 }

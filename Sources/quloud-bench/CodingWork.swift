@@ -1,4 +1,3 @@
-import Glibc
 import QuloudCore
 import QuloudCrypto
 import QuloudErasure
@@ -6,8 +5,6 @@ import QuloudSystem
 
 /// How fast one core proves that it has chunks, checks such proofs, and makes pieces: bytes of sealed chunks in a second.
 struct CodingWork {
-    /// A file that is written, and read.
-    let path: String
     private static let (count, size, rounds) = (64, 720_000, 9)
 
     func run() throws -> JSONValue {
@@ -24,34 +21,14 @@ struct CodingWork {
             }
             chunks.append(sealed)
         }
-        let file = open(path, O_RDWR | O_CREAT, 0o600)
-        defer { close(file) }
-        // As a holder keeps them: under a layer of its own.
-        let nonce = AEAD.randomNonce()
-        var buffer = [UInt8](repeating: 0, count: chunks[0].count + AEAD.tagCount)
-        for chunk in chunks { _ = write(file, try AEAD.seal(chunk, key: secret, nonce: nonce), buffer.count) }
-        func read(_ number: Int) { _ = pread(file, &buffer, buffer.count, off_t(number * buffer.count)) }
-        func forget() {
-            fdatasync(file)
-            posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED)
-        }
-        func prove(_ number: Int) {
-            read(number)
-            var sums = ProofSums()
-            guard let sealed = try? AEAD.open(buffer, key: secret, nonce: nonce) else {
-                preconditionFailure("\(path) does not give back what was written")
-            }
-            _ = sealed.withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
-        }
-
         let counts = PieceCounts(needed: 4, total: 8)
         let cutter = counts.map { PieceCutter($0, contentKey: contentKey, size: chunks[0].count) }
         let part = ProofSums.Part(id: ChunkID(seed), mask: secret, sealedSize: chunks[0].count)
         return .object([
-            rate("read") { read($0) },
-            rate("read and prove", prove),
-            rate("read from the disk", before: forget) { read($0) },
-            rate("read from the disk and prove", before: forget, prove),
+            rate("add up for a proof") { number in
+                var sums = ProofSums()
+                _ = chunks[number].withUnsafeBytes { sums.add($0, ChunkID(seed), seed: seed, node: node) }
+            },
             rate("hash in one part") { _ = SHA256.hash(chunks[$0]) },
             rate("hash in sixteen parts") { _ = SHA256.tree(chunks[$0]) },
             rate("tag") { number in _ = chunks[number].withUnsafeBytes { proofs.tags(of: $0, contentKey: contentKey) }
@@ -67,11 +44,10 @@ struct CodingWork {
     }
 
     /// The median of some rounds over all chunks, in GB/s.
-    private func rate(_ work: String, before: () -> Void = {}, _ body: (Int) -> Void) -> JSONValue.Field {
+    private func rate(_ work: String, _ body: (Int) -> Void) -> JSONValue.Field {
         let clock = ContinuousClock()
         let times = (0..<Self.rounds).map { _ in
-            before()
-            return clock.measure { for number in 0..<Self.count { body(number) } } / .seconds(1)
+            clock.measure { for number in 0..<Self.count { body(number) } } / .seconds(1)
         }
         let bytes = Double(Self.count * Self.size)
         return .init(work, .number(bytes / times.sorted()[Self.rounds / 2] / 1e9))

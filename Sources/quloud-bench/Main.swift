@@ -8,8 +8,8 @@ struct Main {
     static func main() async {
         Allocator.reusesFreedMemory()
         var words = CommandLine.arguments.dropFirst()
-        if words.first == "--coding", words.count == 2, let folder = words.last {
-            guard let rates = try? CodingWork(path: folder + "/chunks").run() else { exit(1) }
+        if words == ["--coding"] {
+            guard let rates = try? CodingWork().run() else { exit(1) }
             StandardStream.output.write(rates.text + "\n")
             return
         }
@@ -21,7 +21,7 @@ struct Main {
                 """
                 Usage: quloud-bench FOLDER CHUNKS              (an empty folder, 1000 chunks or more)
                        quloud-bench --snapshots FOLDER FILES   (looks into 50 snapshots of so many files)
-                       quloud-bench --coding FOLDER            (proofs and pieces on one core, GB/s, and bytes to prove all)
+                       quloud-bench --coding                   (proofs and pieces on one core, GB/s, and bytes to prove all)
 
                 """)
             exit(2)

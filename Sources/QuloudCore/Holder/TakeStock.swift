@@ -6,7 +6,7 @@ struct TakeStock: Sendable {
     let context: HolderContext
     /// Nobody waits longer for an answer.
     private static let readingMax: Duration = .seconds(150)
-    private static let pageSize = 32
+    private static let pageSize = 64
 
     init(_ context: HolderContext) { self.context = context }
 
@@ -47,44 +47,69 @@ struct TakeStock: Sendable {
     }
 
     private func read(_ record: inout StockRecord, _ tag: [UInt8]) async throws -> StockWindow {
-        let (start, before) = (context.time.uptime, context.time.now)
-        var (window, sums) = (StockWindow(), record.now)
-        var position = record.end
+        let (deadline, before) = (context.time.uptime + Self.readingMax, context.time.now)
+        var tally = Tally(seed: record.seed, node: context.keys.id, sums: record.now)
+        tally.window.last = record.end
         while true {
-            let page = try await context.index.stock(of: tag, after: position, before: before, limit: Self.pageSize)
-            var isFull = false
-            for holding in page where !isFull {
-                if let trouble = await add(holding, to: &sums, record.seed) {
-                    window.troubles.append(StockWindow.Trouble(holding.chunk, trouble))
-                } else {
-                    window.count += 1
-                    window.digest.add(holding.chunk)
-                }
-                position = holding.chunk
-                isFull =
-                    context.time.uptime - start > Self.readingMax || window.troubles.count >= StockWindow.troublesMax
-            }
-            (window.last, window.isEnd) = (
-                position, page.count < Self.pageSize && position == page.last?.chunk ?? position
-            )
-            guard !window.isEnd, !isFull else { break }
+            let page = try await context.index.stock(
+                of: tag, after: tally.window.last, before: before, limit: Self.pageSize)
+            let isAll = await read(page, into: &tally, until: deadline)
+            tally.window.isEnd = isAll && page.count < Self.pageSize
+            guard isAll, !tally.window.isEnd else { break }
         }
-        record.advance(window, sums, to: position)
-        return window
+        record.advance(tally.window, tally.sums, to: tally.window.last)
+        return tally.window
     }
 
-    /// Why it could not be added; `nil` when it was.
-    private func add(_ holding: Holding, to sums: inout ProofSums, _ seed: Bytes32) async -> ProofAnswer? {
-        guard let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: context.keys, key: holding.key) else {
-            return .damaged
+    /// Several at a time, so that the disk works while the processor does: sums do not depend on the order. False when the window is full first.
+    private func read(_ page: [Holding], into tally: inout Tally, until deadline: Duration) async -> Bool {
+        // At a given pace each that was begun would make the answer later.
+        let width = context.settings.auditRate == nil ? 4 : 1
+        return await withTaskGroup(of: Read.self) { group in
+            var (waiting, open) = (page[...], 0)
+            while true {
+                while open < min(width, StockWindow.troublesMax - tally.window.troubles.count),
+                    context.time.uptime <= deadline, let holding = waiting.popFirst()
+                {
+                    group.addTask { await read(holding) }
+                    (open, tally.window.last) = (open + 1, holding.chunk)
+                }
+                guard let next = await group.next() else { return waiting.isEmpty }
+                open -= 1
+                tally.add(next)
+            }
         }
-        switch await context.readToProve(holding, terms) {
-        case .damaged: return .damaged
-        case .missing: return .missing
-        case .unreadable: return .busy
-        case .sealed(let sealed):
-            let (chunk, node) = (holding.chunk, context.keys.id)
-            return sealed.withUnsafeBytes { sums.add($0, chunk, seed: seed, node: node) } ? nil : .busy
-        }
+    }
+
+    private func read(_ holding: Holding) async -> Read {
+        guard let terms = context.terms(of: holding) else { return Read(chunk: holding.chunk, bytes: .damaged) }
+        return Read(chunk: holding.chunk, bytes: await context.readToProve(holding, terms))
+    }
+}
+
+private struct Read: Sendable {
+    let chunk: ChunkID
+    let bytes: HeldBytes
+}
+
+/// A window while it is read.
+private struct Tally {
+    let seed: Bytes32
+    let node: NodeID
+    var sums: ProofSums
+    var window = StockWindow()
+
+    mutating func add(_ read: Read) {
+        let trouble: ProofAnswer? =
+            switch read.bytes {
+            case .damaged: .damaged
+            case .missing: .missing
+            case .unreadable: .busy
+            case .sealed(let sealed):
+                sealed.withUnsafeBytes { sums.add($0, read.chunk, seed: seed, node: node) } ? nil : .busy
+            }
+        if let trouble { return window.troubles.append(StockWindow.Trouble(read.chunk, trouble)) }
+        window.count += 1
+        window.digest.add(read.chunk)
     }
 }

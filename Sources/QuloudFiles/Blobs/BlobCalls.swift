@@ -11,7 +11,7 @@ struct BlobCalls: Sendable {
     static let system = BlobCalls(
         write: { (file, bytes) throws(Errno) in
             try file.allocate(Int64(bytes.count))
-            guard (try? FileSystemKind(of: file))?.takesUncachedWrites == true else { return try file.write(bytes) }
+            guard (try? FileSystemKind(of: file))?.bypassesCacheWell == true else { return try file.write(bytes) }
             try file.writeUncached(bytes)
         },
         syncFile: { (file) throws(Errno) in try file.sync() },

@@ -110,7 +110,8 @@ package final class FileBlobStore: BlobStore {
             let status = try file.status()
             guard status.kind == .file else { throw Errno(EINVAL, "open") }
             guard status.size <= Self.blobSizeMax else { throw Errno(EFBIG, "read") }
-            return try file.read(at: 0, count: Int(status.size))
+            let count = Int(status.size)
+            return try fileSystem.bypassesCacheWell ? file.readUncached(count: count) : file.read(at: 0, count: count)
         } catch  where error.code == ENOENT {
             return nil
         } catch  where error.code == EFBIG {

@@ -13,6 +13,7 @@ import corpora
 import databases
 import growth
 import logs
+import proofs
 import rounds
 import tables
 from machine import Failure, Sandbox
@@ -20,7 +21,9 @@ from rows import ROWS
 
 # What they forget was never durable.
 UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
-GROWTH, DATABASES, LOGS = "growth", "databases", "logs"
+GROWTH, DATABASES, LOGS, PROOFS = "growth", "databases", "logs", "proofs"
+# Measured only when they are named, each by itself.
+ALONE = {LOGS: logs, PROOFS: proofs}
 
 
 def size(text):
@@ -47,7 +50,7 @@ def arguments():
     options = parser.parse_args()
     options.folder = os.path.abspath(options.folder)
     options.against = options.against and os.path.abspath(options.against)
-    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, LOGS}
+    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, *ALONE}
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
@@ -62,6 +65,7 @@ def show_names():
         print(f"  {row.name:14} {row.title}")
     print(f"  {GROWTH:14} cost per item with more and more chunks in catalog and index")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
+    print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():
@@ -109,12 +113,11 @@ def main():
         return show_names()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(129))
-    if options.names == [LOGS]:
-        options.unsafe = file_system(options.folder) in UNSAFE
-        return print("\n".join(logs.lines(logs.measure(options))))
     options.unsafe = file_system(options.folder) in UNSAFE
     if options.unsafe:
         rounds.say(f"warning: {options.folder} is not on a disk, so nothing there is durable: use --folder")
+    if len(options.names) == 1 and options.names[0] in ALONE:
+        return print("\n".join(tables.limits(ALONE[options.names[0]].measure(options))))
     others = [name for name in options.names if name not in (GROWTH, DATABASES)]
     shown, needed = chosen(others) if others or not options.names else ([], [])
     facts = machine(options)

@@ -68,6 +68,13 @@ def make(name, folder, options):
     return describe(name, folder)
 
 
+def one_file(folder, size):
+    """So many incompressible bytes in a new folder."""
+    os.makedirs(folder)
+    write(os.path.join(folder, "large"), random.Random("quloud"), size)
+    return describe("one file", folder)
+
+
 def describe(name, folder):
     contents = {} if "sparse" in name else read_tree(folder)
     files = [os.path.join(directory, name) for directory, _, names in os.walk(folder) for name in names]

@@ -41,13 +41,6 @@ def measure(options):
     ]
 
 
-def lines(measured):
-    for title, value, limit, is_least in measured:
-        reached = value >= limit if is_least else value <= limit
-        yield (f"  {title:62} {value:12,.2f}   {'at least' if is_least else 'at most'} {limit:,}: "
-               f"{'reached' if reached else 'missed'}")
-
-
 class LogNetwork(Quloud):
     def log(self, *arguments, **options):
         done = subprocess.run([*self.quloud("log", "owner"), *arguments], env=self.environment, capture_output=True,

@@ -114,3 +114,10 @@ def growth(measured, lines):
         [line["work"], *(f"{value:.1f}" for value in line["microseconds"]), f"{line['growth']:.2f}",
          *(["", ""] if line["at_most"] is None else
            [number(line["at_most"]), "reached" if line["reached"] else "NOT REACHED"])] for line in lines])
+
+
+def limits(measured):
+    for title, value, limit, is_least in measured:
+        reached = value >= limit if is_least else value <= limit
+        yield (f"  {title:62} {value:12,.2f}   {'at least' if is_least else 'at most'} {limit:,}: "
+               f"{'reached' if reached else 'missed'}")
