@@ -39,24 +39,26 @@ extension Audit {
 
     /// A window of each node that is gone through, or whose time has come.
     func takeStockThatIsDue() async throws {
-        let (runs, now) = (try await Self.runs(in: context.catalog), context.clock.now)
+        let runs = try await Self.runs(in: context.catalog)
         var wanted: [KnownNode] = []
         for one in try await context.catalog.summary().byNode where !silent.contains(one.node.id) {
-            let (node, run) = (one.node, runs[one.node.id])
-            if let run, !run.hasEnded {
-                if stockSchedule.isInTime(run, now: now) {
-                    wanted.append(node)
-                } else {
-                    try await breakOff(run, at: node)
-                }
-            } else if one.replicas.counting >= context.settings.stockFrom {
-                let first = try await context.catalog.replicasDue(by: now, on: node.id, limit: 1).first
-                if stockSchedule.begins(for: first, oldestProof: one.oldestProof, after: run, now: now) {
-                    wanted.append(node)
-                }
-            }
+            if try await isItsTurn(one, runs[one.node.id]) { wanted.append(one.node) }
         }
         _ = try await takeStock(at: wanted)
+    }
+
+    /// Breaks off a run that has had its time. Within the loop above, this crashes the optimizer of Swift 6.3.1.
+    @inline(never)
+    private func isItsTurn(_ one: NodeSummary, _ run: StockRun?) async throws -> Bool {
+        let now = context.clock.now
+        if let run, !run.hasEnded {
+            if stockSchedule.isInTime(run, now: now) { return true }
+            try await breakOff(run, at: one.node)
+            return false
+        }
+        guard one.replicas.counting >= context.settings.stockFrom else { return false }
+        let first = try await context.catalog.replicasDue(by: now, on: one.node.id, limit: 1).first
+        return stockSchedule.begins(for: first, oldestProof: one.oldestProof, after: run, now: now)
     }
 
     /// What was read so far counts, if the node shows its sums. The rest is asked for in lists.
