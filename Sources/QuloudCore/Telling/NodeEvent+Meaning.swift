@@ -83,6 +83,9 @@ extension NodeEvent {
         case .backupFailed: .init(.warning, "A backup made no snapshot.", [.set, .error])
         case .backupDoubtful:
             .init(.warning, "A backup found something that may be a mistake, such as an empty disk.", [.subject])
+        case .commandFailed: .init(.error, "The `after` command of a set failed, or did not run.", [.set, .error])
+        case .settingsRestored: .init(.info, "A recovery brought back the settings of the lost machine.", [.subject])
+        case .keyReleased: .init(.warning, "Trustees disclosed the key to a vault.", [.vault, .person])
         case .fileLeftOut: .init(.info, "A file or a folder was left out of a backup.", [.subject], isKept: false)
         case .fileUnread:
             .init(.warning, "A file was not backed up, or not as it was at one moment.", [.subject], isKept: false)
@@ -134,6 +137,7 @@ extension NodeEvent {
     private var ofHolder: EventMeaning {
         switch self {
         case .chunksExpired: .init(.info, "Chunks whose leases ended were removed.", [.chunks], isKept: false)
+        case .leasesExtended: .init(.info, "This node extended the leases of a member.", [.friend, .chunks, .until])
         case .chunksRefused: .init(.warning, "Chunks of others could not be taken.", [.subject])
         case .chunkDamaged:
             .init(.warning, "A stored blob is damaged; its owner replaces it.", [.subject], isKept: false)

@@ -51,6 +51,9 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case backupFinished = "backup.finished"
     case backupFailed = "backup.failed"
     case backupDoubtful = "backup.doubtful"
+    case commandFailed = "command.failed"
+    case settingsRestored = "settings.restored"
+    case keyReleased = "key.released"
     case fileLeftOut = "file.left_out"
     case fileUnread = "file.unread"
     case fileUnrestored = "file.unrestored"
@@ -83,6 +86,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
 
     // What is kept for others.
     case chunksExpired = "chunks.expired"
+    case leasesExtended = "leases.extended"
     case chunksRefused = "chunks.refused"
     case chunkDamaged = "chunk.damaged"
     case chunkMissing = "chunk.missing"

@@ -40,6 +40,20 @@ extension Finding {
         case friendMissed = "friend_missed"
         case messagesStuck = "messages_stuck"
         case keyAsked = "key_asked"
+        case sourceShrunk = "source_shrunk"
+        case setUnsaved = "set_unsaved"
+        case commandFailed = "command_failed"
+        case notRestorable = "not_restorable"
+        case siteOnly = "site_only"
+        case redundancyWeak = "redundancy_weak"
+        case keyUnobtainable = "key_unobtainable"
+        case keyReleased = "key_released"
+        case holderFull = "holder_full"
+        case grantFull = "grant_full"
+        case leasesEnding = "leases_ending"
+        case settingsUnsaved = "settings_unsaved"
+        case configurationChanged = "configuration_changed"
+        case keepAmbiguous = "keep_ambiguous"
     }
 }
 
@@ -91,6 +105,20 @@ extension Finding.Name {
         case .friendMissed: ("friends", "Nothing was heard of a friend who wants to be missed.")
         case .keyAsked: ("vaults", "Somebody asked trustees for the key to a vault, and gets it unless you say no.")
         case .messagesStuck: ("messages", "Messages of a `[[notify]]` do not get through.")
+        case .sourceShrunk: ("backups", "A folder is empty or much smaller than in its last whole snapshot.")
+        case .setUnsaved: ("backups", "A set has no snapshot yet.")
+        case .commandFailed: ("backups", "The `after` command of a set failed, or did not run.")
+        case .notRestorable: ("restore", "A restore would fail now, because too many holders are offline.")
+        case .siteOnly: ("restore", "Some data would not survive the loss of this site.")
+        case .redundancyWeak: ("chunks", "Some data of a set survives fewer lost holders than the set asks for.")
+        case .keyUnobtainable: ("vaults", "A person who is entitled to a vault's key could not obtain it.")
+        case .keyReleased: ("vaults", "Trustees have disclosed the key to a vault.")
+        case .holderFull: ("holders", "A holder has no space left for this node.")
+        case .grantFull: ("store", "A member has used up its quota on this node.")
+        case .leasesEnding: ("store", "A member's leases on this node expire soon, or have expired.")
+        case .settingsUnsaved: ("recovery", "A recovery would not bring back the current settings.")
+        case .configurationChanged: ("node", "The configuration file was edited, but not reloaded.")
+        case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
         }
     }
 }
