@@ -11,14 +11,7 @@ package struct CustodyEntry: Hashable, Sendable {
     /// What it is about, by the name that people give it: a backup set, a vault, a log, a member. Entries are found again by it.
     package var subject: String { fact.subject.plain(sizeMax: Self.nameMax) }
     /// Chunks that nothing else leads to. They are wanted as long as the entry counts.
-    package var chunks: [ChunkRef] {
-        switch fact {
-        case .logBatch(let batch), .strayFound(let batch): batch.chunks
-        case .shareMade(let share): [share.start]
-        case .vaultListed(_, let list): [list]
-        default: []
-        }
-    }
+    package var chunks: [ChunkRef] { fact.reference?.chunks ?? [] }
 }
 
 /// What an entry can say.

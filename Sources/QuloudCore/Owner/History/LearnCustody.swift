@@ -17,16 +17,13 @@ struct LearnCustody: Sendable {
         try await learner.learn(content.leaves + content.references, purpose: .metadata)
         try await learn(book.missing, from: content.leaves, fetcher)
         // Only now it is known what was trimmed.
-        for name in try await context.catalog.subjects(of: .logBatch) {
-            try await context.catalog.batches(of: name) { batches in
-                try await learner.learn(batches.flatMap(\.chunks), purpose: .data)
+        try await context.catalog.liveReferences { references in
+            for purpose in [ChunkPurpose.data, .metadata] {
+                try await learner.learn(references.filter { $0.purpose == purpose }.flatMap(\.chunks), purpose: purpose)
             }
-        }
-        try await learner.learn(try await context.catalog.strays().flatMap(\.chunks), purpose: .data)
-        try await learner.learn(try await context.catalog.vaultLists(), purpose: .metadata)
-        for share in try await context.catalog.shares() {
-            try await learner.learn([share.record.start], purpose: .metadata)
-            try await learner.learn(try await fetcher.sharedSnapshot(at: share.record.start))
+            for reference in references {
+                if let snapshot = try await reference.snapshot(fetcher) { try await learner.learn(snapshot) }
+            }
         }
         try await context.catalog.noteCustodyLearnt()
     }

@@ -28,20 +28,15 @@ package struct WantedChunks: Sendable {
 
     /// Where the entries of the custody log lie, and what those name that count, or will.
     package mutating func addCustody() async throws {
-        let (catalog, fetcher) = (context.catalog, ChunkFetcher(context))
-        let content = try await catalog.custody().log.shelf.content(open: fetcher.bytes)
-        _ = try await isNew(content.leaves + content.references)
-        for name in try await catalog.subjects(of: .logBatch) {
-            var chunks: [ChunkRef] = []
-            try await catalog.batches(of: name) { chunks += $0.flatMap(\.chunks) }
-            _ = try await isNew(chunks)
-        }
-        _ = try await isNew(try await catalog.strays().flatMap(\.chunks))
-        _ = try await isNew(try await catalog.proposals(limit: .max).flatMap(\.entry.chunks))
-        _ = try await isNew(try await catalog.vaultLists())
-        for share in try await catalog.shares() {
-            _ = try await isNew([share.record.start])
-            try await add(try await fetcher.sharedSnapshot(at: share.record.start))
+        try await add([try await context.custodyLogReference()])
+        try await context.catalog.liveReferences { try await add($0) }
+    }
+
+    package mutating func add(_ references: [CustodyReference]) async throws {
+        _ = try await isNew(references.flatMap(\.chunks))
+        let fetcher = ChunkFetcher(context)
+        for reference in references {
+            if let snapshot = try await reference.snapshot(fetcher) { try await add(snapshot) }
         }
     }
 
