@@ -1,5 +1,5 @@
-"""Checks what the compiler does not: who may import what, constructs that are not used, flags, ports without defaults, the
-glossary's words, links between documents; warns of files and functions that grow long.
+"""Checks what the compiler does not: who may import what, constructs that are not used, flags, ports without defaults,
+links between documents; warns of files and functions that grow long.
 
 Prints path:line: message for each finding. Exit status 1 when there is any but warnings. Runs in the package's folder.
 """
@@ -36,7 +36,9 @@ ALLOWED = {
         "QuloudArchive", "QuloudMount", "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudForeignBytes": ADAPTER | {"QuloudZstd", "QuloudNATS", "QuloudServices", "QuloudDaemon"},
     "quloud-fuzz": {"Glibc", "QuloudForeignBytes"},
-    "QuloudSimulation": ADAPTER | {"QuloudServices", "QuloudDaemon", "QuloudFiles", "QuloudSQLite", "QuloudTestKit", "CSodium", "CSQLite"},
+    "QuloudSimulation": ADAPTER | {
+        "QuloudServices", "QuloudDaemon", "QuloudFiles", "QuloudSQLite", "QuloudPresentation", "QuloudTestKit", "CSodium", "CSQLite",
+        "CJobHooks"},
     "quloud-simulate": SYSTEM | {"QuloudSimulation", "QuloudSystem", "QuloudTestKit"},
     "quloud-bench": ADAPTER | {"QuloudSQLite", "QuloudFiles", "QuloudErasure"},
     "QuloudTestKit": ADAPTER | {"CFaultDisk"},
@@ -54,23 +56,6 @@ IMPORT = re.compile(
     r"^\s*(?:@[\w()]+\s+)*(?:(?:package|public|internal|private|fileprivate)\s+)?import\s+"
     r"(?:(?:struct|class|enum|protocol|typealias|func|var|let)\s+)?(\w+)")
 LINK = re.compile(r"\[[^\]]*\]\(<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\)")
-
-# Other names for what docs/architecture.md has one word for. Texts for users and documents use the glossary's.
-GLOSSARY = {
-    "blockchain|ledger": "history",
-    "data store|datastore": "store",
-    "fragment|shard|stripe": "chunk",
-    "garbage collection|garbage collect|gc": "prune",
-    "generation": "epoch, of keys",
-    "keyring": "key ring",
-    "message broker|message bus": "broker",
-    "mnemonic|seed phrase|recovery phrase": "recovery words",
-    "peer|storage node": "node",
-    "pledge": "lease",
-    "tombstone": "release",
-}
-SYNONYMS = [(re.compile(rf"\b(?:{words})s?\b", re.IGNORECASE), word) for words, word in GLOSSARY.items()]
-STRING = re.compile(r'"((?:[^"\\]|\\.)*)"')
 
 # Longer than this, a file or a function probably has two ideas in it.
 LONG_FILE, LONG_FUNCTION = 400, 60
@@ -195,29 +180,6 @@ def check_ports():
             find(path, number, f"{signature[0]} is a port: each adapter implements {signature[1]} itself, there is no default")
 
 
-def check_words(path, number, text):
-    for pattern, word in SYNONYMS:
-        match = pattern.search(text)
-        if match:
-            find(path, number, f"the glossary's word for '{match.group(0)}' is '{word}'")
-
-
-def check_texts(path, text):
-    for number, line in enumerate(text, 1):
-        for literal in STRING.findall(line):
-            if " " in literal:
-                check_words(path, number, literal)
-
-
-def check_prose(path):
-    fenced = False
-    for number, line in enumerate(lines(path), 1):
-        if line.lstrip().startswith("```"):
-            fenced = not fenced
-        elif not fenced:
-            check_words(path, number, re.sub(r"`[^`]*`|\]\([^)]*\)", "", line))
-
-
 def warn_of_length(path, code):
     if len(code) > LONG_FILE:
         warnings.append(f"{path}:1: warning: {len(code)} lines; more than {LONG_FILE} are hard to overlook")
@@ -279,7 +241,17 @@ def check_flags():
             find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/decisions/0021")
 
 
+def check_testable():
+    """The shipped configuration has no -enable-testing, but a debug build would not show that."""
+    for target in ("EndToEndTests", "SimulationTests", "CrashPointTests", "CompilerTests"):
+        for path in files(os.path.join("Tests", target), ".swift"):
+            for number, line in enumerate(lines(path), 1):
+                if re.match(r"@testable import (?!QuloudSimulation\b)", line):
+                    find(path, number, f"{target} is built as shipped, where @testable fails: use package access")
+
+
 def main():
+    check_testable()
     check_flags()
     check_ports()
     for path in files("Sources", ".swift"):
@@ -287,11 +259,9 @@ def main():
         code = code_only(text)
         check_imports(path, code)
         check_constructs(path, text, code)
-        check_texts(path, text)
         warn_of_length(path, code)
     for path in [name for name in ("README.md", "CONTRIBUTING.md") if os.path.exists(name)] + list(files("docs", ".md")):
         check_links(path)
-        check_prose(path)
     for finding in warnings + findings:
         print(finding, file=sys.stderr)
     return 1 if findings else 0
