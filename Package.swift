@@ -94,13 +94,13 @@ let package = Package(
 
         // Tests.
         .target(name: "CFaultDisk"),
+        .systemLibrary(name: "CJobHooks"),
         .target(name: "QuloudTestKit", dependencies: ["QuloudCore", "QuloudSystem", "CFaultDisk"]),
         .target(
             name: "QuloudSimulation",
             dependencies: [
                 "QuloudServices", "QuloudCore", "QuloudCrypto", "QuloudSystem", "QuloudSQLite", "QuloudFiles",
-                "QuloudDaemon", "QuloudTestKit",
-                "CSodium", "CSQLite",
+                "QuloudDaemon", "QuloudPresentation", "QuloudTestKit", "CSodium", "CSQLite", "CJobHooks",
             ]),
         .executableTarget(
             name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"]),
@@ -143,6 +143,21 @@ if Context.environment["QULOUD_FUZZ"] != nil {
     package.targets.append(.executableTarget(name: "quloud-fuzz", dependencies: ["QuloudForeignBytes"]))
 }
 
+// scripts/test makes two builds, and compiles in each only what its tests need. Without the variable, all targets remain.
+let shippedTests: Set = ["EndToEndTests", "SimulationTests", "CrashPointTests", "CompilerTests"]
+switch Context.environment["QULOUD_TEST_TARGETS"] {
+case "unit":
+    let simulator: Set = ["QuloudSimulation", "quloud-simulate"]
+    package.targets.removeAll { shippedTests.contains($0.name) || simulator.contains($0.name) }
+case "shipped":
+    let tools: Set = ["QuloudForeignBytes", "quloud-bench"]
+    package.targets.removeAll { $0.type == .test && !shippedTests.contains($0.name) || tools.contains($0.name) }
+    // Only unit tests run the conformance suites, and they are slow to optimize.
+    package.targets.first { $0.name == "QuloudTestKit" }?.exclude = ["Conformance"]
+default:
+    break
+}
+
 let writtenInC: Set = ["CTOML", "CSystem", "CKernels", "CFaultDisk"]
 
 for target in package.targets where [.regular, .executable, .test].contains(target.type) {
@@ -156,6 +171,10 @@ for target in package.targets where [.regular, .executable, .test].contains(targ
     // looks at what it would do.
     if Context.environment["QULOUD_LOST_STORES"] == nil {
         target.swiftSettings?.append(.unsafeFlags(["-Xllvm", "-dse-memoryssa-otherbb-cost=1000000"]))
+    }
+    // The simulator is not shipped, so its tests may look inside it in every configuration.
+    if target.name == "QuloudSimulation" {
+        target.swiftSettings?.append(.unsafeFlags(["-enable-testing"], .when(configuration: .release)))
     }
     // What is tested is optimized in a release build. Optimizing the tests themselves takes longer than all of them run; but for those that
     // look at what the compiler makes of them.

@@ -1,8 +1,10 @@
 """Runs the tests, tells what goes wrong while it happens, and ends with one line: N passed, N failed.
 
-Usage: run-tests.py [--verbose] COMMAND...
+Usage: run-tests.py [--tally FILE] [--verbose] COMMAND...
 
-COMMAND is `swift test …`. What is told comes from Swift Testing's stream of events; what the tests print themselves is
+With --tally the run is one part of several: its counts go to FILE, for tally.py to add up.
+
+COMMAND runs a test bundle. What is told comes from Swift Testing's stream of events; what the tests print themselves is
 shown with --verbose, or when the process dies or fails by itself. Exit status: 0 only when tests ran, all of them
 passed, and COMMAND ended well.
 """
@@ -14,6 +16,10 @@ import sys
 import tempfile
 import time
 
+from tally import Tally
+
+# How a test bundle exits when its filters match nothing.
+NO_TESTS_FOUND = 69
 SYMBOLS = {"fail": "✘", "details": "  ↳", "difference": "  ↳", "warning": "⚠"}
 
 
@@ -23,7 +29,7 @@ class Run:
         self.functions, self.suites = {}, {}
         self.started, self.ended, self.failed, self.skipped = {}, set(), set(), set()
         self.finished = False
-        self.first_complaints = {}
+        self.first_complaints, self.skip_reasons = {}, {}
 
     def take(self, record):
         payload = record.get("payload", {})
@@ -36,11 +42,18 @@ class Run:
             self.started[test] = time.monotonic()
         elif kind == "testSkipped":
             self.skipped.add(test)
+            self.skip_reasons[test] = " ".join(said.get("text", "") for said in payload.get("messages", []))
             if test in self.functions:
                 self.tell(payload, test, "details", "warning")
+        elif kind in ("testCancelled", "testCaseCancelled"):
+            # Test.cancel: it found out on the way that it cannot run. Swift Testing still reports an ordinary end.
+            self.skipped.add(test)
+            self.skip_reasons[test] = " ".join(payload.get("_comments") or ["cancelled"]).strip()
         elif kind == "testEnded":
             self.ended.add(test)
-            if test in self.suites or self.verbose:
+            if test in self.skipped and test in self.functions:
+                self.tell(payload, test, "details", "warning")
+            elif test in self.suites or self.verbose:
                 self.tell(payload, test)
         elif kind == "issueRecorded":
             issue = payload.get("issue", {})
@@ -67,25 +80,30 @@ class Run:
         path = (test or "outside of any test").split("/")
         return f"{path[0].removesuffix('.' + known['name'])}/{known['name']}" if known else path[0]
 
-    def verdict(self, status):
-        # Of a long log people often get to see only the end.
+    def matched_nothing(self, status):
+        return status in (0, NO_TESTS_FOUND) and not self.functions and not self.failed
+
+    def tally(self, status):
+        skipped = (self.skipped & self.functions.keys()) - self.failed
+        notes = [f"- skipped {self.name(test)}: {self.skip_reasons[test]}" for test in sorted(skipped)]
         if self.first_complaints:
-            print("\nWhat failed, once more:", *(said[:3000] for said in self.first_complaints.values()), sep="\n")
+            notes += ["\nWhat failed, once more:", *(said[:3000] for said in self.first_complaints.values())]
         died = {test for test in self.functions if test in self.started and test not in self.ended} - self.skipped
         for test in sorted(died):
             where = self.functions[test].get("sourceLocation", {})
-            print(f"✘ did not end: {self.name(test)}  {where.get('fileID')}:{where.get('line')}")
+            notes.append(f"✘ did not end: {self.name(test)}  {where.get('fileID')}:{where.get('line')}")
         failed = self.failed | died
-        passed = (self.ended & self.functions.keys()) - failed
-        if not passed and not failed:
-            print("error: no test ran")
+        passed = (self.ended & self.functions.keys()) - failed - skipped
+        error = None
+        if not self.functions:
+            error = "a test bundle ran no test"
         elif not self.finished:
-            print("error: the test process died before its end")
+            error = "the test process died before its end"
         elif status != 0 and not failed:
-            print(f"error: the tests passed, but their process ended with status {status}")
-        skipped = len(self.skipped & self.functions.keys())
-        print(f"{len(passed)} passed, {len(failed)} failed" + (f", {skipped} skipped" if skipped else ""))
-        return 0 if status == 0 and self.finished and passed and not failed else 1
+            error = f"the tests passed, but their process ended with status {status}"
+        if error:
+            notes.append(f"error: {error}")
+        return Tally(len(passed), max(len(failed), int(bool(error))), len(skipped), notes)
 
 
 def follow(events, process, run):
@@ -118,6 +136,9 @@ def crash(output):
 
 
 def main(arguments):
+    tally_path = None
+    if arguments[:1] == ["--tally"]:
+        tally_path, arguments = arguments[1], arguments[2:]
     verbose = arguments[:1] == ["--verbose"]
     command = arguments[1:] if verbose else arguments
     run = Run(verbose)
@@ -134,12 +155,18 @@ def main(arguments):
             except KeyboardInterrupt:
                 process.wait()
                 return 130
-            if not verbose and process.returncode != 0:
+            # Another part of the run may have the tests that were asked for.
+            unmatched = run.matched_nothing(process.returncode) and {"--filter", "--skip"} & set(command)
+            if not verbose and process.returncode != 0 and not unmatched:
                 output.seek(0)
                 text = output.read()
                 if not run.finished or not run.failed or "Sanitizer: " in text:
                     print(crash(text))
-    return run.verdict(process.returncode)
+    tally = Tally() if unmatched else run.tally(process.returncode)
+    if tally_path is None:
+        return tally.report()
+    tally.save(tally_path)
+    return 0
 
 
 if __name__ == "__main__":

@@ -10,6 +10,12 @@ quloud_run_packages=(nats-server python3 fuse3)
 # What fetching a current nats-server needs, what searches the models of the protocol, a file system that knows less than
 # others, what patterns are compared with, and a browser for the page.
 quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium)
+# Kinds of mounts that a backup may cross.
+quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
+# Programs that read what dump writes, and a file system to restore onto.
+quloud_test_packages+=(libarchive-tools rclone)
+# The household suite: routers, and the restrictions of the packaged service.
+quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3)
 # What making a Debian package and rehearsing it needs.
 quloud_package_packages=(python3 git debhelper dpkg-dev lintian debootstrap)
 
@@ -89,8 +95,8 @@ ensure_swift() {
     say "Swift: $version"
 }
 
-# How tests are built for release. In a folder of their own: what they can look into must not meet what is shipped.
-quloud_release_tests=(--configuration release --scratch-path .build/release-tests -Xswiftc -enable-testing)
+# How the scripts make debug builds. Assertions name their file and line anyway, and debug information is slow to link.
+quloud_debug_flags=(-debug-info-format none)
 
 # swift_clang ARGUMENTS...: the C compiler that came with Swift.
 swift_clang() { "$(dirname "$(readlink -f "$(command -v swift)")")/clang" "$@"; }

@@ -1,4 +1,4 @@
-# Sourced by scripts/package: from sources to a .deb. `fail` and `quiet_build` are setup.sh's.
+# Sourced by scripts/package: from sources to a .deb. `fail` is setup.sh's, `shipped_folder` is shipped.sh's.
 
 # package_date ROOT: exports SOURCE_DATE_EPOCH, which every date in the package is taken from.
 package_date() {
@@ -17,15 +17,6 @@ package_version() {
     printf '%s-1\n' "$version"
 }
 
-# compile ROOT: the program for release, with the Swift runtime in it, and nothing that tells where it was built.
-compile() (
-    cd "$1"
-    map="$1=/quloud"
-    quiet_build --configuration release --product quloud --scratch-path .build/package --static-swift-stdlib \
-        --disable-local-rpath -debug-info-format none -Xswiftc -file-prefix-map -Xswiftc "$map" \
-        -Xcc "-ffile-prefix-map=$map" -Xcxx "-ffile-prefix-map=$map" -Xlinker -z -Xlinker now
-)
-
 # make_deb ROOT VERSION OUTPUT: puts the package together and prints its path.
 make_deb() {
     local root=$1 version=$2 output=$3 here=$1/scripts/lib/package work log
@@ -35,7 +26,7 @@ make_deb() {
     # Two notes of the compiler depend on the folder in which it worked. Nobody reads them later. Swift's own objcopy takes them out, since
     # that of binutils also loses the protection of addresses (RELRO).
     "$(dirname "$(readlink -f "$(command -v swift)")")/llvm-objcopy" --strip-all --remove-section=.swift_modhash --remove-section=.note.gnu.build-id \
-        "$root/.build/package/release/quloud" "$tree/program/quloud"
+        "$(shipped_folder "$root")/quloud" "$tree/program/quloud"
     cp -r "$here/debian" "$tree/debian"
     cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
     cp -r "$root/docs/"{guide.md,operations.md,threat-model.md,reference} "$tree/docs/"
