@@ -59,10 +59,28 @@ import Testing
         // What comes later is hers, too.
         try "new".write(toFile: folder + "/photos/new.txt", atomically: true, encoding: .utf8)
         #expect(try await owner.run("backup", folder + "/photos", "--vault", "photos").exit == .code(0))
+        try await aKeyThatWasGivenIsReported(owner)
+        // Mia's node is no holder, so it cannot replace the trustee.
+        let node = try await mia.run("status", "--json").object(StatusReport.self).node
+        let refused = try await owner.run("vault", "trust", "photos", node)
+        #expect(refused.exit == .code(1) && refused.text.contains("current trustees keep the key"), "\(refused)")
         _ = try await owner.run("requests")
         #expect(try await mia.run("vault", "open", "photos", "--to", folder + "/later").exit == .code(0))
         #expect(Self.files(folder + "/later").contains("new.txt"))
         #expect(try await owner.run("releases").text.contains("Mia"))
+    }
+
+    private func aKeyThatWasGivenIsReported(_ owner: Node) async throws {
+        let releases = try await owner.run("releases")
+        #expect(releases.exit == .code(0) && releases.text.contains("Mia"), "\(releases)")
+        #expect(owner.log.contains("Mia obtained the key"))
+        let request = try await owner.run("requests", "--json").object(KeyRequestReport.self)
+        let veto = try await owner.run("requests", "veto", request.id)
+        #expect(veto.exit == .code(3) && veto.text.contains("too late: Mia obtained the key"), "\(veto)")
+        // Without a daemon the command asks the trustee itself.
+        await owner.stop()
+        #expect(try await owner.run("releases").exit == .code(0))
+        try await owner.start()
     }
 
     private func severalHoldItTogether(_ fleet: Fleet, _ mia: Node, _ folder: String) async throws {
@@ -78,6 +96,8 @@ import Testing
         await fleet.holders[1].stop()
         let alone = try await mia.run("vault", "open", "photos", "--to", folder + "/alone")
         #expect(alone.exit == .code(3) && alone.text.contains("1 of 2 trustees"), "\(alone)")
+        let releases = try await owner.run("releases")
+        #expect(releases.exit == .code(3) && releases.text.contains("may be incomplete"), "\(releases)")
         for holder in fleet.holders.prefix(2) { try await holder.start() }
 
         let ended = try await owner.run("vault", "entitle", "photos", "--end", "Mia")

@@ -28,8 +28,16 @@ struct ActAsTrustee: Sendable {
                 if try await trustee.all()[name] != nil { try await trustee.keep(nil, as: name) }
                 return respond(.held, [], to: question)
             }
+            let before = try await trustee.all()[name]?.cases ?? []
             let outcome = try await take(content, put, as: name, for: member, trustee)
-            return respond(outcome, try await trustee.all()[name]?.cases ?? [], to: question)
+            let cases = try await trustee.all()[name]?.cases ?? []
+            // The new deed may have closed a case in which the part was given, and the owner may not know that yet.
+            let closed = before.filter { $0.givenAt != nil && cases.of($0.entitlement) == nil }.map { one in
+                var closed = KeyCase(entitlement: one.entitlement)
+                closed.givenAt = one.givenAt
+                return closed
+            }
+            return respond(outcome, Array((cases + closed).prefix(Deed.entitlementsMax)), to: question)
         }
     }
 

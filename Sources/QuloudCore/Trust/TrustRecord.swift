@@ -54,6 +54,16 @@ extension CustodyCatalog {
         return TrustState(record: record, entitlements: all.sorted { ($0.from, $0.id) < ($1.from, $1.id) })
     }
 
+    /// Every choice of trustees for a vault, oldest first, including those that are only proposed.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func trustRecords(of vault: String) async throws -> [(record: TrustRecord, at: Timestamp)] {
+        let all = try await entries(.trustMade, about: vault) + proposals(limit: .max).map(\.entry)
+        return all.compactMap { entry in
+            guard case .trustMade(let record) = entry.fact, record.vault == vault else { return nil }
+            return (record, entry.at)
+        }
+    }
+
     /// All that were not ended.
     /// - Throws: `CatalogError`, `CustodyError`.
     package func entitlements() async throws -> [(vault: String, entitlement: Entitlement)] {

@@ -38,6 +38,8 @@ package struct DataDirectory: Sendable {
     package var heads: String { path + "/heads" }
     /// What owners entrusted to this node: nobody else has it.
     package var deeds: String { path + "/deeds" }
+    /// Which trustees have confirmed the deeds of this owner's vaults.
+    var trustees: String { path + "/trustees" }
     /// Which store the blob directory must hold.
     var storeNote: String { path + "/store.id" }
     var indexClosed: ClosedMark { ClosedMark(path: path + "/index.closed") }

@@ -51,6 +51,8 @@ struct OwnerRole: Sendable {
                 onlyIf: configuration.limits.onlyIf, logger: logger, resting: Allocator.givesBackFreedMemory)
             let (spool, logs) = await openLogs(configuration.log.rules, directory)
             service.logs = logs
+            let trustees = TrusteeFile(directory, logger: logger)
+            service.resume(trustees.read()) { trustees.write($0) }
             return OwnerRole(
                 service: service, catalog: catalog, spool: spool, fabric: fabric, closed: directory.catalogClosed)
         } catch {

@@ -5,8 +5,12 @@ extension TrustReport {
     /// What holds now, for whoever changed it.
     package func text(_ time: TimeText) -> String {
         guard needed > 0 else {
-            return
-                "nobody holds a key to vault \(SafeText.line(vault)) any more; what is backed up from now on has new keys"
+            let name = SafeText.line(vault)
+            let state =
+                former.isEmpty
+                ? "nobody holds a key to vault \(name) any more"
+                : "\(nodeList(former)) did not answer and may still hold the old key to vault \(name)"
+            return state + "; what is backed up from now on has new keys"
         }
         var lines = [
             "vault \(SafeText.line(vault)): \(needed) of \(HumanText.count(trustees.count, "trustee")) open it together"
@@ -22,10 +26,36 @@ extension TrustReport {
         return lines.joined(separator: "\n")
     }
 
-    /// Former trustees.
-    private var untold: String {
-        let names = former.map { $0.count == 64 ? "node \(shortID($0))" : SafeText.line($0) }.joined(separator: ", ")
-        return "\(names) did not answer, \(former.count == 1 ? "is" : "are") told when back,"
+    /// The result of a veto.
+    package func vetoText(_ time: TimeText) -> String {
+        if let disclosure {
+            return "too late: \(SafeText.line(disclosure.person)) obtained the key to vault \(SafeText.line(vault)) "
+                + "on \(time.date(disclosure.at))"
+        }
+        return isSettled
+            ? "refused: trustees forget that it was asked for"
+            : "the veto is recorded, but too few trustees have confirmed it: the key may have been given, or may still be"
+    }
+
+    package var vetoShortfall: Failure? {
+        if let disclosure {
+            return Failure(
+                .partly, "a veto cannot take back a key that was already given",
+                hint: "to protect future backups with a new key: "
+                    + "quloud vault entitle \(SafeText.line(vault)) --end \(shortID(disclosure.id))")
+        }
+        let unsettled = Failure(
+            .partly, "some trustees did not answer", hint: "start their nodes, then run quloud requests")
+        return shortfall ?? (isSettled ? nil : unsettled)
+    }
+
+    /// After `vault trust`: also fails if the trustees that have confirmed could not open the vault.
+    package var trustShortfall: Failure? {
+        let confirmed = trustees.count(where: \.isInformed)
+        guard shortfall == nil, confirmed < needed else { return shortfall }
+        return Failure(
+            .partly, "nobody can obtain the key yet: \(confirmed) of the \(needed) needed trustees have confirmed",
+            hint: "this node tries again every ten minutes; check that they are online and are holders")
     }
 
     package var shortfall: Failure? {
@@ -34,6 +64,21 @@ extension TrustReport {
         return Failure(
             .partly, refusing.map { "\($0.title) does not take part: \($0.refusal ?? "")" },
             hint: "name another node: quloud vault trust")
+    }
+}
+
+/// Names of members, or whole node ids, as a list in a sentence.
+private func nodeList(_ nodes: [String]) -> String {
+    nodes.map { $0.count == 64 ? "node \(shortID($0))" : SafeText.line($0) }.joined(separator: ", ")
+}
+
+extension Failure {
+    /// For a list of requests or releases that lacks the reports of some trustees; `nil` if all have answered.
+    package init?(silentTrustees: [String]) {
+        guard !silentTrustees.isEmpty else { return nil }
+        self.init(
+            .partly, "the list may be incomplete: \(nodeList(silentTrustees)) did not answer",
+            hint: "run this again when the trustees are online")
     }
 }
 

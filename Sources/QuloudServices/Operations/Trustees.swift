@@ -43,9 +43,14 @@ package struct TrustVaultRequest: Operation {
         }
         await node.askForFriends()
         let nodes = try await resolve(node, service)
-        let round = try await service.entrust(
-            vault, to: nodes, needed: needed ?? nodes.count / 2 + 1, as: owner ?? node.host)
-        return TrustReport(vault, round, node)
+        do {
+            let round = try await service.entrust(
+                vault, to: nodes, needed: needed ?? nodes.count / 2 + 1, as: owner ?? node.host)
+            return TrustReport(vault, round, node)
+        } catch let error as HandoverError {
+            let names = Dictionary(zip(nodes, trustees), uniquingKeysWith: { $1 })
+            throw error.failure(for: vault) { names[$0] ?? $0.short }
+        }
     }
 
     private func resolve(_ node: NodeServices, _ service: OwnerService) async throws -> [NodeID] {
@@ -90,6 +95,10 @@ package struct TrustReport: Codable, Sendable, Equatable {
     package var former: [String]
     /// Of the card of somebody new, to compare.
     package var cardWords: [String]?
+    /// After a veto: how many trustees had already given their parts.
+    package var partsGiven: Int?
+    /// After a veto: set if those parts were enough to open the vault.
+    package var disclosure: KeyDisclosure?
 
     init(_ vault: String, _ round: TrustRound, _ node: NodeServices) {
         self.vault = vault
@@ -105,11 +114,13 @@ package struct TrustReport: Codable, Sendable, Equatable {
     }
 
     /// What was ended holds once so few are left that were not told that they cannot give the key.
-    package var isSettled: Bool { former.isEmpty && trustees.count { !$0.isInformed } < max(needed, 1) }
+    package var isSettled: Bool {
+        former.isEmpty && trustees.count { !$0.isInformed } + (partsGiven ?? 0) < max(needed, 1)
+    }
 }
 
 extension DeedHeld.Outcome {
-    fileprivate var refusal: String? {
+    var refusal: String? {
         switch self {
         case .held: nil
         case .older: "it has a newer deed, or saw a longer history of this owner"
@@ -259,7 +270,11 @@ package struct VetoRequest: Operation {
                 .notFound, found.isEmpty ? "nobody asks as \(request)" : "\(request) begins \(found.count) ids",
                 hint: "quloud requests shows who asks, and ids")
         }
-        return TrustReport(one.vault, try await owner.veto(one.entitlement, to: one.vault), node)
+        let (round, given) = try await owner.veto(one.entitlement.id, to: one.vault)
+        var report = TrustReport(one.vault, round, node)
+        report.partsGiven = given.count
+        report.disclosure = round.record.flatMap { KeyDisclosure(one.entitlement, of: $0, parts: given) }
+        return report
     }
 }
 
@@ -276,16 +291,19 @@ package struct KeyReleasesRequest: Operation {
         for id in try await catalog.subjects(of: .keyGiven) {
             entries += try await catalog.entries(.keyGiven, about: id)
         }
-        var named: [EntitlementID: (vault: String, name: String)] = [:]
+        var named: [EntitlementID: [(vault: String, name: String, since: Timestamp)]] = [:]
         for id in try await catalog.subjects(of: .entitled) {
-            for case .entitled(let vault, let one) in try await catalog.entries(.entitled, about: id).map(\.fact) {
-                named[one.id] = (vault, one.name)
+            for entry in try await catalog.entries(.entitled, about: id) {
+                guard case .entitled(let vault, let one) = entry.fact else { continue }
+                named[one.id, default: []].append((vault, one.name, entry.at))
             }
         }
         return entries.compactMap { entry in
             guard case .keyGiven(let id, let trustee, let moment) = entry.fact else { return nil }
+            // The right may have been transferred since.
+            let reader = named[id]?.last { $0.since <= moment } ?? named[id]?.first
             return KeyReleaseReport(
-                vault: named[id]?.vault ?? "", person: named[id]?.name ?? id.hex, trustee: trustee.description,
+                vault: reader?.vault ?? "", person: reader?.name ?? id.hex, trustee: trustee.description,
                 trusteeName: node.friends.name(of: trustee), at: moment.milliseconds)
         }.sorted { ($0.at, $0.trustee) < ($1.at, $1.trustee) }
     }

@@ -3,16 +3,9 @@ import QuloudSystem
 
 /// Keys to this owner's vaults that other nodes hold, for others.
 extension OwnerService {
-    /// Has nodes hold the key to a vault together from now on, in the place of those that did.
-    func entrust(_ vault: String, to trustees: [NodeID], needed: Int, as owner: String) async throws -> TrustRound {
-        try requireRight()
-        let record = try await GiveDeeds(context).newTrust(of: vault, to: trustees, needed: needed, as: owner)
-        try await propose([.trustMade(record)])
-        return try await tend(vault)
-    }
-
     /// Nobody gives the key to a vault any more. Who had it sees nothing new.
     func endTrust(of vault: String) async throws -> TrustRound {
+        try await listenToTrustees(of: vault)
         try await trusts.taking {
             let state = try await requiredTrust(of: vault)
             try await rotate(vault) { _ in }
@@ -40,6 +33,7 @@ extension OwnerService {
 
     /// Whoever had the key reads nothing that is backed up from now on.
     func end(_ entitlement: EntitlementID, to vault: String) async throws -> TrustRound {
+        try await listenToTrustees(of: vault)
         try await trusts.taking {
             let state = try await requiredTrust(of: vault)
             _ = try await shutOut(state, saying: [.entitlementEnded(entitlement)])
@@ -57,12 +51,35 @@ extension OwnerService {
         return next
     }
 
-    /// Trustees forget that it was asked for.
-    func veto(_ entitlement: Entitlement, to vault: String) async throws -> TrustRound {
-        var vetoed = entitlement
+    /// Cancels a request at the trustees. Also returns the parts of the key that they had given out before.
+    func veto(
+        _ id: EntitlementID, to vault: String
+    ) async throws -> (round: TrustRound, given: [NodeID: Timestamp]) {
+        let before = try await listenToTrustees(of: vault)
+        let state = try await requiredTrust(of: vault)
+        guard var vetoed = state.entitlements.first(where: { $0.id == id }) else {
+            throw Failure(.notFound, "this right to \(vault) has ended", hint: "quloud releases shows who got a key")
+        }
         vetoed.changes &+= 1
-        try await propose([.entitled(vault: vault, vetoed), .keyVetoed(vetoed.id)])
-        return try await tend(vault)
+        try await propose([.entitled(vault: vault, vetoed), .keyVetoed(id)])
+        let round = try await tend(vault)
+        var given = try await loggedParts(givenFor: id, of: state.record)
+        given.merge(before?.parts(givenFor: id) ?? [:], uniquingKeysWith: min)
+        return (round, given)
+    }
+
+    /// Records the parts that trustees have given out, before a new deed makes them forget it. A failure is logged and
+    /// not thrown, because it must not keep the owner from withdrawing a right.
+    @discardableResult
+    func listenToTrustees(of vault: String) async throws -> TrustRound? {
+        guard try await context.catalog.trust(of: vault) != nil else { return nil }
+        do { return try await tend(vault) } catch {
+            try Task.checkCancellation()
+            logger.tell(
+                .workFailed, "the trustees could not be asked",
+                [.work: .string("asking trustees"), .error: .string(Failure(explaining: error).message)])
+            return nil
+        }
     }
 
     /// What was signed with keys that this owner has no more: the node gives trustees new deeds under the new ones.
@@ -102,21 +119,33 @@ extension OwnerService {
                 try await writeCustody()
                 let untold = try await takeBack(vault, keeping: [])
                 trusts.note(nil, of: vault)
+                trusts.confirm(nil, of: vault)
                 return TrustRound(untold: untold)
             }
             let deeds = GiveDeeds(context)
             if let fact = try await deeds.unlogged(state) { try await propose([fact]) }
             try await writeCustody()
+            let asked = context.time.now
             var round = TrustRound(state, try await deeds.run(state))
+            trusts.confirm(
+                TrusteeConfirmation(deed: try await deeds.hash(of: state), trustees: round.informed, at: asked),
+                of: vault)
             // Trustees that saw a longer log, which was lost since, take the deed again once it stands behind that.
             if round.answers.contains(where: { $0.outcome == .older }) {
                 try await propose([try await deeds.fact(of: state)])
             }
-            try await list(state.record)
+            // First, because trustees report a part only once if the deed has changed, and publishing may fail.
+            try await noteParts(givenIn: round, of: vault)
+            // Until enough new trustees have confirmed, the old ones keep their parts and their key keeps its list.
+            let keepsOld = try await isHandingOver(to: state.record) && round.informed.count < state.record.needed
+            if !keepsOld { try await list(state.record) }
             try await writeCustody()
             try await ListVault(context).spread(state.record)
             try await learn(from: round, try await deeds.trust(state))
-            round.untold = try await takeBack(vault, keeping: Set(state.record.trustees))
+            round.untold =
+                keepsOld
+                ? try await formerTrustees(of: vault, besides: Set(state.record.trustees))
+                : try await takeBack(vault, keeping: Set(state.record.trustees))
             trusts.note(round, of: vault)
             return round
         }
@@ -141,7 +170,7 @@ extension OwnerService {
     private func list(_ record: TrustRecord) async throws {
         let lister = ListVault(context.forNewWork())
         let now = try await lister.state(of: record)
-        guard trusts.listed(record) != now else { return }
+        if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return }
         let fact = try await changingHistory({ _ in }) { try await lister.place(record) }
         if try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault)?.entry().fact != fact {
             try await propose([fact])
@@ -149,17 +178,41 @@ extension OwnerService {
         trusts.note(listed: now, record)
     }
 
-    /// Who asked, who got a part, and to whom entitlements were handed on.
-    private func learn(from round: TrustRound, _ trust: VaultTrust) async throws {
+    /// Adds the parts that trustees have given out to the custody log, and reports keys that are complete by them.
+    private func noteParts(givenIn round: TrustRound, of vault: String) async throws {
         var given: [CustodyEntry] = []
+        for answer in round.answers {
+            for one in answer.cases {
+                let id = one.entitlement
+                guard let moment = one.givenAt, try await wasEntitled(id, to: vault),
+                    try await isWorthNoting(moment, id, by: answer.node)
+                else { continue }
+                given.append(CustodyEntry(.keyGiven(id, by: answer.node, at: moment), at: moment))
+            }
+        }
+        guard !given.isEmpty else { return }
+        let known = Set(try await keyDisclosures().map(\.id))
+        try await context.catalog.propose(given)
+        for one in try await keyDisclosures() where !known.contains(one.id) {
+            logger.tell(
+                .keyReleased, "\(one.person) obtained the key to vault \(one.vault)",
+                [.vault: .string(one.vault), .person: .string(one.person)])
+        }
+    }
+
+    /// Includes rights that have ended since.
+    private func wasEntitled(_ id: EntitlementID, to vault: String) async throws -> Bool {
+        let last = try await context.catalog.lastLeaf(of: .entitled, about: id.hex)
+        guard case .entitled(let named, _)? = try last?.entry().fact else { return false }
+        return named == vault
+    }
+
+    /// Who asked, and to whom entitlements were handed on.
+    private func learn(from round: TrustRound, _ trust: VaultTrust) async throws {
         var handed: [Entitlement] = []
         for answer in round.answers {
             for one in answer.cases {
                 guard let entitlement = round.entitlements.first(where: { $0.id == one.entitlement }) else { continue }
-                if let moment = one.givenAt, try await isWorthNoting(moment, entitlement.id, by: answer.node) {
-                    given.append(
-                        CustodyEntry(.keyGiven(entitlement.id, by: answer.node, at: moment), at: moment))
-                }
                 let isNew = !(round.entitlements + handed).contains {
                     $0.key == one.successor(of: entitlement, in: trust)?.signingKey
                 }
@@ -172,7 +225,6 @@ extension OwnerService {
                 handed.append(next)
             }
         }
-        if !given.isEmpty { try await context.catalog.propose(given) }
         if !handed.isEmpty, let record = round.record {
             // Whoever had it before is shut out. The next round gives the others the new key.
             let state = TrustState(record: record, entitlements: round.entitlements)
@@ -198,60 +250,19 @@ extension OwnerService {
 
     /// Former trustees are to forget what they had. Returns those that did not say that they have.
     private func takeBack(_ vault: String, keeping trustees: Set<NodeID>) async throws -> Set<NodeID> {
-        let entries = try await context.catalog.entries(.trustMade, about: vault).map(\.fact)
-        let records = entries.compactMap { if case .trustMade(let record) = $0 { record } else { TrustRecord?.none } }
         trusts.note(holding: trustees, vault)
-        let former = Set(records.flatMap(\.trustees)).subtracting(trustees).subtracting(trusts.told(vault))
-        guard let last = records.last, !former.isEmpty else { return [] }
+        let former = try await formerTrustees(of: vault, besides: trustees)
+        guard !former.isEmpty, let last = try await context.catalog.trustRecords(of: vault).last?.record else {
+            return []
+        }
         let told = try await GiveDeeds(context).takeBack(last, from: former)
         trusts.note(told: told, vault)
         return former.subtracting(told)
     }
-}
 
-/// What came of telling the trustees of one vault.
-package struct TrustRound: Sendable {
-    package private(set) var record: TrustRecord?
-    package private(set) var entitlements: [Entitlement] = []
-    package private(set) var answers: [DeedHeld] = []
-    /// Former trustees that may have a part still.
-    package fileprivate(set) var untold: Set<NodeID> = []
-
-    init(untold: Set<NodeID>) { self.untold = untold }
-
-    init(_ state: TrustState, _ answers: [DeedHeld]) {
-        (record, entitlements) = (state.record, state.entitlements)
-        self.answers = answers.sorted { $0.node < $1.node }
-    }
-
-    /// They have the newest deed.
-    package var informed: Set<NodeID> { Set(answers.filter { $0.outcome == .held }.map(\.node)) }
-
-    /// Somebody who came for the key, and by when it is given.
-    package struct Request: Sendable, Equatable {
-        package let entitlement: Entitlement
-        package let vault: String
-        /// Of the trustee who was asked first.
-        package let askedAt: Timestamp
-        /// When as many as are needed will give their parts, by what is known; `nil` while too few were asked.
-        package let readyAt: Timestamp?
-        /// Trustees that say that they have given their parts.
-        package let given: Int
-        package let needed: Int
-    }
-
-    package var requests: [Request] {
-        guard let record else { return [] }
-        return entitlements.compactMap { entitlement in
-            // Each trustee speaks for itself, and once.
-            let cases = answers.compactMap { $0.cases.first { $0.entitlement == entitlement.id && $0.askedAt != nil } }
-            let asked = cases.compactMap(\.askedAt).sorted()
-            guard let first = asked.first else { return nil }
-            let due = asked.map { $0.advanced(by: entitlement.delay) }
-            return Request(
-                entitlement: entitlement, vault: record.vault, askedAt: first,
-                readyAt: due.count >= record.needed ? due[record.needed - 1] : nil,
-                given: cases.count { $0.givenAt != nil }, needed: record.needed)
-        }
+    /// Nodes that may still hold a part of an earlier key.
+    private func formerTrustees(of vault: String, besides trustees: Set<NodeID>) async throws -> Set<NodeID> {
+        let all = try await context.catalog.trustRecords(of: vault).flatMap(\.record.trustees)
+        return Set(all).subtracting(trustees).subtracting(trusts.told(vault))
     }
 }

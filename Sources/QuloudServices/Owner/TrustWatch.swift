@@ -9,6 +9,8 @@ final class TrustWatch: Sendable {
         var listed: [EpochID: String] = [:]
         var told: [String: Set<NodeID>] = [:]
         var requests: [EntitlementID: Timestamp] = [:]
+        var confirmations: [String: TrusteeConfirmation] = [:]
+        var save: @Sendable ([String: TrusteeConfirmation]) -> Void = { _ in }
     }
     private let state = Mutex(State())
     private let turn = ByteGate(capacity: 1)
@@ -25,7 +27,35 @@ final class TrustWatch: Sendable {
         state.withLock { $0.rounds.sorted { $0.key < $1.key }.flatMap(\.value.requests) }
     }
 
-    func note(_ round: TrustRound?, of vault: String) { state.withLock { $0.rounds[vault] = round } }
+    /// Trustees that did not answer in their last round.
+    var silent: Set<NodeID> { state.withLock { Set($0.rounds.values.flatMap(\.silent)) } }
+
+    func note(_ round: TrustRound?, of vault: String) {
+        state.withLock { state in
+            var round = round
+            if let previous = state.rounds[vault] { round?.remember(previous) }
+            state.rounds[vault] = round
+        }
+    }
+
+    func resume(
+        _ confirmations: [String: TrusteeConfirmation],
+        saving save: @escaping @Sendable ([String: TrusteeConfirmation]) -> Void
+    ) {
+        state.withLock { ($0.confirmations, $0.save) = (confirmations, save) }
+    }
+
+    func confirmation(of vault: String) -> TrusteeConfirmation? { state.withLock { $0.confirmations[vault] } }
+
+    /// Call it within `taking`, which keeps the saves in order.
+    func confirm(_ confirmation: TrusteeConfirmation?, of vault: String) {
+        guard self.confirmation(of: vault) != confirmation else { return }
+        let changed = state.withLock { state in
+            state.confirmations[vault] = confirmation
+            return state
+        }
+        changed.save(changed.confirmations)
+    }
 
     func listed(_ record: TrustRecord) -> String? { state.withLock { $0.listed[record.epoch] } }
     func note(listed: String, _ record: TrustRecord) { state.withLock { $0.listed[record.epoch] = listed } }

@@ -36,7 +36,8 @@ enum VaultCommand {
             create      makes the keys of a vault
             list        shows vaults, who holds their keys, and who may have them
             trust       has these friends' nodes hold the key. One node alone can read the vault; of
-                        several, N together can, and fewer see nothing
+                        several, N together can, and fewer see nothing. The current trustees stay
+                        unless N of the new ones confirm and none refuses
             entitle     lets a person have the key. CARD is a file with the line that "quloud contact"
                         prints there. "quloud requests" shows who asks
 
@@ -192,7 +193,7 @@ struct TrustVaultCommand: Command {
     func run(_ session: Session) async throws {
         let report = try await session.perform(
             TrustVaultRequest(name, trustees: friends, needed: needed, owner: owner))
-        try session.conclude(report, text: report.text(.current), report.shortfall)
+        try session.conclude(report, text: report.text(.current), report.trustShortfall)
     }
 }
 
@@ -287,6 +288,7 @@ struct RequestsCommand: Command {
             Lists who came to your trustees for a key, and when it is given. Until then you can say no:
             "veto" has the trustees forget that it was asked for. The person may ask again, and waits as
             long again; to end the right altogether: quloud vault entitle VAULT --end PERSON.
+            Exit status 3: a trustee did not answer, or the key was given before the veto.
 
             Examples:
               quloud requests
@@ -302,8 +304,13 @@ struct RequestsCommand: Command {
 
     func run(_ session: Session) async throws {
         let requests = try await session.perform(KeyRequestsRequest())
-        guard !requests.isEmpty || session.options.json else { return session.output.note("nobody asks for a key") }
-        session.output.list(requests, text: requests.text(.current))
+        let gap = Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: false)))
+        if requests.isEmpty, !session.options.json {
+            session.output.note(gap == nil ? "nobody asks for a key" : "no request is known")
+        } else {
+            session.output.list(requests, text: requests.text(.current))
+        }
+        try session.conclude(gap)
     }
 }
 
@@ -312,12 +319,7 @@ struct VetoCommand: Command {
 
     func run(_ session: Session) async throws {
         let report = try await session.perform(VetoRequest(request))
-        let text =
-            report.isSettled
-            ? "refused: trustees forget that it was asked for"
-            : "refused, and too few trustees know yet: run it again until they do, or start their nodes"
-        let unsettled = report.isSettled ? nil : Failure(.partly, [])
-        try session.conclude(report, text: text, report.shortfall ?? unsettled)
+        try session.conclude(report, text: report.vetoText(.current), report.vetoShortfall)
     }
 }
 
@@ -328,8 +330,9 @@ struct ReleasesCommand: Command {
         help: """
             Usage: quloud releases
 
-            Lists each time that a trustee gave its part of a key, as the custody log has it. Trustees
-            tell this node when it asks them, every ten minutes; a trustee that lies may leave some out.
+            Asks the trustees, then lists each time that one gave its part of a key, as the custody log
+            has it. A trustee that lies may leave some out. Exit status 3: a trustee could not be asked,
+            so the list may be incomplete.
 
             Examples:
               quloud releases
@@ -338,8 +341,24 @@ struct ReleasesCommand: Command {
     ) { _ throws(UsageError) in ReleasesCommand() }
 
     func run(_ session: Session) async throws {
+        let gap = try await askTrustees(session)
         let releases = try await session.perform(KeyReleasesRequest())
-        guard !releases.isEmpty || session.options.json else { return session.output.note("nobody got a key") }
-        session.output.list(releases, text: releases.text(.current))
+        if releases.isEmpty, !session.options.json {
+            session.output.note(gap == nil ? "nobody got a key" : "no release is known")
+        } else {
+            session.output.list(releases, text: releases.text(.current))
+        }
+        try session.conclude(gap)
+    }
+
+    /// Returns why the custody log may lack releases. What it has is listed even without a broker.
+    private func askTrustees(_ session: Session) async throws -> Failure? {
+        do {
+            return Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: true)))
+        } catch let failure as Failure where failure.kind != .interrupted {
+            return Failure(
+                .partly, "the list may be incomplete: the trustees could not be asked: \(failure.message)",
+                hint: failure.hint)
+        }
     }
 }

@@ -12,15 +12,25 @@ package struct GiveDeeds: Sendable {
     package func newTrust(
         of vault: String, to trustees: [NodeID], needed: Int, as owner: String
     ) async throws -> TrustRecord {
-        guard 1...ThresholdKey.totalMax ~= trustees.count, 1...trustees.count ~= needed,
-            Set(trustees).count == trustees.count
-        else { throw TrustError.badNumbers }
+        try Self.check(trustees, needed: needed)
         guard let current = try await context.vaults.all().current(vault), vault != KeyRing.nameless else {
             throw VaultError.unknown(vault)
         }
         let epoch = try await context.vaults.beginShare()
         return TrustRecord(
             vault: vault, owner: owner, epoch: epoch.id, vaultEpoch: current.id, needed: needed, trustees: trustees)
+    }
+
+    package static func check(_ trustees: [NodeID], needed: Int) throws(TrustError) {
+        guard 1...ThresholdKey.totalMax ~= trustees.count, 1...trustees.count ~= needed,
+            Set(trustees).count == trustees.count
+        else { throw .badNumbers }
+    }
+
+    /// Asks nodes whether they act as trustees, and changes nothing there: it withdraws the deed of a vault that cannot
+    /// exist, which holders of every version answer.
+    package func probe(_ nodes: [NodeID], as owner: String) async throws -> [DeedHeld] {
+        try await withdraw(KeyRing.nameless, of: owner, from: Set(nodes))
     }
 
     /// The vault has other keys since: whoever had the key to it is to ask again.
@@ -36,6 +46,9 @@ package struct GiveDeeds: Sendable {
     }
 
     package func trust(_ state: TrustState) async throws -> VaultTrust { try await deed(state).deed.trust }
+
+    /// Identifies the deed, in hexadecimal.
+    package func hash(of state: TrustState) async throws -> String { SHA256.hash(try await deed(state).bytes).hex }
 
     /// What the log says of the deed.
     package func fact(of state: TrustState) async throws -> CustodyFact {
@@ -63,7 +76,7 @@ package struct GiveDeeds: Sendable {
                     part, to: X25519.key(of: node.value),
                     info: DeedPut.Content.info(bytes, place: UInt8(index + 1)))
                 let content = DeedPut.Content(deed: bytes, proof: place, part: sealed)
-                group.addTask { try await put(content, state.record, at: node) }
+                group.addTask { try await put(content, state.record.vault, of: state.record.owner, at: node) }
             }
             return try await group.reduce(into: []) { if let answer = $1 { $0.append(answer) } }
         }
@@ -71,14 +84,20 @@ package struct GiveDeeds: Sendable {
 
     /// Has nodes forget what they have of a vault's key. Returns those that did.
     package func takeBack(_ record: TrustRecord, from nodes: Set<NodeID>) async throws -> Set<NodeID> {
+        Set(try await withdraw(record.vault, of: record.owner, from: nodes).map(\.node))
+    }
+
+    private func withdraw(_ vault: String, of owner: String, from nodes: Set<NodeID>) async throws -> [DeedHeld] {
         try await withThrowingTaskGroup(of: DeedHeld?.self) { group in
-            for node in nodes { group.addTask { try await put(nil, record, at: node) } }
-            return try await group.reduce(into: []) { if let answer = $1 { $0.insert(answer.node) } }
+            for node in nodes.sorted() { group.addTask { try await put(nil, vault, of: owner, at: node) } }
+            return try await group.reduce(into: []) { if let answer = $1 { $0.append(answer) } }
         }
     }
 
     /// `nil` when it does not answer.
-    private func put(_ content: DeedPut.Content?, _ record: TrustRecord, at node: NodeID) async throws -> DeedHeld? {
+    private func put(
+        _ content: DeedPut.Content?, _ vault: String, of name: String, at node: NodeID
+    ) async throws -> DeedHeld? {
         let (context, sent) = (context, Captured())
         do {
             return try await sent.checked { () throws(FabricError) in
@@ -86,16 +105,16 @@ package struct GiveDeeds: Sendable {
                     address in
                     let request = RequestContext.fresh(
                         for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                    let owner = context.keys.contact.card(of: record.owner).card
+                    let owner = context.keys.contact.card(of: name).card
                     return sent.keep {
-                        DeedPut(context: request, owner: owner, vault: record.vault, content: content).signed(
+                        DeedPut(context: request, owner: owner, vault: vault, content: content).signed(
                             by: context.keys.contact)
                     }
                 } accept: {
                     try? DeedHeld.verified(Array($0), from: node, request: sent.hash)
                 }
             }
-        } catch let error as FabricError where !error.isOfBroker {
+        } catch let error as FabricError where !error.isOfBroker && error.kind != .unsuitable {
             try Task.checkCancellation()
             return nil
         }

@@ -1,0 +1,197 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudTestKit
+import Synchronization
+import Testing
+
+@testable import QuloudServices
+
+/// A set of nodes that a test changes while holders read it.
+private final class NodeSet: Sendable {
+    private let nodes = Mutex<Set<NodeID>>([])
+
+    var value: Set<NodeID> {
+        get { nodes.withLock { $0 } }
+        set { nodes.withLock { $0 = newValue } }
+    }
+}
+
+/// An owner with the vault `papers`, its heir Mia, and four holders, of which the last is not a trustee.
+private final class Estate: Sendable {
+    let time = TestTime(speed: 20)
+    let nodes: [NodeID]
+    let service: OwnerService
+    /// Holders that ignore requests about deeds and keys.
+    let deaf = NodeSet()
+    /// Holders that answer the owner's probe, and nothing after it.
+    let failing = NodeSet()
+    let heir: OwnerContext
+    let entitlement: Entitlement
+    private let running: [Task<Void, Never>]
+
+    init(delay: Duration = .zero) async throws {
+        let fabric = SimulatedFabric(time: time)
+        var (nodes, running) = ([NodeID](), [Task<Void, Never>]())
+        for number: UInt8 in 1...4 {
+            let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
+            let (connection, index) = (fabric.holder(), InMemoryChunkIndex())
+            var settings = HolderSettings()
+            settings.reserveFreeBytes = 0
+            let context = HolderContext(
+                keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: time,
+                entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false },
+                trustee: number == 4 ? nil : Trustee(keys, over: InMemoryDeedStore()) { _ in }, note: { _ in })
+            let answers = AnswerQuestions(context)
+            running.append(Task { await AcceptChunks(context).run() })
+            running.append(
+                Task { [deaf, failing] in
+                    try? await connection.serve(as: keys.id) { question in
+                        guard question.kind == .trust else { return await answers.answer(question) }
+                        if deaf.value.contains(keys.id) { return nil }
+                        if failing.value.contains(keys.id) { deaf.value.insert(keys.id) }
+                        return await answers.answer(question)
+                    }
+                })
+            nodes.append(keys.id)
+        }
+        await fabric.waitUntilServing(nodes)
+        (self.nodes, self.running) = (nodes, running)
+        let tree = InMemoryTree()
+        tree.write("/home/will", SeededEntropy(seed: 1).bytes(2000))
+        service = OwnerService(try Self.context(8, fabric, time), tree: tree)
+        heir = try Self.context(9, fabric, time)
+        entitlement = Entitlement(
+            id: EntitlementID(7), to: "Mia", key: heir.keys.contact.card(of: "Mia").card.signingKey, from: time.now,
+            until: nil, delay: delay, isTransferable: false)
+        var task = BackupTask([InMemoryTree.path("/home")])
+        task.vault = "papers"
+        _ = try await service.backup(task) { _ in }
+        _ = try await service.entrust("papers", to: [nodes[0], nodes[1]], needed: 2, as: "Ada")
+        _ = try await service.entitle(entitlement, to: "papers")
+    }
+
+    deinit { for task in running { task.cancel() } }
+
+    private static func context(_ root: UInt8, _ fabric: SimulatedFabric, _ time: TestTime) throws -> OwnerContext {
+        var settings = OwnerSettings()
+        settings.placement.giveUpAfter = .seconds(2000)
+        settings.placement.headPatience = .seconds(40)
+        return OwnerContext(
+            keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: root, count: OwnerKeys.rootCount))),
+            catalog: InMemoryOwnerCatalog(), fabric: fabric.owner(), time: time,
+            entropy: SeededEntropy(seed: UInt64(root)), settings: settings, ownNode: nil)
+    }
+
+    /// Whether Mia gets the key, and finds the snapshot with it.
+    func heirOpens() async throws -> Bool {
+        let wish = AskTrustees.Wish(.take, vault: "papers", nodes: nodes.filter { !deaf.value.contains($0) })
+        guard let offer = try await AskTrustees(heir, as: "Mia").run(wish).first(where: \.isComplete) else {
+            return false
+        }
+        return try await ReadVault(heir, offer, over: InMemoryOwnerCatalog()).find().snapshots.count == 1
+    }
+
+    func trustees() async throws -> [NodeID] { try await service.requiredTrust(of: "papers").record.trustees }
+    func access() async throws -> KeyAccess { try #require(try await service.keyAccess().first) }
+}
+
+@Suite struct TrusteeHandoverTests {
+    @Test func aNodeThatIsNoTrusteeReplacesNobody() async throws {
+        let estate = try await Estate()
+        let before = try await estate.service.requiredTrust(of: "papers")
+        await #expect(throws: HandoverError.self) {
+            try await estate.service.entrust("papers", to: [estate.nodes[0], estate.nodes[3]], needed: 2, as: "Ada")
+        }
+        #expect(try await estate.service.requiredTrust(of: "papers") == before)
+        #expect(try await estate.heirOpens())
+        #expect(try await estate.access().isObtainable)
+    }
+
+    @Test func trusteesThatNeverConfirmAreRolledBack() async throws {
+        let estate = try await Estate()
+        estate.failing.value = [estate.nodes[2]]
+        await #expect(throws: HandoverError.self) {
+            try await estate.service.entrust("papers", to: [estate.nodes[0], estate.nodes[2]], needed: 2, as: "Ada")
+        }
+        #expect(try await estate.trustees() == [estate.nodes[0], estate.nodes[1]])
+        #expect(try await estate.heirOpens())
+        #expect(try await estate.access().isObtainable)
+    }
+
+    @Test func anInterruptedHandoverKeepsTheOldTrusteesUntilTheNewOnesConfirm() async throws {
+        let estate = try await Estate()
+        let (service, next) = (estate.service, estate.nodes[2])
+        estate.deaf.value = [next]
+        let record = try await GiveDeeds(service.context).newTrust(of: "papers", to: [next], needed: 1, as: "Ada")
+        try await service.propose([.trustMade(record)])
+        #expect(try await service.tend("papers").untold == [estate.nodes[0], estate.nodes[1]])
+        _ = try await service.prune(isDry: false) { _ in }
+        _ = try await service.release()
+        #expect(try await estate.heirOpens())
+
+        estate.deaf.value = []
+        #expect(try await service.tend("papers").untold.isEmpty)
+        #expect(try await estate.heirOpens())
+        estate.deaf.value = [next]
+        #expect(try await !estate.heirOpens())
+    }
+
+    @Test func accessFollowsWhatTrusteesConfirm() async throws {
+        let estate = try await Estate()
+        let service = estate.service
+        #expect(
+            try await service.keyAccess() == [
+                KeyAccess(vault: "papers", person: "Mia", needed: 2, available: 2, problem: nil)
+            ])
+        // A recovered machine has the same custody log, and has heard from no trustee.
+        let recovered = OwnerService(service.context, tree: service.tree)
+        #expect(try await recovered.keyAccess().map(\.isObtainable) == [false])
+
+        try await service.rotate("papers") { _ in }
+        #expect(try await !estate.access().isObtainable)
+        try await service.tendTrusts()
+        #expect(try await estate.access().isObtainable)
+
+        _ = try await service.giveUp([estate.nodes[1]])
+        #expect(try await estate.access().available == 1)
+        #expect(try await !estate.access().isObtainable)
+    }
+
+    @Test func confirmationsDoNotSurviveARootRotation() async throws {
+        let estate = try await Estate()
+        let (old, saved) = (estate.service.context, estate.service.trusts.confirmation(of: "papers"))
+        let keys = try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 5, count: OwnerKeys.rootCount)))
+        _ = try await estate.service.changeRoot(to: keys) { _ in }
+        let context = OwnerContext(
+            keys: keys, catalog: old.catalog, fabric: old.fabric, time: old.time, entropy: old.entropy,
+            settings: old.settings, ownNode: nil)
+        let service = OwnerService(context, tree: estate.service.tree)
+        service.resume(["papers": try #require(saved)]) { _ in }
+        #expect(try await service.keyAccess().map(\.isObtainable) == [false])
+        try await service.tendTrusts()
+        #expect(try await service.keyAccess().map(\.isObtainable) == [true])
+        #expect(try await estate.heirOpens())
+    }
+
+    @Test func aRequestStaysKnownWhileItsTrusteesAreSilent() async throws {
+        let estate = try await Estate(delay: .seconds(86_400))
+        #expect(try await !estate.heirOpens())
+        try await estate.service.tendTrusts()
+        estate.deaf.value = Set(estate.nodes)
+        try await estate.service.tendTrusts()
+        #expect(estate.service.trusts.requests.map(\.entitlement.name) == ["Mia"])
+        #expect(estate.service.trusts.silent.count == 2)
+        #expect(try await estate.access().available == 0)
+    }
+
+    @Test func aPartThatIsGivenJustBeforeANewDeedIsStillReported() async throws {
+        let estate = try await Estate()
+        #expect(try await estate.heirOpens())
+        // The second half of a veto, as if Mia had come after the owner last asked.
+        var vetoed = estate.entitlement
+        vetoed.changes += 1
+        try await estate.service.propose([.entitled(vault: "papers", vetoed)])
+        try await estate.service.tendTrusts()
+        #expect(try await estate.service.keyDisclosures().map(\.person) == ["Mia"])
+    }
+}
