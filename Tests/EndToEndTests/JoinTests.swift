@@ -82,7 +82,7 @@ import Testing
             let away = try await hub.run("join", "127.0.0.1:4222", "7-river-ladder")
             #expect(away.exit == .code(2) && away.text.contains("runs the broker for garden"), "\(away)")
             // It is let go: its login ends, what it had counts no longer, and the others go on.
-            let removed = try await hub.run("friends", "remove", "garden")
+            let removed = try await hub.run("friends", "remove", "garden", "--force")
             #expect(removed.exit == .code(0) && removed.text.contains("of yours"), "\(removed)")
             try await eventually("it is out") { garden.log.contains("the link to the broker is lost") }
             await garden.stop()
@@ -240,7 +240,7 @@ import Testing
                 try await hub.begin("backup", documents.path), try await friends[0].begin("backup", documents.path)
             )
             try await Task.sleep(for: .milliseconds(700))
-            #expect(try await hub.run("friends", "remove", "garden").exit == .code(0))
+            #expect(try await hub.run("friends", "remove", "garden", "--force").exit == .code(0))
             let (our, their) = (await ours.outcome(), await theirs.outcome())
             #expect(our.exit == .code(0), "\(our)")
             #expect(their.exit == .code(20) && their.text.contains("does not let this node in"), "\(their)")

@@ -29,6 +29,8 @@ package struct OwnerContext: Sendable {
     package let databases: (any DatabaseCopier)?
     /// It reads what somebody else shares.
     let isReader: Bool
+    let releaseLock: ReleaseLock
+    let censuses: CensusCache
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
@@ -37,6 +39,8 @@ package struct OwnerContext: Sendable {
     ) {
         self.databases = databases
         isReader = false
+        releaseLock = ReleaseLock()
+        censuses = CensusCache()
         self.keys = keys
         vaults = Vaults(keys, catalog: catalog, time: time, entropy: entropy)
         self.catalog = catalog
@@ -64,6 +68,8 @@ package struct OwnerContext: Sendable {
         vaults = keys.map { Vaults($0, catalog: catalog, time: other.time, entropy: other.entropy) } ?? other.vaults
         self.catalog = catalog
         isReader = scratch != nil || other.isReader
+        releaseLock = other.releaseLock
+        censuses = scratch == nil ? other.censuses : CensusCache()
         fabric = other.fabric
         broker = other.broker
         limits = other.limits
@@ -106,6 +112,13 @@ package struct OwnerContext: Sendable {
     ///   - scratch: a new catalog.
     func reading(with keys: OwnerKeys, over scratch: any OwnerCatalog) -> OwnerContext {
         OwnerContext(self, settings, silence: NodeSilence(time), keys: keys, over: scratch)
+    }
+
+    /// For reading manifests without the network.
+    package var local: OwnerContext {
+        var settings = settings
+        settings.asksHolders = false
+        return with(settings)
     }
 
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
@@ -157,14 +170,24 @@ package struct OwnerSettings: Sendable {
     package var readsOnly = false
     /// Manifests are taken from the catalog where it has them, and not from holders.
     package var usesKeptChunks = true
+    /// When false, a chunk that the catalog does not keep is unavailable, and no holder is asked for it.
+    var asksHolders = true
+    /// This machine's failure-domain label; empty for none. Holders with the same label are at this site.
+    package var site = ""
+    /// The most copies that any backup set asks for.
+    package var strongestCopies = 0
     package init() {}
 
     /// On how many nodes is what does not lie in pieces: as many may be lost with it as with what does.
     package var copies: Int { max(quorum, (pieces?.spare ?? 0) + 1) }
+    /// Copies of the catalog head, the snapshot list and the custody log. A recovery of any set needs them.
+    package var historyCopies: Int { max(copies, strongestCopies) }
     /// So many nodes may be lost with any chunk that is placed by these settings.
     package var spare: Int { pieces?.spare ?? quorum - 1 }
     /// The most nodes that a chunk is on.
     package var places: Int { max(copies, pieces?.total ?? 0) }
+
+    package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }
 }
 
 /// Patience with holders while chunks are placed.

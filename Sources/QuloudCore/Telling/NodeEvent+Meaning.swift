@@ -86,6 +86,10 @@ extension NodeEvent {
         case .commandFailed: .init(.error, "The `after` command of a set failed, or did not run.", [.set, .error])
         case .settingsRestored: .init(.info, "A recovery brought back the settings of the lost machine.", [.subject])
         case .keyReleased: .init(.warning, "Trustees disclosed the key to a vault.", [.vault, .person])
+        case .mountSkipped:
+            .init(
+                .warning, "`one_file_system` kept a backup out of a mount or a btrfs subvolume.", [.subject],
+                isKept: false)
         case .fileLeftOut: .init(.info, "A file or a folder was left out of a backup.", [.subject], isKept: false)
         case .fileUnread:
             .init(.warning, "A file was not backed up, or not as it was at one moment.", [.subject], isKept: false)

@@ -55,6 +55,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case settingsRestored = "settings.restored"
     case keyReleased = "key.released"
     case fileLeftOut = "file.left_out"
+    case mountSkipped = "mount.skipped"
     case fileUnread = "file.unread"
     case fileUnrestored = "file.unrestored"
     case fileListed = "file.listed"

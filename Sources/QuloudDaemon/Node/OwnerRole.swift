@@ -45,7 +45,9 @@ struct OwnerRole: Sendable {
             folders.excludes = configuration.owner.excludes
             folders.host = QuloudNode.hostName
             folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
-            let sets = BackupSets(configuration.backups.map(BackupSet.init), commands: ShellCommands())
+            let all = configuration.backups.map(BackupSet.init)
+            let sets = BackupSets(
+                all, commands: ShellCommands(), afterCommands: AfterCommandFile(directory).open(for: all))
             var service = OwnerService(
                 context, tree: tree, folders: folders, sets: sets, plan: .init(configuration),
                 onlyIf: configuration.limits.onlyIf, logger: logger, resting: Allocator.givesBackFreedMemory)
@@ -121,6 +123,7 @@ extension OwnerSettings {
     init(_ configuration: Configuration) {
         self.init()
         let owner = configuration.owner
+        site = configuration.node.label
         quorum = owner.quorum
         pieces = PieceCounts(owner.pieces)
         lease = owner.lease

@@ -26,6 +26,10 @@ struct SetsPart {
     private func card(_ set: SetReport) -> HTML {
         var facts: [HTML] = [fact("Next", next(set))]
         if let bytes = set.bytes { facts.append(fact("Size", HumanText.bytes(Int(bytes)) + growth(set))) }
+        if let spare = owner.recoverability?.item(ofSet: set.name)?.spareHolders {
+            let text = spare < 0 ? "cannot be recovered now" : "survives \(HumanText.count(spare, "more lost holder"))"
+            facts.append(fact("Safety", text))
+        }
         facts.append(fact("Schedule", set.schedule ?? "when you ask"))
         facts.append(fact("Keeps", set.keeps ?? "all snapshots"))
         facts.append(fact("Has", HumanText.count(set.snapshots, "snapshot")))
@@ -33,7 +37,9 @@ struct SetsPart {
             visitor == .letIn && !set.isRunning
             ? "<button data-do=\"backup\" data-set=\"\(set.name)\" aria-label=\"Back up \(set.name) now\">Back up now</button>"
             : nil
-        let tone = set.problem != nil || isLate(set) ? "attention" : "good"
+        let item = owner.recoverability?.item(ofSet: set.name)
+        let isAtRisk = item.map { !$0.isWhole || !$0.survivesMachineLoss || $0.isTooWeak } ?? !set.isRunning
+        let tone = set.problem != nil || set.afterProblem != nil || isLate(set) || isAtRisk ? "attention" : "good"
         return """
             <li class="card \(tone)"><div class="card-head"><h3>\(set.name)</h3>\(button)</div>
             <p class="lead">\(state(set))</p><dl>\(facts)</dl></li>

@@ -5,7 +5,45 @@ extension OwnerStatus {
     func findings(_ time: TimeText) -> [Finding] {
         obstacles(time) + chunkFindings + setFindings(time) + drillFindings(time) + [backupAge(time)].compactMap(\.self)
             + holderFindings(time)
-            + headFindings + keyFindings(time)
+            + headFindings + (recoverability?.findings(offline: offlineHolders, time) ?? [])
+            + sets.flatMap(upkeepFindings)
+            + keyFindings(time)
+    }
+
+    private var offlineHolders: [String] {
+        holders.filter { $0.silentSeconds != nil && $0.valid + $0.unproved + $0.suspect > 0 }.map {
+            $0.name ?? ($0.label.isEmpty ? shortID($0.node) : $0.label)
+        }
+    }
+
+    /// What is wrong with a set, apart from its backups.
+    private func upkeepFindings(_ set: SetReport) -> [Finding] {
+        let name = SafeText.line(set.name)
+        var findings: [Finding] = []
+        if set.snapshots == 0, set.problem == nil, snapshots > 0 {
+            let isQueued = set.isRunning || set.schedule != nil && work.contains { $0.kind == .backup }
+            findings.append(
+                Finding(
+                    isQueued ? .note : .attention, .setUnsaved, of: set.name, "\(name) has never been backed up",
+                    hint: isQueued ? "" : "quloud backup \(name)"))
+        }
+        if let problem = set.afterProblem {
+            findings.append(
+                Finding(
+                    .attention, .commandFailed, of: set.name,
+                    "the command after the last backup of \(name) \(SafeText.line(problem))",
+                    hint:
+                        "check that whatever the command before the backup stopped is running; the next backup runs both again"
+                ))
+        }
+        if let problem = set.keepProblem {
+            findings.append(
+                Finding(
+                    .attention, .keepAmbiguous, of: set.name,
+                    "no snapshot of \(name) is forgotten: \(SafeText.line(problem))",
+                    hint: "edit the configuration, then run quloud reload"))
+        }
+        return findings
     }
 
     /// Of keys that the owner can still refuse.
@@ -283,6 +321,9 @@ extension OwnerStatus {
         let placed = chunks - chunksUnplaced
         if makesFirstSnapshot { return Self.firstSnapshot }
         guard placed > 0 else { return "nothing is backed up yet" }
+        if let unsaved = sets.first(where: { $0.snapshots == 0 }) {
+            return "the first backup of \(SafeText.line(unsaved.name)) is not complete yet"
+        }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         let others =
             chunksUnplaced == 0

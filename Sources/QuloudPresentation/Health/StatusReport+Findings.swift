@@ -32,7 +32,8 @@ extension StatusReport {
     /// Findings that say nothing for the moment: a backup places its chunks on one holder after the other.
     package var undecided: Set<Finding.Name> {
         let isPlacing = owner?.work.contains { $0.kind == .backup || $0.kind == .healing } ?? false
-        return isPlacing ? [.chunksBelowQuorum, .headThin, .noSnapshot] : []
+        return isPlacing
+            ? [.chunksBelowQuorum, .headThin, .noSnapshot, .notRestorable, .siteOnly, .redundancyWeak] : []
     }
 
     private var running: [Finding] {

@@ -9,6 +9,7 @@ extension StatusReport {
         case .good, .note:
             if let safety { return safety + "." }
             if owner?.makesFirstSnapshot == true { return "The first backup is under way." }
+            if let owner, owner.snapshots > 0 { return owner.qualifiedSafety }
             // Whoever has files to lose is not to read that all is well.
             if owner != nil { return "Nothing is backed up yet." }
             guard let chunks = holder?.chunks, chunks > 0 else { return "All is well." }
@@ -23,12 +24,28 @@ extension StatusReport {
 }
 
 extension OwnerStatus {
+    /// For when nothing needs attention, and yet not everything is where it is wanted.
+    fileprivate var qualifiedSafety: String {
+        if let set = sets.first(where: { $0.snapshots == 0 }) {
+            return "The first backup of \(SafeText.line(set.name)) is under way."
+        }
+        let isWhole = recoverability?.backups.allSatisfy { $0.isWhole || $0.kind == .log } ?? true
+        return isWhole
+            ? "Everything can be restored, but some copies are offline."
+            : "The backups can be restored, but some lack files."
+    }
+
     /// nil unless everything is where it is wanted.
     fileprivate func safety(_ time: TimeText) -> String? {
         guard chunks > chunksUnplaced, snapshots > 0, chunksBelowQuorum == 0, chunksWithoutReplica == 0 else {
             return nil
         }
-        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough friends" : HumanText.count(quorum, "friend"))"]
+        let backups = recoverability?.backups ?? []
+        guard sets.allSatisfy({ $0.snapshots > 0 }),
+            backups.allSatisfy({ $0.isProtected && ($0.isWhole || $0.kind == .log) })
+        else { return nil }
+        let copies = backups.map { $0.spareHolders + 1 }.min() ?? quorum
+        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough friends" : HumanText.count(copies, "friend"))"]
         if let lastAudit, lastAudit.valid > 0 { parts.append("proved \(time.words(lastAudit.finishedAt))") }
         if let drill = drills.map(\.finishedAt).min() { parts.append("last drill \(time.words(drill))") }
         return parts.joined(separator: ", ")

@@ -11,6 +11,11 @@ package enum Metric: String, Sendable, CaseIterable {
     case due = "quloud_backup_due_timestamp_seconds"
     case failed = "quloud_backup_failed"
     case snapshots = "quloud_snapshots"
+    case whole = "quloud_backup_whole"
+    case recoverable = "quloud_backup_recoverable"
+    case spareHolders = "quloud_backup_spare_holders"
+    case siteOnly = "quloud_backup_site_only_bytes"
+    case keptUntil = "quloud_kept_until_timestamp_seconds"
     case lastProof = "quloud_last_proof_timestamp_seconds"
     case oldestProof = "quloud_oldest_proof_timestamp_seconds"
     case lastDrill = "quloud_last_drill_timestamp_seconds"
@@ -50,6 +55,11 @@ package enum Metric: String, Sendable, CaseIterable {
         case .due: "When the next backup is to begin by the schedule; in the past when it is late."
         case .failed: "Whether the last backup of a set failed."
         case .snapshots: "Snapshots that can be restored."
+        case .whole: "Whether the newest snapshot of a set lacks no file or folder."
+        case .recoverable: "Whether it could be restored with the recovery words alone, from the holders that answer."
+        case .spareHolders: "How many more holders may fail before it could not; negative if too many have."
+        case .siteOnly: "Stored bytes of it that would not survive the loss of this site."
+        case .keptUntil: "Until when holders keep everything if no lease is renewed."
         case .lastProof: "When holders were last asked for proofs."
         case .oldestProof: "Of everything that a holder keeps, when the oldest proof was given."
         case .lastDrill: "When files were last restored for a trial."
@@ -81,6 +91,7 @@ package enum Metric: String, Sendable, CaseIterable {
         case .info: ["version", "node"]
         case .findings: ["severity"]
         case .lastSnapshot, .lastProtected, .due, .failed, .lastDrill, .drillFailed: ["set"]
+        case .whole, .recoverable, .spareHolders, .siteOnly: ["set"]
         case .oldestProof, .given, .lastSeen: ["holder"]
         case .replicas, .heldChunks: ["state"]
         case .dropped: ["reason"]

@@ -38,7 +38,13 @@ extension OwnerStatus {
             metrics.add(.lastProtected, at: set.lastProtectedAt, set.name)
             metrics.add(.due, at: set.dueAt, set.name)
             metrics.add(.failed, set.problem != nil, set.name)
+            let item = recoverability?.item(ofSet: set.name)
+            metrics.add(.whole, item?.isWhole ?? false, set.name)
+            metrics.add(.recoverable, item?.survivesMachineLoss ?? false, set.name)
+            metrics.add(.spareHolders, item?.spareHolders ?? -1, set.name)
+            metrics.add(.siteOnly, item?.siteOnlyBytes ?? 0, set.name)
         }
+        metrics.add(.keptUntil, at: recoverability?.keptUntil)
         // Backups without a set, or all of them.
         if sets.isEmpty { metrics.add(.lastSnapshot, at: lastSnapshotAt, "") }
         metrics.add(.lastProof, at: lastAudit?.finishedAt)

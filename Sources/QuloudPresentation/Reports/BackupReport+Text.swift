@@ -49,9 +49,11 @@ extension BackupReport {
         let failed = commands.filter(\.hasFailed)
         guard problems > 0 || !isProtected || !failed.isEmpty else { return nil }
         var messages: [String] = []
-        if problems > 0 {
-            messages.append("\(HumanText.count(problems, "file or folder", "files or folders")) could not be read")
+        let (shrunk, unread) = (shrunk ?? 0, problems - (shrunk ?? 0))
+        if unread > 0 {
+            messages.append("\(HumanText.count(unread, "file or folder", "files or folders")) could not be read")
         }
+        if shrunk > 0 { messages.append("a folder is empty or much smaller than in its last whole snapshot") }
         if !isProtected { messages.append(unprotected) }
         for command in failed {
             let said = command.output.isEmpty ? "" : ": \(SafeText.line(command.output))"
@@ -60,6 +62,11 @@ extension BackupReport {
         guard problems > 0 || !isProtected else {
             return Failure(
                 .partly, messages, hint: "the backup is whole; run the command by hand: \(failed[0].command)")
+        }
+        guard shrunk == 0 else {
+            return Failure(
+                .partly, messages,
+                hint: "that snapshot is kept; mount the disk and back up again, or see quloud help accept")
         }
         return Failure(
             .partly, messages,
@@ -78,6 +85,12 @@ extension BackupReport {
             return
                 "\(isInPieces ? "" : "\(fewestReplicas) of \(quorum): ")\(below); \(them) completed when another holder joins"
         }
+        if let offlineHolders, !offlineHolders.isEmpty {
+            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered now" : "has fewer reachable copies than wanted"
+            return "the snapshot \(effect): \(HumanText.offline(offlineHolders))"
+        }
+        if needsOffSiteCopies == true { return "some of the snapshot is stored only at this site" }
+        if isTooWeak == true { return "some of the snapshot is stored with less redundancy than wanted" }
         return headCopies < headQuorum ?? quorum
             ? "recovering from the words needs the new catalog head, and "
                 + HumanText.keepers(of: headCopies, headQuorum ?? quorum)

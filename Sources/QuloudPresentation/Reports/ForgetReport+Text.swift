@@ -23,7 +23,12 @@ extension ForgetReport {
 }
 
 extension UndeleteReport {
-    package func text(_ time: TimeText) -> String { "snapshot \(snapshot.line(time)) is back" }
+    package func text(_ time: TimeText) -> String {
+        let back = "snapshot \(snapshot.line(time)) is back"
+        guard snapshot.isPinned else { return back }
+        return back
+            + ", and pinned so that retention keeps it; quloud snapshots unpin \(shortID(snapshot.id)) ends that"
+    }
 
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }

@@ -11,6 +11,9 @@ extension StatusReport {
         if let owner {
             parts.append(owner.facts(time).text)
             if !owner.sets.isEmpty { parts.append(owner.setTable(time)) }
+            if let recoverability = owner.recoverability, !recoverability.backups.isEmpty {
+                parts.append(recoverability.table(time))
+            }
             if !owner.holders.isEmpty { parts.append(owner.holderTable(time)) }
         }
         if let holder { parts.append(holder.facts.text) }
@@ -40,6 +43,9 @@ extension OwnerStatus {
         if snapshots > 0 {
             facts.add(
                 "recovery", "\(HumanText.count(headCopies, "other node keeps", "other nodes keep")) the catalog head")
+        }
+        if let end = recoverability?.keptUntil {
+            facts.add("kept until", "\(time.date(end)), even if this node never renews its leases")
         }
         if witnessing.witnesses > 0 {
             facts.add(

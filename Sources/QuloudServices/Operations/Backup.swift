@@ -41,6 +41,12 @@ package struct BackupRequest: Operation {
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
+        var report = try await backUp(in: node, emit: emit)
+        report.offlineHolders = try await node.names(of: report.offlineHolders?.compactMap(NodeID.init(hex:)) ?? [])
+        return report
+    }
+
+    private func backUp(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
         let owner = try node.owner()
         if let set {
             return try await owner.backUp(
@@ -139,7 +145,7 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var headCopies: Int
     /// How many are to keep it, where that is not the quorum.
     package var headQuorum: Int?
-    /// Every chunk of the snapshot, manifest included, is on as many nodes as wanted, and so is the catalog head.
+    /// Every chunk of the snapshot, manifest included, is on as many holders that answer as wanted, and so is the catalog head.
     package var isProtected: Bool
     /// Replicas of this owner that were vouched for, and not proved yet.
     package var unproved: Int
@@ -147,6 +153,16 @@ package struct BackupReport: Codable, Sendable, Equatable {
     /// Of a set: what its rule had forgotten, and its commands.
     package var forgotten = 0
     package var commands: [CommandReport] = []
+    /// How many more holders may fail before the snapshot cannot be recovered; negative if it cannot be now.
+    package var spareHolders: Int?
+    /// Holders that did not answer. Their copies do not count as protection.
+    package var offlineHolders: [String]?
+    /// Some of it is only at this site, although a holder elsewhere could take it.
+    package var needsOffSiteCopies: Bool?
+    /// Some of it was erasure-coded earlier, with less redundancy than is wanted now.
+    package var isTooWeak: Bool?
+    /// How many of the problems are folders that are empty or much smaller than in their last whole snapshot.
+    package var shrunk: Int?
 }
 
 extension BackupReport {
@@ -163,5 +179,8 @@ extension BackupReport {
             chunksBelowQuorum: result.chunksBelowQuorum, headCopies: result.headCopies,
             headQuorum: settings.copies,
             isProtected: result.isProtected, unproved: summary.replicas.unproved, seconds: took.inSeconds)
+        (spareHolders, shrunk) = (result.outlook.spareHolders, result.snapshot.notes.shrinkMarks.count)
+        (needsOffSiteCopies, isTooWeak) = (result.outlook.needsOffSiteCopies, result.outlook.isTooWeak)
+        offlineHolders = result.offlineHolders.sorted().map(\.description)
     }
 }

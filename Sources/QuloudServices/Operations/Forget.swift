@@ -17,9 +17,10 @@ package struct ForgetRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetReport {
         let owner = try node.owner()
         let chosen = try chosen(among: await owner.context.catalog.snapshots())
-        let copies = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
+        let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
         return ForgetReport(
-            forgotten: chosen.map(SnapshotReport.init), headCopies: copies, quorum: owner.context.settings.copies)
+            forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,
+            quorum: owner.context.settings.copies)
     }
 
     private func chosen(among all: [Snapshot]) throws(Failure) -> [Snapshot] {

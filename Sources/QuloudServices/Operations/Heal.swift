@@ -15,12 +15,17 @@ package struct HealRequest: Operation {
         let (result, took) = try await owner.timed { try await owner.heal(observer: OperationEvent.observer(emit)) }
         if acceptsLosses { try await owner.context.catalog.accept(losses: result.unrecoverable) }
         let paths = try await DamageReport(owner.context).paths(of: Set(result.unrecoverable))
-        return HealReport(
+        var report = HealReport(
             chunks: result.chunks, healed: result.healed, replicasPlaced: result.replicasPlaced,
             stillBelow: result.stillBelow, unrecoverable: result.unrecoverable.map(\.description),
             fetchedBytes: result.fetchedBytes, lostPaths: paths, isAccepted: acceptsLosses, moved: result.moved,
             unmoved: result.unmoved,
             seconds: took.inSeconds)
+        report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
+        report.unrestorable = try await owner.recoverability().backups.filter {
+            !$0.survivesMachineLoss && $0.storedSpareHolders >= 0
+        }.map(\.name)
+        return report
     }
 }
 
@@ -40,4 +45,8 @@ package struct HealReport: Codable, Sendable, Equatable {
     package var moved = 0
     package var unmoved = 0
     package var seconds: Double
+    /// Holders that did not answer. Their copies are replaced once `[audit] grace` is over.
+    package var offlineHolders: [String]?
+    /// Sets, folders and logs that cannot be recovered until those holders are back.
+    package var unrestorable: [String]?
 }

@@ -18,8 +18,8 @@ package struct PinRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [SnapshotReport] {
         let owner = try node.owner()
-        let chosen = try await chosen(owner)
-        _ = try await owner.setPinned(isPinned, chosen, observer: OperationEvent.observer(emit))
+        let changing = try await chosen(owner).filter { $0.notes.isPinned != isPinned }
+        try await owner.annotate(changing, observer: OperationEvent.observer(emit)) { $0.isPinned = isPinned }
         return try await self.chosen(owner).map(SnapshotReport.init)
     }
 

@@ -14,7 +14,11 @@ package struct UndeleteRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> UndeleteReport {
         let owner = try node.owner()
-        let snapshot = try await chosen(of: owner)
+        var snapshot = try await chosen(of: owner)
+        // The policy that forgot it would do so again after the next backup.
+        if owner.sets.all.contains(where: { $0.name == snapshot.notes.set && !$0.keep.isEmpty }) {
+            snapshot.notes.isPinned = true
+        }
         do {
             let missing = try await owner.bringBack(snapshot, observer: OperationEvent.observer(emit))
             return UndeleteReport(snapshot: SnapshotReport(snapshot), missingChunks: missing)

@@ -43,6 +43,7 @@ package actor OwnerSchedule {
         await attempt("comparing of the history", &once) { try await self.owner.compareHistory() }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.keepAlive() }
+            group.addTask { await self.owner.runInterruptedCommands() }
             group.addTask { await self.workWhileFree() }
         }
     }
@@ -242,10 +243,12 @@ package actor OwnerSchedule {
 
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
+        try await owner.raiseRedundancy()
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
         let isLogLearnt = try await context.catalog.custody().isLearnt
         let isWhole = try await context.catalog.unlearnt().isEmpty && isLogLearnt
-        let moves = try await owner.hasCopiesToMove()
+        let isSiteOnly = try await owner.needsOffSiteCopies()
+        let moves = try await owner.hasCopiesToMove() || isSiteOnly
         guard isBelow || !isWhole || moves else { return }
         let holders = Set(try await Discovery(context).holders().filter(\.takesChunks).map(\.node))
         let now = context.time.uptime

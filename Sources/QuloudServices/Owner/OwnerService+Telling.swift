@@ -9,7 +9,8 @@ extension OwnerService {
         let name = set.isEmpty ? "a backup" : "the backup of \(set)"
         do {
             let report = try await work()
-            let state = report.isProtected ? "and it is protected" : "and some of it waits for holders"
+            let protection = report.isProtected ? "and it is protected" : "and some of it waits for holders"
+            let state = report.problems == 0 ? protection : "which is incomplete, \(protection)"
             logger.tell(
                 .backupFinished, "\(name) made a snapshot, \(state)",
                 [
@@ -55,8 +56,11 @@ extension OwnerService {
 
     func tell(_ result: HealResult, _ took: Duration) {
         guard result.chunks + result.moved > 0 else { return }
+        var text = "\(result.healed) of \(result.chunks) chunks were repaired"
+        if !result.unrecoverable.isEmpty { text += "; \(result.unrecoverable.count) have no copy left" }
+        if result.moved > 0 { text += "; \(result.moved) copies were moved" }
         logger.tell(
-            .healFinished, result.stillBelow == 0 ? "lost copies were replaced" : "some lost copies were replaced",
+            .healFinished, text,
             [
                 .chunks: .integer(result.chunks), .replicas: .integer(result.replicasPlaced),
                 .stillBelow: .integer(result.stillBelow), .unrecoverable: .integer(result.unrecoverable.count),

@@ -4,7 +4,7 @@ import QuloudSystem
 /// What an owner's node does, over whatever ports it is given: `Turnstile` decides what waits for what. Commands, the schedule and the
 /// simulation all come through here.
 package struct OwnerService: Sendable {
-    package let context: OwnerContext
+    package internal(set) var context: OwnerContext
     package let tree: any SourceTree
     package let folders: OwnFolders
     package let sets: BackupSets
@@ -21,6 +21,7 @@ package struct OwnerService: Sendable {
     let history = HistoryWatch()
     let witnesses = WitnessWatch()
     let trusts = TrustWatch()
+    let redundancy = RedundancyWatch()
 
     /// What is the same for every backup of this machine.
     package struct OwnFolders: Sendable {
@@ -39,7 +40,9 @@ package struct OwnerService: Sendable {
         sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), onlyIf: String = "",
         logger: Logger = .silent, resting: @escaping @Sendable () -> Void = {}
     ) {
-        self.context = context
+        var settings = context.settings
+        settings.strongestCopies = sets.all.map { $0.placing(settings).copies }.max() ?? 0
+        self.context = context.with(settings)
         self.tree = tree
         self.folders = folders
         self.sets = sets
@@ -84,6 +87,7 @@ package struct OwnerService: Sendable {
         let (result, took) = try await timed {
             try await taking(.healing, observer) { observer in
                 try await history.watching {
+                    try await raiseRedundancy()
                     let result = try await Heal(context, tree: tree, observer: observer).run()
                     // Where there is nothing to do nothing was compared, and what is known of the history stands.
                     if result.chunks == 0 { try await HistoryGuard(context).check() }
@@ -95,15 +99,32 @@ package struct OwnerService: Sendable {
         return result
     }
 
-    /// Returns how many holders keep the head that says so.
+    /// Forgets those of the snapshots that are not pinned by the time the history is written.
+    /// - Returns: them, and how many holders keep the head that says so.
     @discardableResult
-    package func forget(_ snapshots: Set<SnapshotID>, observer: @escaping Observer) async throws -> Int {
-        let copies = try await changingHistory(observer) {
+    package func forget(
+        _ snapshots: Set<SnapshotID>, observer: @escaping Observer
+    ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
+        let result = try await changingHistory(observer) {
             let written = try await HistoryWriter(context).write(.forget(snapshots))
-            return try await HeadKeeper(context).spread(written.head).kept.count
+            return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
         }
-        logger.tell(.snapshotsForgotten, "snapshots were forgotten", [.snapshots: .integer(snapshots.count)])
-        return copies
+        logger.tell(.snapshotsForgotten, "snapshots were forgotten", [.snapshots: .integer(result.0.count)])
+        return result
+    }
+
+    /// Copies a holder's chunks elsewhere if some could not be restored without it. Returns how many still could not.
+    package func evacuate(_ node: NodeID, observer: @escaping Observer) async throws -> Int {
+        guard try await context.catalog.nextAudits()[node] != nil else { return 0 }
+        _ = try await lookAround()
+        // Nothing has to wait for a running backup if the holder can be spared.
+        guard try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node) > 0 else {
+            if try await context.catalog.headKeepers().subtracting([node]).isEmpty { try await publishHead() }
+            return 0
+        }
+        return try await taking(.healing, observer) { observer in
+            try await history.watching { try await Heal(context, tree: tree, observer: observer).evacuate(node) }
+        }
     }
 
     /// Runs what writes history and nothing else, after a look whether this catalog has the newest.
@@ -157,12 +178,9 @@ package struct OwnerService: Sendable {
 
     /// Moves what is there into the newest epoch of a vault.
     package func reseal(_ vault: String, observer: @escaping Observer) async throws -> ResealResult {
-        let settings: @Sendable (Snapshot) -> OwnerSettings = { [context, sets] snapshot in
-            sets.all.first { $0.name == snapshot.notes.set }?.placing(context.settings) ?? context.settings
-        }
         let result = try await taking(.backup, observer) { _ in
             try await history.watching {
-                try await Reseal(context.forNewWork(), tree: tree, settings: settings).run(vault)
+                try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
             }
         }
         logger.tell(
@@ -304,7 +322,8 @@ package struct OwnerService: Sendable {
             drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
             hold: background.hold)
         status.chunksInPieces = try await context.catalog.summary().chunksInPieces
-        status.spare = sets.all.map { $0.placing(context.settings).spare }.reduce(context.settings.spare, min)
+        status.recoverability = try await recoverability()
+        status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()
         status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
         status.add(try await context.records())
         status.work = board.work

@@ -63,8 +63,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var quorum: Int
     /// Chunks that lie in pieces, whatever new ones do.
     package var chunksInPieces = 0
-    /// So many holders may be away, by the weakest of the settings of the owner and its sets.
+    /// So many holders may be away, by the copies that the weakest of the newest backups has; nil without a backup.
     package var spare: Int?
+    /// What could be restored, now and after a disaster.
+    package var recoverability: Recoverability?
     /// That this catalog is not the newest, as last seen, in words; nil when nothing is wrong with it.
     package var historyProblem: String?
     /// That this machine's clock is off, as last seen, in words; nil when it is not, or nobody was asked yet.

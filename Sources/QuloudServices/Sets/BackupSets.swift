@@ -12,9 +12,11 @@ package final class BackupSets: Sendable {
 
     package let all: [BackupSet]
     package let commands: any CommandRunner
+    let afterCommands: AfterCommands
     private let records = Mutex<[String: Record]>([:])
 
-    package init(_ all: [BackupSet], commands: any CommandRunner) {
+    package init(_ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands()) {
+        self.afterCommands = afterCommands
         self.all = all
         self.commands = commands
     }
@@ -36,11 +38,7 @@ package final class BackupSets: Sendable {
     func running<Value>(_ set: BackupSet, at now: () -> Timestamp, _ work: () async throws -> Value) async throws
         -> Value
     {
-        let isFree = records.withLock { records in
-            defer { records[set.name, default: Record()].isRunning = true }
-            return records[set.name]?.isRunning != true
-        }
-        guard isFree else {
+        guard begin(set) else {
             throw Failure(
                 .locked, "\(set.name) is being backed up already", hint: "quloud status tells when it is done")
         }
@@ -61,6 +59,20 @@ package final class BackupSets: Sendable {
                 records[set.name] = record
             }
             throw error
+        }
+    }
+
+    /// Runs `work` unless the set is being backed up, and keeps backups of it from starting meanwhile.
+    func whileIdle(_ set: BackupSet, _ work: () async -> Void) async {
+        guard begin(set) else { return }
+        await work()
+        records.withLock { $0[set.name]?.isRunning = false }
+    }
+
+    private func begin(_ set: BackupSet) -> Bool {
+        records.withLock { records in
+            defer { records[set.name, default: Record()].isRunning = true }
+            return records[set.name]?.isRunning != true
         }
     }
 
@@ -89,6 +101,10 @@ package final class BackupSets: Sendable {
                 nextAt: next(set, among: snapshots, now: now)?.milliseconds, isRunning: record.isRunning,
                 problem: record.problem, keeps: set.keep.text)
             report.measure(own)
+            report.keepProblem = set.keep.ambiguity
+            if !set.after.isEmpty, let problem = afterCommands[set.name], !(problem.isEmpty && record.isRunning) {
+                report.afterProblem = problem.isEmpty ? "has not run, because the backup was interrupted" : problem
+            }
             if let last = own.last, last.problems > 0 { report.missed = last.problems }
             return report
         }
@@ -117,6 +133,10 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var keeps: String?
     /// Files, folders and databases that the newest snapshot does not have as they were; nil for none.
     package var missed: Int?
+    /// What went wrong with the `after` command of the last backup.
+    package var afterProblem: String?
+    /// Why the retention policy forgets nothing.
+    package var keepProblem: String?
 }
 
 extension SetReport {

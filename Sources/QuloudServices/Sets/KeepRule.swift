@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudSystem
 
 /// Which snapshots of a set stay: of each of the last so many hours, days, weeks, months and years that have one, the newest. The newest of
-/// all, the newest without problems, and what is pinned stay always.
+/// all, the newest without problems, the last with a folder that has shrunk since, and what is pinned stay always.
 package struct KeepRule: Sendable, Equatable {
     package var last = 0
     package var hourly = 0
@@ -14,6 +14,8 @@ package struct KeepRule: Sendable, Equatable {
     package var within: Duration = .zero
     /// Everything with one of these tags.
     package var tags: [String] = []
+    /// A sentence that names both readings of a value that has two. Until it is resolved, nothing is forgotten.
+    package var ambiguity: String?
 
     package init() {}
 
@@ -27,15 +29,21 @@ package struct KeepRule: Sendable, Equatable {
             (yearly, "yearly"),
         ]
         var parts = counts.filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
-        if within > .zero { parts.append("all within \(DurationText.text(within))") }
+        if within > .zero { parts.append("all within \(withinText)") }
         if !tags.isEmpty { parts.append("those tagged \(tags.joined(separator: " or "))") }
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    }
+
+    /// "6m" would read as months to a restic user.
+    private var withinText: String {
+        let text = DurationText.text(within)
+        return text.hasSuffix("m") ? text + "in" : text
     }
 
     package struct Verdict: Sendable, Equatable {
         package let snapshot: Snapshot
         /// Why it stays; empty when it goes.
-        package fileprivate(set) var reasons: [String] = []
+        package internal(set) var reasons: [String] = []
     }
 
     /// - Parameter snapshots: of one set, in order of their numbers.
@@ -43,10 +51,13 @@ package struct KeepRule: Sendable, Equatable {
     package func verdicts(on snapshots: [Snapshot], now: Timestamp) -> [Verdict] {
         var all = snapshots.map { Verdict(snapshot: $0) }
         guard !isEmpty else { return all.map { Verdict(snapshot: $0.snapshot, reasons: ["no rule"]) } }
+        if let ambiguity { return all.map { Verdict(snapshot: $0.snapshot, reasons: [ambiguity]) } }
+        let baselines = Set(snapshots.last?.baselines(among: snapshots).map(\.id) ?? [])
         let fitting = Self.fitting(snapshots.map(\.createdAt), now: now)
         for index in all.indices {
             let notes = all[index].snapshot.notes
             if notes.isPinned { all[index].reasons.append("pinned") }
+            if baselines.contains(all[index].snapshot.id) { all[index].reasons.append("last before a folder shrank") }
             all[index].reasons += tags.filter(notes.tags.contains).map { "tag \($0)" }
             // Whoever can forge times must not make a policy forget the true ones.
             if !fitting.contains(index) { all[index].reasons.append("its time does not fit: forget it by hand") }
@@ -63,7 +74,7 @@ package struct KeepRule: Sendable, Equatable {
         for index in fitting.suffix(last) { all[index].reasons.append("last") }
         if within > .zero, let newest = fitting.last.map({ all[$0].snapshot.createdAt }) {
             for index in fitting where newest.since(all[index].snapshot.createdAt) <= within {
-                all[index].reasons.append("within \(DurationText.text(within))")
+                all[index].reasons.append("within \(withinText)")
             }
         }
         let periods: [(String, Int, (LocalTime) -> [Int])] = [

@@ -14,6 +14,7 @@ extension OwnerService {
     ) async throws -> BackupReport {
         try await sets.running(set, at: { context.time.now }) {
             var before: CommandReport?
+            if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }
             do {
                 if !set.before.isEmpty {
                     let report = try await run(set.before, of: set, [:])
@@ -58,26 +59,14 @@ extension OwnerService {
         return (task, settings)
     }
 
-    /// In a task of its own: it may undo what the command before did, also when the backup is broken off.
-    private func runAfter(_ set: BackupSet, _ result: String, snapshot: String) async throws -> CommandReport? {
-        guard !set.after.isEmpty else { return nil }
-        return try await Task {
-            try await run(set.after, of: set, ["QULOUD_RESULT": result, "QULOUD_SNAPSHOT": snapshot])
-        }.value
-    }
-
-    private func run(_ command: String, of set: BackupSet, _ variables: [String: String]) async throws -> CommandReport
-    {
+    func run(_ command: String, of set: BackupSet, _ variables: [String: String]) async throws -> CommandReport {
         try await sets.commands.run(
             command, variables: variables.merging(["QULOUD_SET": set.name]) { $1 }, timeout: set.commandTimeout)
     }
 
     private static func failure(of command: CommandReport, in set: BackupSet) -> Failure {
-        let how =
-            command.isTimedOut ? "took too long" : command.status.map { "ended with status \($0)" } ?? "was stopped"
-        let last = command.output.split(separator: "\n").last.map { ": \($0)" } ?? ""
-        return Failure(
-            .failed, "\(set.name) was not backed up: its command before the backup \(how)\(last)",
+        Failure(
+            .failed, "\(set.name) was not backed up: its command before the backup \(command.ending)",
             hint: "run it by hand: \(command.command)")
     }
 
@@ -119,21 +108,24 @@ extension OwnerService {
         }
         var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: now))
         if !isDry, !result.gone.isEmpty {
-            result.headCopies = try await forget(Set(result.gone.map(\.id)), observer: observer)
+            let (forgotten, copies) = try await forget(Set(result.gone.map(\.id)), observer: observer)
+            result.headCopies = copies
+            for (index, verdict) in result.verdicts.enumerated()
+            where verdict.reasons.isEmpty && !forgotten.contains(verdict.snapshot.id) {
+                result.verdicts[index].reasons = ["pinned"]
+            }
         }
         return result
     }
 
-    /// - Returns: how many holders know it.
-    func setPinned(_ isPinned: Bool, _ snapshots: [Snapshot], observer: @escaping Observer) async throws -> Int {
+    /// Edits the notes of snapshots in one change of the history.
+    func annotate(
+        _ snapshots: [Snapshot], observer: @escaping Observer, _ edit: @escaping @Sendable (inout SnapshotNotes) -> Void
+    ) async throws {
+        guard !snapshots.isEmpty else { return }
         try await changingHistory(observer) {
-            var copies = 0
-            for var snapshot in snapshots where snapshot.notes.isPinned != isPinned {
-                snapshot.notes.isPinned = isPinned
-                let written = try await HistoryWriter(context).write(.replace(snapshot))
-                copies = try await HeadKeeper(context).spread(written.head).kept.count
-            }
-            return copies
+            let written = try await HistoryWriter(context).write(.annotate(Set(snapshots.map(\.id)), edit))
+            _ = try await HeadKeeper(context).spread(written.head)
         }
     }
 }

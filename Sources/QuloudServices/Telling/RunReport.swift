@@ -23,7 +23,7 @@ package struct RunReport: Codable, Sendable, Equatable {
 }
 
 extension OwnerStatus {
-    /// What a process that has just started does not know by itself. While nothing is missing anywhere, the last snapshot is protected, whatever it was when it was made.
+    /// What a process that has just started does not know by itself. The last snapshot may be protected by now, whatever it was when it was made.
     mutating func learn(ofSet index: Int, from journal: EventJournal) {
         let name = sets[index].name
         let failure = journal.newest(.backupFailed) { $0[.set]?.text == name }
@@ -31,7 +31,7 @@ extension OwnerStatus {
         if let failure, failure.number > success?.number ?? 0 {
             sets[index].problem = sets[index].problem ?? failure[.error]?.text
         }
-        guard chunksBelowQuorum > 0 || unlearntSnapshots > 0 else {
+        guard recoverability?.item(ofSet: name)?.isProtected != true else {
             sets[index].lastProtectedAt = sets[index].lastAt
             return
         }

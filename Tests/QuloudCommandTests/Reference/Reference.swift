@@ -64,6 +64,8 @@ enum Reference {
         ("forget", [ForgetReport.self]),
         ("forget --policy", [ForgetByRuleReport.self]), ("undelete", [UndeleteReport.self]),
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
+        ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
+        ("status --if-lost", [IfLostReport.self]),
         ("heal", [HealReport.self]), ("drill", [DrillReport.self]), ("pause", [PauseReport.self]),
         ("log append", [LogAppendReport.self]), ("log list", [LogReport.self]), ("log verify", [LogVerifyReport.self]),
         ("log prove", [LogProofReport.self]), ("log check", [ProvenEventReport.self]), ("log trim", [LogReport.self]),

@@ -212,7 +212,9 @@ extension SystemTests {
                 owner.tree.write("/home/file", testBytes(1000))
                 let snapshot = try await owner.backup().snapshot
                 try await owner.forget(snapshot)
-                #expect(try await HistoryWriter(owner.context).write(.replace(snapshot)).added.isEmpty)
+                #expect(
+                    try await HistoryWriter(owner.context).write(.reseal(snapshot.id, manifest: snapshot.manifest))
+                        .added.isEmpty)
                 #expect(try await owner.catalog.snapshots().isEmpty)
             }
         }

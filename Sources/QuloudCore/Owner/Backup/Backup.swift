@@ -8,11 +8,13 @@ package struct BackupResult: Sendable {
     package let headCopies: Int
     /// Chunks that it needs and that are on fewer nodes than wanted.
     package let chunksBelowQuorum: Int
-    /// Every chunk of the snapshot, its manifest and the list of snapshots is on as many nodes as wanted, and the head that
-    /// leads from the recovery words to them, too.
-    package let isProtected: Bool
+    package let outlook: RestoreOutlook
+    /// Holders that have chunks of this owner and did not answer.
+    package let offlineHolders: Set<NodeID>
     /// Patterns that decided nothing.
     package let idleExcludes: [[UInt8]]
+
+    package var isProtected: Bool { outlook.isProtected }
 }
 
 package enum BackupError: Error, Sendable, Equatable {
@@ -22,6 +24,8 @@ package enum BackupError: Error, Sendable, Equatable {
     case excluded(SystemPath, by: [UInt8])
     /// What was named is this node's own data, or in it.
     case ownData(SystemPath)
+    /// Folders have shrunk, and the snapshot has no room for the tags that protect their last whole snapshots.
+    case tooManyTags
 }
 
 /// What to back up, and how.
@@ -45,6 +49,8 @@ package struct BackupTask: Sendable {
     package var copiesDatabases = true
     /// Looks ahead of what is read, so that progress knows a total.
     package var countsAhead = false
+    /// Judges what was read, before it becomes a snapshot. Throws to prevent the snapshot.
+    package var accept: @Sendable (BackupProgress) throws -> Void = { _ in }
 
     package init(_ paths: [SystemPath]) { self.paths = paths }
 }
@@ -89,14 +95,15 @@ package struct Backup: Sendable {
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let made = try await beside(history, run) {
             try await count.during(task.countsAhead) { try await walk.run(roots: survey.roots, named: survey.named) }
+            try task.accept(progress.value)
             let root = try await manifest.finish(naming: await walk.databases)
-            warnOfEmptiness(survey.roots.map(\.path), previous, progress)
             let counts = progress.value
-            let snapshot = Snapshot(
+            var snapshot = Snapshot(
                 id: id, number: 0, createdAt: createdAt, label: task.label, host: task.host,
                 base: [], roots: survey.roots.map(\.path), manifest: root,
                 files: counts.files, directories: counts.directories, bytes: counts.bytes, problems: counts.problems,
                 notes: task.notes)
+            try await markShrunkFolders(of: &snapshot, after: previous, survey, progress)
             let pointers = pointers(of: task, to: root, await manifest.digest, await walk.newVersions)
             return try await writer.draft(.add(snapshot, moving: pointers), through: stage)
         }
@@ -107,27 +114,31 @@ package struct Backup: Sendable {
         try await history.check()
         let written = try await writer.finish(made.draft)
         guard let snapshot = written.added.first else { throw CancellationError() }
-        let copies = try await HeadKeeper(context).spread(written.head).kept.count
+        let copies = try await HeadKeeper(context).spread(written.head)
         // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
         if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
-        let below = try await completeKnownChunks(of: snapshot, written.head, after: made.placement)
-        let hasEnded = try await RenewLeases(context).ended(atMost: 1) > 0
+        try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
+        let protection = try await BackupProtection(context, tree: tree, observer: observer)
+            .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
-            snapshot: snapshot, progress: progress.value, placement: made.placement, headCopies: copies,
-            chunksBelowQuorum: below, isProtected: below == 0 && !hasEnded && copies >= context.settings.copies,
+            snapshot: snapshot, progress: progress.value, placement: made.placement,
+            headCopies: try await context.catalog.headKeepers().count, chunksBelowQuorum: protection.chunksBelowQuorum,
+            outlook: protection.outlook, offlineHolders: protection.offlineHolders,
             idleExcludes: await walk.idleExcludes)
     }
 
-    /// Brings what was stored before onto as many nodes as this backup wants. Returns how many chunks are on too few all the same.
-    private func completeKnownChunks(
-        of snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary
-    ) async throws -> Int {
-        if context.settings.usualQuorum != nil || context.settings.pieces != nil { try await raiseQuorum(of: snapshot) }
-        try await warnOfWeakerChunks(in: snapshot)
-        let below = try await belowQuorum(snapshot, head)
-        guard below > 0, placement.partial == 0 else { return below }
-        try await completeEarlierRuns()
-        return try await belowQuorum(snapshot, head)
+    /// A disk that is not mounted looks like an empty folder.
+    private func markShrunkFolders(
+        of snapshot: inout Snapshot, after previous: [Snapshot], _ survey: BackupSurvey.Result,
+        _ progress: ProgressMeter<BackupProgress>
+    ) async throws {
+        let found = try await SourceCheck(context).run(
+            snapshot, after: previous, lacksRoots: !survey.unreadable.isEmpty)
+        for note in found.notes { observer(.note(note)) }
+        // The snapshot does not count them: its marks go when the owner accepts the change, and its counts stay.
+        progress.update { $0.problems += found.marks.count }
+        snapshot.notes.tags += found.marks.map(\.tag)
+        guard snapshot.notes.tags.count <= SnapshotNotes.tagsMax else { throw BackupError.tooManyTags }
     }
 
     /// Names that lead to something new from now on.
@@ -140,79 +151,6 @@ package struct Backup: Sendable {
                 Pointer(
                     name: PathText.text(SystemPath().appending($0.path)), content: manifest.id.value, digest: $0.digest)
             }
-    }
-
-    /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
-    private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
-        var page = try await context.catalog.chunksBelowQuorum(after: nil, limit: 256)
-        guard !page.isEmpty else { return 0 }
-        var wanted = WantedChunks(context)
-        try await wanted.add(snapshot)
-        try await wanted.add(head)
-        var count = 0
-        while let last = page.last {
-            count += try await context.catalog.numbers(of: page.map(\.id)).values.count { wanted.contains($0) }
-            page = try await context.catalog.chunksBelowQuorum(after: last.id, limit: 256)
-        }
-        return count
-    }
-
-    /// What was known already is to be on as many nodes as what this backup placed: its files where it wants more than others, and always
-    /// what leads to them.
-    private func raiseQuorum(of snapshot: Snapshot) async throws {
-        let (reader, quorum) = (ManifestReader(context), context.settings.quorum)
-        let parts = try await reader.root(of: snapshot).parts
-        let leading = [snapshot.manifest.id] + parts.joined().map(\.id)
-        try await context.catalog.raiseQuorum(of: leading, to: context.settings.copies)
-        guard context.settings.usualQuorum != nil else { return }
-        for part in parts {
-            try await context.catalog.raiseQuorum(of: reader.chunks(in: part) + part.map(\.id), to: quorum)
-        }
-    }
-
-    /// A chunk stays as it was placed first, by another set or by an earlier setting.
-    private func warnOfWeakerChunks(in snapshot: Snapshot) async throws {
-        guard try await context.catalog.summary().chunksInPieces > 0 || context.settings.pieces != nil else { return }
-        let (reader, wanted) = (ManifestReader(context), context.settings.spare)
-        var least = wanted
-        for part in try await reader.root(of: snapshot).parts {
-            let chunks = try await context.catalog.chunks(reader.chunks(in: part)).values
-            least = chunks.map(\.spare).reduce(least, min)
-        }
-        guard least < wanted else { return }
-        let text =
-            "some of this was stored before in a way that lets \(least) of its holders be lost, not \(wanted): "
-            + "quloud key rotate --reseal places it anew"
-        observer(.note(Note(.placingWeaker, text)))
-    }
-
-    /// A disk that is not mounted looks like an empty folder.
-    private func warnOfEmptiness(
-        _ roots: [TreePath], _ previous: [Snapshot], _ progress: ProgressMeter<BackupProgress>
-    ) {
-        guard progress.value.files == 0, let last = previous.last(where: { $0.roots == roots }), last.files > 0 else {
-            return
-        }
-        progress.update { $0.problems += 1 }
-        observer(
-            .note(
-                Note(
-                    .backupDoubtful,
-                    "no file was found where the last backup found \(last.files): is the disk mounted? Earlier snapshots "
-                        + "have them")))
-    }
-
-    /// A run that was interrupted leaves chunks on fewer nodes than wanted, and this one found them known.
-    private func completeEarlierRuns() async throws {
-        do {
-            _ = try await Heal(context, tree: tree, observer: observer).run()
-        } catch let error as CatalogError {
-            throw error
-        } catch {
-            try Task.checkCancellation()
-            observer(
-                .note(Note(.placingBehind, "what earlier runs left on too few nodes is not complete yet: \(error)")))
-        }
     }
 
     private enum Part: Sendable {
@@ -267,6 +205,10 @@ extension BackupError: ExplainedError {
                 .usage,
                 "the pattern \(PathText.text(pattern)) leaves out \(PathText.text(path)), which is to be backed up",
                 hint: "drop one of the two; patterns stand in [owner] excludes and in --exclude")
+        case .tooManyTags:
+            Failure(
+                .failed, "no snapshot was made: a folder has shrunk, and the snapshot has too many tags to record that",
+                hint: "mount the disk, or give the backup fewer tags")
         case .ownData(let path):
             Failure(
                 .usage, "\(PathText.text(path)) is this node's own data, which it does not back up",

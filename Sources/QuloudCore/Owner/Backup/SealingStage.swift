@@ -126,11 +126,13 @@ package final class SealingStage: Sendable {
         let isCut = job.purpose == .data && sealed.bytes.count >= context.settings.cutFrom
         // A chunk stays as it was: snapshots before this one say how it lies.
         let pieces = known.map(\.pieces) ?? (isCut ? context.settings.pieces : nil)
+        let isHistory = job.vault.epoch == context.keys.own.epoch
+        let copies = isHistory ? context.settings.historyCopies : context.settings.copies
         var chunk = CatalogChunk(
             id: sealed.id, epoch: sealed.epoch, fingerprint: fingerprint, contentKey: sealed.contentKey,
             plainSize: sealed.plainSize,
             sealedSize: sealed.bytes.count, purpose: job.purpose, recipe: sealed.recipe,
-            quorum: pieces?.total ?? context.settings.copies, createdAt: context.time.now)
+            quorum: pieces?.total ?? copies, createdAt: context.time.now)
         chunk.pieces = pieces
         if let known, await isStored(known, for: job) {
             // Known by id but not by fingerprint: learnt in a recovery.

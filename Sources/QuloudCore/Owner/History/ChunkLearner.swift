@@ -46,11 +46,21 @@ actor ChunkLearner {
     nonisolated func learn(_ snapshot: Snapshot) async throws {
         let reader = ManifestReader(context)
         try await learn([snapshot.manifest], purpose: .metadata)
+        try await keep([snapshot.manifest])
         let parts = try await reader.root(of: snapshot).parts
         try await learn(parts.flatMap(\.self), purpose: .metadata)
         for part in parts {
+            try await keep(part)
             let (records, pieces) = try await reader.content(of: part)
             try await learn(records.flatMap { $0.segments.map(\.chunk) }, purpose: .data, pieces: pieces)
+        }
+    }
+
+    /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
+    private nonisolated func keep(_ manifest: [ChunkRef]) async throws {
+        guard !context.isReader else { return }
+        for ref in manifest where try await context.catalog.sealed(ref.id) == nil {
+            try await context.catalog.keepSealed(try await ChunkFetcher(context).sealed(ref.handle).bytes, of: ref.id)
         }
     }
 

@@ -40,7 +40,7 @@ package struct HeadKeeper: Sendable {
     @discardableResult
     package func spread(_ head: HeadRecord) async throws -> HeadCopies {
         let nodes = try await context.holdingNodes()
-        let enough = min(max(1, context.settings.copies), nodes.count)
+        let enough = min(max(1, context.settings.historyCopies), nodes.count)
         let start = context.time.uptime
         var copies = HeadCopies()
         while copies.rival == nil {

@@ -4,11 +4,14 @@ package struct HistoryWriter: Sendable {
     package enum Change: Sendable {
         /// A new snapshot gets the next number, and names lead to what it has.
         case add(Snapshot, moving: [Pointer] = [])
+        /// Leaves out snapshots that are pinned by the time it is written.
         case forget(Set<SnapshotID>)
         /// One that was forgotten comes back to its place.
         case bringBack(Snapshot)
-        /// It takes the place of the one with the same id, unless that is forgotten meanwhile.
-        case replace(Snapshot)
+        /// Gives a snapshot another manifest, unless it is forgotten meanwhile.
+        case reseal(SnapshotID, manifest: ChunkRef)
+        /// Edits the notes that snapshots have by the time it is written.
+        case annotate(Set<SnapshotID>, @Sendable (inout SnapshotNotes) -> Void)
         /// Only what else is in the list: the key ring.
         case keep
         /// Nothing but the keys that the history is written with: the catalog gets the ring under the new ones.
@@ -29,6 +32,7 @@ package struct HistoryWriter: Sendable {
         package let head: HeadRecord
         /// Snapshots that came into the history, with their numbers.
         package let added: [Snapshot]
+        package let forgotten: Set<SnapshotID>
     }
 
     private let context: OwnerContext
@@ -69,8 +73,11 @@ package struct HistoryWriter: Sendable {
             guard last < .max else { throw HistoryError.ended(at: last) }
             adding = [snapshot.numbered(last + 1)]
         case .bringBack(let snapshot): adding = [snapshot]
-        case .replace(let snapshot): adding = snapshots.contains { $0.id == snapshot.id } ? [snapshot] : []
-        case .forget(let ids): forgetting = ids
+        case .reseal(let id, let manifest): adding = snapshots.filter { $0.id == id }.map { $0.led(by: manifest) }
+        case .annotate(let ids, let edit):
+            adding = snapshots.filter { ids.contains($0.id) }
+            for index in adding.indices { edit(&adding[index].notes) }
+        case .forget(let ids): forgetting = ids.subtracting(snapshots.filter(\.notes.isPinned).map(\.id))
         case .keep, .keys: break
         }
         let facts = facts(of: change, among: snapshots)
@@ -91,12 +98,16 @@ package struct HistoryWriter: Sendable {
         case .add(let snapshot, let pointers):
             [.snapshotMade(SnapshotRecord(snapshot))] + pointers.map { .pointerMoved($0) }
         case .bringBack(let snapshot): [.snapshotReturned(SnapshotRecord(snapshot))]
-        case .replace(let snapshot):
-            // Notes are no concern of the log.
-            snapshots.contains { $0.id == snapshot.id && $0.manifest != snapshot.manifest }
-                ? [.snapshotResealed(SnapshotRecord(snapshot))] : []
-        case .forget(let ids): snapshots.filter { ids.contains($0.id) }.map { .snapshotForgotten(SnapshotRecord($0)) }
-        case .keep: []
+        case .reseal(let id, let manifest):
+            snapshots.filter { $0.id == id && $0.manifest != manifest }.map {
+                .snapshotResealed(SnapshotRecord($0.led(by: manifest)))
+            }
+        case .forget(let ids):
+            snapshots.filter { ids.contains($0.id) && !$0.notes.isPinned }.map {
+                .snapshotForgotten(SnapshotRecord($0))
+            }
+        // Notes are no concern of the log.
+        case .annotate, .keep: []
         case .keys: [.rootChanged(context.keys.headKey)]
         }
     }
@@ -124,6 +135,6 @@ package struct HistoryWriter: Sendable {
         let isNewest = try await context.catalog.advance(
             to: head, after: draft.previous?.mark, adding: draft.adding, forgetting: draft.forgetting, ring: ring,
             custody: draft.custody, at: context.time.now)
-        return isNewest ? Written(head: head, added: draft.adding) : nil
+        return isNewest ? Written(head: head, added: draft.adding, forgotten: draft.forgetting) : nil
     }
 }

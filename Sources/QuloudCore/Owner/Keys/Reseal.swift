@@ -81,7 +81,7 @@ package struct Reseal: Sendable {
             }
             let databases = try await ManifestReader(context).root(of: snapshot).databases
             let moved = snapshot.led(by: try await manifest.finish(naming: databases))
-            return (moved, try await writer.draft(.replace(moved), through: run.stage))
+            return (moved, try await writer.draft(.reseal(moved.id, manifest: moved.manifest), through: run.stage))
         }
         guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await mover.noteSuccessors()

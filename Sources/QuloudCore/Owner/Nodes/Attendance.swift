@@ -10,6 +10,7 @@ package final class Attendance: Sendable {
         var answering: Int?
         var vanished: Set<NodeID> = []
         var swept: Set<NodeID> = []
+        var retiredAt: [NodeID: Duration] = [:]
     }
     private let state = Mutex(State())
 
@@ -47,6 +48,17 @@ package final class Attendance: Sendable {
     func note(answering count: Int) { state.withLock { $0.answering = max(count, 1) } }
     /// Once in this process, for each node that is leaving.
     func isFirstSweep(of node: NodeID) -> Bool { state.withLock { $0.swept.insert(node).inserted } }
+    /// Nodes that were removed or declared lost. A receipt that was still on its way must not make them count again.
+    var retired: Set<NodeID> { state.withLock { Set($0.retiredAt.keys) } }
+    func retire(_ nodes: Set<NodeID>, at uptime: Duration) {
+        state.withLock { state in
+            for node in nodes { state.retiredAt[node] = uptime }
+        }
+    }
+    /// Nodes answered a request that was sent at `uptime`. Those that were retired before it are back.
+    func reinstate(_ nodes: Set<NodeID>, askedAt uptime: Duration) {
+        state.withLock { $0.retiredAt = $0.retiredAt.filter { !nodes.contains($0.key) || $0.value >= uptime } }
+    }
     func keep(_ roll: Roll, at uptime: Duration) { state.withLock { $0.roll = (roll, uptime) } }
     /// Of nodes that hold something and want it moved away, as they said last.
     package var leaving: [NodeID: LeaveNotice] { state.withLock { $0.roll?.roll.leaving ?? [:] } }

@@ -29,8 +29,11 @@ package struct Discovery: Sendable {
                 try await listen(to: isForThem ? expected : nil) { one in
                     leads.add((one.node, ClockRule.lead(asked: asked, answered: time.now, other: one.time)))
                     let all = found.add(one)
-                    let takers = all.filter(\.takesChunks)
-                    if one.takesChunks, takers.count == quorum { Task { await first(Self.sorted(takers)) } }
+                    // Holders at this site answer first, and must not get the first chunks for it.
+                    let takers = all.filter { $0.takesChunks && !context.settings.isThisSite($0.label) }
+                    if takers.count == quorum, takers.last?.node == one.node {
+                        Task { await first(Self.sorted(takers)) }
+                    }
                     if !expected.isEmpty, expected.isSubset(of: all.map(\.node)) { areHere.fulfil(.success(())) }
                 }
                 areHere.fulfil(.success(()))

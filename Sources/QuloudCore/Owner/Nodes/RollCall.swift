@@ -38,6 +38,8 @@ package struct RollCall: Sendable {
     /// - Throws: `FabricError` when nobody answers and the broker does not work either, `ClockIsOff` when this machine's clock
     ///   is the reason: then nothing is known of anybody.
     package func run() async throws -> Roll {
+        try await dropRetired()
+        let askedAt = context.time.uptime
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
         let expected = holding.union(try await recentlyGivenUp())
@@ -56,6 +58,7 @@ package struct RollCall: Sendable {
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
         let now = context.time.now
         try await context.catalog.saw(found.map { $0.known(at: now) })
+        context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
         let silent = holding.subtracting(roll.present)
         roll.silent = try await note(missed: silent, owesProof: false)
@@ -66,6 +69,28 @@ package struct RollCall: Sendable {
         }
         context.attendance.keep(roll, at: context.time.uptime)
         return roll
+    }
+
+    /// Brings up to date which holders answer, so that a backup counts no copy on one that does not.
+    /// - Parameter heard: nodes that answered a moment ago, and need not be asked.
+    func confirmHolders(besides heard: Set<NodeID>) async throws {
+        try await dropRetired()
+        let unheard = try await context.holdingNodes().subtracting(heard)
+        var present = heard
+        if !unheard.isEmpty {
+            let discovery = Discovery(context, patience: context.settings.placement.discovery + Self.secondPatience)
+            present.formUnion(try await discovery.holders(expecting: unheard, isForThem: true).map(\.node))
+        }
+        if present.isEmpty { try await compareClocks() }
+        try await note(answered: present.subtracting(context.attendance.retired))
+        try await note(missed: unheard.subtracting(present), owesProof: false)
+    }
+
+    /// Gives up replicas that were recorded after their node was retired.
+    private func dropRetired() async throws(CatalogError) {
+        let retired = context.attendance.retired
+        guard !retired.isEmpty else { return }
+        _ = try await declareLost(retired.intersection(try await context.holdingNodes()))
     }
 
     private func recentlyGivenUp() async throws -> Set<NodeID> {
@@ -107,6 +132,12 @@ package struct RollCall: Sendable {
 
     /// Nobody hears these nodes any more: what they have is lost at once, and found again should they come back. Returns how many replicas.
     package func expel(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
+        context.attendance.retire(nodes, at: context.time.uptime)
+        return try await declareLost(nodes)
+    }
+
+    private func declareLost(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
+        guard !nodes.isEmpty else { return 0 }
         let missed = nodes.sorted().map { MissedAnswer($0, span: context.settings.grace, owesProof: false) }
         _ = try await context.catalog.missed(missed, at: context.time.now)
         var count = 0

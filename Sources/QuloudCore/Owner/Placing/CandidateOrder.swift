@@ -7,14 +7,17 @@ enum CandidateOrder {
     /// - Parameters:
     ///   - outstanding: how many tickets each node has not answered yet.
     ///   - draws: uniform in `0 ..< 1`, one for each candidate.
+    ///   - site: the owner's own label. Holders that share it come after all others that answer.
     static func order(
-        _ candidates: [Candidates.Holder], outstanding: [NodeID: Int], count: Int, draws: [Double]
+        _ candidates: [Candidates.Holder], outstanding: [NodeID: Int], count: Int, draws: [Double], site: String = ""
     ) -> [NodeID] {
         // Room is what a holder says: whoever claims to have endless room gets little more than others.
         let usual = candidates.map(\.freeBytes).sorted().dropFirst(candidates.count / 2).first ?? 0
         func room(_ holder: Candidates.Holder) -> Double { max(1, min(Double(holder.freeBytes), 4 * Double(usual))) }
+        func isHere(_ holder: Candidates.Holder) -> Bool { !site.isEmpty && holder.label == site }
         let sorted = zip(candidates, draws).sorted { one, other in
             if one.0.isSilent != other.0.isSilent { return other.0.isSilent }
+            if isHere(one.0) != isHere(other.0) { return isHere(other.0) }
             if one.0.isAvoided != other.0.isAvoided { return other.0.isAvoided }
             return (outstanding[one.0.node, default: 0], one.1 / room(one.0))
                 < (outstanding[other.0.node, default: 0], other.1 / room(other.0))
@@ -24,7 +27,8 @@ enum CandidateOrder {
         var rest: [NodeID] = []
         for candidate in sorted {
             let isNew = candidate.label.isEmpty || domains.insert(candidate.label).inserted
-            let isFirst = isNew && !candidate.isSilent && !candidate.isAvoided && first.count < count
+            let isFirst =
+                isNew && !candidate.isSilent && !isHere(candidate) && !candidate.isAvoided && first.count < count
             if isFirst { first.append(candidate.node) } else { rest.append(candidate.node) }
         }
         return first + rest

@@ -15,6 +15,8 @@ package struct HealResult: Sendable, Equatable {
     package var moved = 0
     /// Copies that they keep yet.
     package var unmoved = 0
+    /// Holders that have chunks and did not answer. Their copies are not replaced until the grace period is over.
+    package var offlineHolders: Set<NodeID> = []
     package init() {}
 
     fileprivate mutating func take(_ pass: HealResult) {
@@ -37,6 +39,49 @@ package struct Heal: Sendable {
     }
 
     package func run() async throws -> HealResult {
+        var result = try await replaceAndMove()
+        result.replicasPlaced += try await copyOffSite()
+        if result.replicasPlaced > 0 { try await spreadHead() }
+        let summary = try await context.catalog.summary()
+        result.offlineHolders = HolderStates(summary, in: context).offline.intersection(
+            try await context.holdingNodes())
+        return result
+    }
+
+    /// Copies a node's chunks to other holders if some of them could not be restored without it.
+    /// Returns how many still could not.
+    package func evacuate(_ node: NodeID) async throws -> Int {
+        func stranded() async throws -> Int {
+            try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node)
+        }
+        guard try await stranded() > 0 else { return 0 }
+        if try await Discovery(context).holders().contains(where: { $0.takesChunks && $0.node != node }) {
+            let offline = HolderStates(try await context.catalog.summary(), in: context).offline
+            _ = try await pass(.leaving(node, bytes: .max), besides: offline.union([node]))
+            try await spreadHead()
+        }
+        return try await stranded()
+    }
+
+    /// New holders need the catalog head, or a recovery would still depend on the old ones.
+    private func spreadHead() async throws {
+        if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
+    }
+
+    /// Copies at this site do not count while a holder elsewhere has space. Returns how many replicas were uploaded.
+    private func copyOffSite() async throws -> Int {
+        guard !context.settings.site.isEmpty else { return 0 }
+        let site = HolderStates(try await context.catalog.summary(), in: context).atThisSite
+        let holding = site.intersection(try await context.holdingNodes())
+        guard !holding.isEmpty,
+            try await Discovery(context).holders().contains(where: { $0.takesChunks && !site.contains($0.node) })
+        else { return 0 }
+        var placed = 0
+        for node in holding.sorted() { placed += try await pass(.offSite(node), besides: site).replicasPlaced }
+        return placed
+    }
+
+    private func replaceAndMove() async throws -> HealResult {
         try await context.catalog.setQuorum(to: context.settings.usualQuorum ?? context.settings.quorum)
         try await LearnSnapshots(context).run()
         var result = HealResult()
@@ -96,6 +141,8 @@ package struct Heal: Sendable {
         case belowQuorum(isLast: Bool)
         /// So much of what is there, in the order in which `LeavingCopies` lets it go.
         case leaving(NodeID, bytes: Int64)
+        /// What a node at this site has, as far as holders elsewhere can take it.
+        case offSite(NodeID)
 
         var bytes: Int64 { if case .leaving(_, let bytes) = self { bytes } else { .max } }
         var isLast: Bool { if case .belowQuorum(true) = self { true } else { false } }
@@ -104,7 +151,7 @@ package struct Heal: Sendable {
         func page(after position: ChunkID?, of catalog: any OwnerCatalog) async throws(CatalogError) -> [CatalogChunk] {
             switch self {
             case .belowQuorum: return try await catalog.chunksBelowQuorum(after: position, limit: Heal.pageSize)
-            case .leaving(let node, _):
+            case .leaving(let node, _), .offSite(let node):
                 let copies = try await catalog.replicas(
                     after: position.map { ($0, node) }, on: node, limit: Heal.pageSize)
                 return try await catalog.chunks(copies.map(\.chunk)).values.sorted { $0.id < $1.id }
@@ -128,7 +175,7 @@ package struct Heal: Sendable {
             return Set(here).subtracting(context.clock.off.keys)
         }
         let (summary, found) = try await withThrowingTaskGroup(of: Part.self) { group in
-            group.addTask { .placed(try await placer.run()) }
+            group.addTask { .placed(try await context.releaseLock.uploading(placer.run)) }
             group.addTask {
                 let found = try await order(
                     need, from: placer, holders: here, besides: leaving, progress: progress)
@@ -182,14 +229,18 @@ package struct Heal: Sendable {
                 let missing = try await MissingPieces(chunk, in: context.catalog, besides: leaving)
                 let known = missing?.replicas ?? replicas[chunk.id, default: []]
                 let here = known.count { $0.state.counts && !leaving.contains($0.node) }
-                let wanted = missing?.numbers.count ?? chunk.quorum - here
+                var wanted = missing?.numbers.count ?? chunk.quorum - here
                 guard wanted > 0 else {
                     result.healed += 1
                     continue
                 }
                 let family = try await family(of: chunk)
-                let excluded = Self.excluded(known, wanted: need.isLast ? .max : wanted, holders: holders)
+                var excluded = Self.excluded(known, wanted: need.isLast ? .max : wanted, holders: holders)
                     .union(family.nodes)
+                if case .offSite = need {
+                    excluded.formUnion(leaving)
+                    wanted = min(wanted, holders.subtracting(excluded).count)
+                }
                 // Reading the source again for nobody would be in vain.
                 guard !holders.isSubset(of: excluded) else { continue }
                 guard let sealed = try await sealed(chunk, resealer, fetcher, &result) else {

@@ -40,7 +40,9 @@ struct LeavingCopies: Sendable {
                 gone += free.count
                 left += copies.count - free.count
             }
-            if left == before, notice.isWhole, context.attendance.isFirstSweep(of: node) { try await sweep(node) }
+            if left == before, notice.isWhole, context.attendance.isFirstSweep(of: node) {
+                _ = try await context.releaseLock.releasing(context.time) { try await sweep(node) }
+            }
             // It lets go of what it would have guarded.
             try await context.catalog.hastenReleases(at: node)
         }

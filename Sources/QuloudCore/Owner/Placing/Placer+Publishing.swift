@@ -37,7 +37,8 @@ extension Placer {
         let taken = order.chunk.piece.flatMap { families[$0.chunk]?.taken(by: flights) } ?? []
         let open = candidates.filter { !order.excluded.contains($0.node) && !taken.contains($0.node) }
         return CandidateOrder.order(
-            open, outstanding: outstanding, count: order.wanted, draws: open.map { _ in context.entropy.unit() })
+            open, outstanding: outstanding, count: order.wanted, draws: open.map { _ in context.entropy.unit() },
+            site: context.settings.site)
     }
 
     /// How many tickets each node has yet to answer.

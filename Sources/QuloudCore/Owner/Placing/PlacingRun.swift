@@ -2,6 +2,7 @@
 struct PlacingRun: Sendable {
     let stage: SealingStage
     private let placer: Placer
+    private let releaseLock: ReleaseLock
 
     /// - Parameters:
     ///   - vault: what is placed is sealed for it.
@@ -9,6 +10,7 @@ struct PlacingRun: Sendable {
     init(
         _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>
     ) async throws {
+        releaseLock = context.releaseLock
         placer = Placer(
             context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: context.settings.memoryMax,
             needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1
@@ -31,7 +33,7 @@ struct PlacingRun: Sendable {
         _ produce: @escaping @Sendable () async throws -> Value
     ) async throws -> (Value, PlacementSummary) {
         try await withThrowingTaskGroup(of: Part<Value>.self) { group in
-            group.addTask { [placer] in .placed(try await placer.run()) }
+            group.addTask { [placer, releaseLock] in .placed(try await releaseLock.uploading(placer.run)) }
             for _ in 0..<2 {
                 group.addTask { [stage] in
                     try await stage.work()

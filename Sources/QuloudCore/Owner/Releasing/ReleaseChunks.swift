@@ -35,27 +35,31 @@ package struct ReleaseChunks: Sendable {
 
     private func release(at node: NodeID) async throws -> Releases {
         var sum = Releases()
-        while true {
-            try Task.checkCancellation()
-            let now = context.clock.now
-            let chunks = try await context.catalog.releases(at: node, by: now, limit: Self.batch)
-            guard !chunks.isEmpty, let answers = try await ask(node, for: chunks) else { return sum }
-            let asked = chunks.map(\.id)
-            // Whatever it says, it is not asked again at once.
-            let (soonest, latest) = (
-                now.advanced(by: context.settings.retryAfter), now.advanced(by: Limits.leaseMax)
-            )
-            var later: [ChunkID: Timestamp] = [:]
-            for (chunk, answer) in zip(asked, answers) {
-                if case .guarded(let end) = answer { later[chunk] = min(max(end, soonest), latest) }
-            }
-            let gone = asked.filter { later[$0] == nil }
-            if !later.isEmpty { try await context.catalog.postponeReleases(later, at: node) }
-            try await context.catalog.noteReleased(gone, at: node)
-            try await keep(gone, at: node)
-            sum.released += gone.count
-            sum.guarded += later.count
+        while let batch = try await context.releaseLock.releasing(context.time, { try await releaseBatch(at: node) }) {
+            sum.released += batch.released
+            sum.guarded += batch.guarded
         }
+        return sum
+    }
+
+    /// `nil` when nothing is due, or the node does not answer.
+    private func releaseBatch(at node: NodeID) async throws -> Releases? {
+        try Task.checkCancellation()
+        let now = context.clock.now
+        let chunks = try await context.catalog.releases(at: node, by: now, limit: Self.batch)
+        guard !chunks.isEmpty, let answers = try await ask(node, for: chunks) else { return nil }
+        let asked = chunks.map(\.id)
+        // Whatever it says, it is not asked again at once.
+        let (soonest, latest) = (now.advanced(by: context.settings.retryAfter), now.advanced(by: Limits.leaseMax))
+        var later: [ChunkID: Timestamp] = [:]
+        for (chunk, answer) in zip(asked, answers) {
+            if case .guarded(let end) = answer { later[chunk] = min(max(end, soonest), latest) }
+        }
+        let gone = asked.filter { later[$0] == nil }
+        if !later.isEmpty { try await context.catalog.postponeReleases(later, at: node) }
+        try await context.catalog.noteReleased(gone, at: node)
+        try await keep(gone, at: node)
+        return Releases(released: gone.count, guarded: later.count)
     }
 
     /// Has a node let go of what no book tells of: in which epoch it was sealed, the node finds out. Books that are not whole
@@ -63,7 +67,13 @@ package struct ReleaseChunks: Sendable {
     func release(_ strays: [ChunkID], at node: NodeID) async throws {
         guard try await context.catalog.unlearnt().isEmpty, try await context.catalog.custody().isLearnt else { return }
         do { try await HistoryGuard(context).check() } catch is HistoryError { return }
-        var left = strays
+        _ = try await context.releaseLock.releasing(context.time) { try await releaseUnrecorded(strays, at: node) }
+    }
+
+    private func releaseUnrecorded(_ strays: [ChunkID], at node: NodeID) async throws {
+        // An upload may have recorded some of them while the lock was awaited.
+        let recorded = try await context.catalog.replicas(of: strays)
+        var left = strays.filter { !recorded[$0, default: []].contains { $0.node == node } }
         for epoch in try await context.vaults.all().epochs.map(\.id) + [context.keys.own.epoch] where !left.isEmpty {
             guard let answers = try await ask(node, for: left.map { ChunkHandle($0, in: epoch) }) else { return }
             left = zip(left, answers).compactMap { $1 == .refused ? $0 : nil }

@@ -71,6 +71,7 @@ package struct ChunkFetcher: Sendable {
         _ chunk: ChunkHandle, size: Int = 0, ref: ChunkRef? = nil,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
+        guard context.settings.asksHolders else { throw ChunkUnavailable(chunk: chunk.id, attempts: []) }
         // Each piece was checked, and nothing else can come of them.
         do {
             if let joined = try await joined(chunk.id, ref) { return joined.withUnsafeBytes(body) }

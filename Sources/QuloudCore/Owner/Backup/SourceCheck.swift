@@ -1,0 +1,110 @@
+/// Compares the roots of a new snapshot with the last snapshots in which they were whole.
+struct SourceCheck: Sendable {
+    struct Result: Sendable {
+        var marks: [ShrinkMark] = []
+        var notes: [Note] = []
+    }
+
+    private let context: OwnerContext
+
+    init(_ context: OwnerContext) { self.context = context }
+
+    /// - Parameter lacksRoots: some folder that was named could not be read, so a root that is gone was not dropped on
+    ///   purpose.
+    func run(_ new: Snapshot, after all: [Snapshot], lacksRoots: Bool) async throws -> Result {
+        let set = new.notes.set
+        guard let last = all.last(where: { $0.notes.set == set && (!set.isEmpty || $0.roots == new.roots) }) else {
+            return Result()
+        }
+        let earlier = last.baselines(among: all) + [last]
+        if earlier.count == 1, last.manifest == new.manifest || Self.isSteady(last, new) { return Result() }
+        let missing = lacksRoots ? Set(earlier.flatMap(\.roots)).subtracting(new.roots).sorted() : []
+        let roots = new.roots + missing
+        var result = Result()
+        var before: [[ShrinkRule.Contents]] = []
+        for snapshot in earlier { before.append(try await contents(of: roots, in: snapshot, &result)) }
+        let after = try await contents(of: roots, in: new, &result)
+        for (index, root) in roots.enumerated() {
+            guard let (number, loss) = ShrinkRule.loss(since: before.map { $0[index] }, to: after[index]) else {
+                continue
+            }
+            let baseline = earlier[number]
+            result.notes.append(Self.note(loss, in: root, baseline))
+            guard !result.marks.contains(where: { $0.names(baseline) }) else { continue }
+            let place = baseline.roots.firstIndex { $0.contains(root) || root.contains($0) }
+            result.marks.append(ShrinkMark(baseline: baseline, root: place ?? 0))
+        }
+        return result
+    }
+
+    /// With a single root, the totals can show that nothing much is gone, and no manifest has to be read.
+    private static func isSteady(_ old: Snapshot, _ new: Snapshot) -> Bool {
+        new.roots.count == 1 && old.roots == new.roots && new.files >= old.files && new.bytes >= old.bytes / 10 * 9
+    }
+
+    private func contents(
+        of roots: [TreePath], in snapshot: Snapshot, _ result: inout Result
+    ) async throws -> [ShrinkRule.Contents] {
+        var all = roots.map { _ in ShrinkRule.Contents() }
+        do {
+            var current = 0
+            try await ManifestReader(context).records(of: snapshot) { records in
+                for record in records {
+                    guard let path = record.path else { continue }
+                    if !roots[current].contains(path) {
+                        guard let index = roots.firstIndex(where: { $0.contains(path) }) else { continue }
+                        current = index
+                    }
+                    all[current].count(record, at: path.bytes.dropFirst(roots[current].bytes.count + 1))
+                }
+            }
+        } catch  where error is ChunkUnavailable || error is ManifestError {
+            result.notes.append(
+                Note(
+                    .backupDoubtful, subject: "snapshot \(snapshot.id.short)",
+                    "its file list cannot be read, so the folders were compared with its totals only"))
+            let share = ShrinkRule.Size(
+                files: snapshot.files / max(snapshot.roots.count, 1),
+                bytes: snapshot.bytes / Int64(max(snapshot.roots.count, 1)))
+            all = roots.map { ShrinkRule.Contents(size: snapshot.roots.contains($0) ? share : ShrinkRule.Size()) }
+        }
+        return all
+    }
+
+    private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
+        let folder = PathText.text(SystemPath().appending(root.appending(loss.subfolder) ?? root))
+        func text(_ size: ShrinkRule.Size) -> String {
+            size.files == 0 ? "no files" : "\(size.files) \(size.files == 1 ? "file" : "files") (\(size.bytes) bytes)"
+        }
+        return Note(
+            .backupDoubtful, subject: folder,
+            "has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short): is the disk mounted?"
+        )
+    }
+}
+
+extension ShrinkRule.Contents {
+    /// - Parameter path: relative to the root.
+    fileprivate mutating func count(_ record: ManifestRecord, at path: ArraySlice<UInt8>) {
+        let slash = path.firstIndex(of: UInt8(ascii: "/"))
+        var bytes: Int64 = 0
+        switch record {
+        case .file(_, _, let size, _): bytes = size
+        case .hardLink: break
+        case .directory:
+            if slash == nil, !path.isEmpty { subfolders[Array(path)] = ShrinkRule.Size() }
+            return
+        case .more, .symlink, .special: return
+        }
+        size.add(bytes)
+        if let slash { subfolders[Array(path[..<slash])]?.add(bytes) }
+    }
+}
+
+extension ShrinkRule.Size {
+    fileprivate mutating func add(_ size: Int64) {
+        files += 1
+        let (sum, isOver) = bytes.addingReportingOverflow(size)
+        bytes = isOver ? .max : sum
+    }
+}

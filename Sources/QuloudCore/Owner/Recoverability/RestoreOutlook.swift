@@ -1,0 +1,54 @@
+/// Whether some data could be restored, now and after a disaster. Everything that calls data safe derives from this.
+package struct RestoreOutlook: Sendable, Equatable {
+    /// Observations only. Settings say what is wanted, never what is there.
+    package struct Facts: Sendable {
+        /// The chunks that a restore on this machine fetches.
+        package var content = CopyCensus()
+        /// What a recovery needs besides: manifest, snapshot list, custody log and catalog head.
+        package var index = CopyCensus()
+        package var hasOffSiteHolder = false
+        package var hasExpiredLeases = false
+        package init() {}
+    }
+
+    /// From the holders that answer, with this machine's catalog.
+    package let isRestorable: Bool
+    /// From the holders that answer, with the recovery words alone.
+    package var survivesMachineLoss: Bool { spareHolders >= 0 }
+    /// The same without the holders at this site.
+    package let survivesSiteLoss: Bool
+    /// How many more holders may fail, whichever they are. Negative if too many have failed already.
+    package let spareHolders: Int
+    /// The same once all offline holders are back.
+    package let storedSpareHolders: Int
+    /// Stored bytes with too few copies left, even if all offline holders come back.
+    package let lostBytes: Int64
+    /// Stored bytes that depend on holders at this site.
+    package let siteOnlyBytes: Int64
+    /// Data depends on this site although a holder elsewhere could take it.
+    package let needsOffSiteCopies: Bool
+    /// Some chunk could not reach the wanted redundancy even with all the copies that the catalog wants of it.
+    package let isTooWeak: Bool
+    /// Every chunk is as redundant as `settings` ask, on holders that answer.
+    package let isProtected: Bool
+
+    package init(_ facts: Facts, wanting settings: OwnerSettings) {
+        let all = facts.content.merging(facts.index, uniquingKeysWith: +)
+        func bytes(where isMeant: (CopyCount) -> Bool) -> Int64 { all.filter { isMeant($0.key) }.values.reduce(0, +) }
+        func isSiteOnly(_ count: CopyCount) -> Bool {
+            count.stored >= count.needed && count.storedOffSite < count.needed
+        }
+        isRestorable = facts.content.keys.allSatisfy(\.isRestorable)
+        survivesSiteLoss = all.keys.allSatisfy { $0.onlineOffSite >= $0.needed }
+        spareHolders = all.keys.map { $0.online - $0.needed }.min() ?? -1
+        storedSpareHolders = all.keys.map { $0.stored - $0.needed }.min() ?? -1
+        lostBytes = bytes { $0.stored < $0.needed }
+        siteOnlyBytes = bytes(where: isSiteOnly)
+        needsOffSiteCopies = facts.hasOffSiteHolder && all.keys.contains(where: isSiteOnly)
+        isTooWeak = all.keys.contains { max($0.wanted, $0.stored) - $0.needed < settings.spare }
+        let isComplete = all.keys.allSatisfy {
+            $0.online >= min($0.wanted, $0.isInPieces ? settings.places : settings.copies)
+        }
+        isProtected = isComplete && spareHolders >= settings.spare && !facts.hasExpiredLeases && !needsOffSiteCopies
+    }
+}

@@ -1,0 +1,125 @@
+import Foundation
+import Glibc
+import QuloudCore
+import QuloudServices
+import QuloudSystem
+import QuloudTestKit
+import Testing
+
+/// Status, backup and repair report what was observed, not what was configured.
+@Suite struct RecoverabilityTests {
+    /// Offline holders are not declared lost within a test.
+    private static let patient = ["QULOUD_AUDIT_GRACE": "72h"]
+
+    @Test(.timeLimit(.minutes(10))) func anOfflineHolderIsNoProtectionAndCanBeDeclaredLost() async throws {
+        try await Fleet.with(holders: 1, quorum: 1, owner: Self.patient) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
+            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            #expect(try await fleet.owner.run("status", "--if-lost", "this-machine").exit == .code(0))
+            let forecast = try await fleet.owner.run("status", "--if-lost", "holder1")
+            #expect(forecast.exit == .code(3) && forecast.text.contains(documents.path + "/"), "\(forecast)")
+            #expect(try await fleet.owner.run("status", "--if-lost", "nobody").exit == .code(10))
+            #expect(try await fleet.owner.run("status", "--if-lost", "this-site").exit == .code(2))
+            #expect(try await fleet.owner.run("friends", "lost", "holder1").exit == .code(2))
+
+            let second = try await fleet.join(2)
+            await fleet.holders[0].stop()
+            let backup = try await fleet.owner.run("backup", documents.path, "--json")
+            let report = try backup.object(BackupReport.self)
+            #expect(backup.exit == .code(3) && !report.isProtected && report.offlineHolders == ["holder1"], "\(backup)")
+            #expect(try await fleet.findings().contains(.notRestorable))
+            let heal = try await fleet.owner.run("heal")
+            #expect(heal.exit == .code(3) && heal.text.contains("holder1 is offline"), "\(heal)")
+
+            #expect(try await fleet.owner.run("friends", "lost", "holder1").exit == .code(0))
+            #expect(try await fleet.owner.run("heal").exit == .code(0))
+            #expect(try await fleet.findings() == [])
+            #expect(try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out").exit == .code(0))
+            await second.stop()
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func copiesAtThisSiteDoNotCountWhileAnotherSiteHasSpace() async throws {
+        let settings = Self.patient.merging(["QULOUD_NODE_LABEL": "holder1"]) { $1 }
+        try await Fleet.with(holders: 1, quorum: 1, owner: settings) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
+            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            let alone = try await fleet.owner.run("status")
+            #expect(
+                alone.exit == .code(0) && alone.text.contains("would not survive the loss of this site"), "\(alone)")
+            #expect(try await fleet.owner.run("status", "--if-lost", "this-site").exit == .code(3))
+
+            let friend = try await fleet.join(2)
+            #expect(try await fleet.owner.run("heal").exit == .code(0))
+            #expect(try await fleet.owner.run("status", "--if-lost", "this-site").exit == .code(0))
+            let before = fleet.holders[0].blobs
+            for number in 0..<8 {
+                try documents.write("new\(number)", SeededEntropy(seed: UInt64(number)).bytes(600_000))
+            }
+            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            #expect(fleet.holders[0].blobs == before)
+            await fleet.holders[0].stop()
+            #expect(try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out").exit == .code(0))
+            await friend.stop()
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func sharedChunksGetTheStrongestRedundancyOfAnySet() async throws {
+        try await Fleet.with(holders: 4, quorum: 1, owner: Self.patient) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
+            try await fleet.configure(
+                """
+                [[backup]]
+                name = "cheap"
+                paths = ["\(documents.path)"]
+                [[backup]]
+                name = "safe"
+                paths = ["\(documents.path)"]
+                pieces = "2 of 4"
+                """)
+            #expect(try await fleet.owner.run("backup", "cheap").exit == .code(0))
+            #expect(try await fleet.findings() == [.setUnsaved])
+            let safe = try await fleet.owner.run("backup", "safe", "--json").object(BackupReport.self)
+            #expect(safe.isProtected && safe.spareHolders == 2)
+            // The weaker set writes the list of snapshots last.
+            #expect(try await fleet.owner.run("backup", "cheap").exit == .code(0))
+            #expect(try await fleet.status().recoverability?.item(ofSet: "safe")?.spareHolders == 2)
+            for holder in fleet.holders.prefix(2) { await holder.stop() }
+            let restored = try await fleet.owner.run("restore", "safe@latest", "--to", fleet.folder.path + "/out")
+            #expect(restored.exit == .code(0), "\(restored)")
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aFriendWithTheOnlyCopiesIsRemovedOnlyOnceTheyAreMoved() async throws {
+        let folder = try TestFolder()
+        let settings = [
+            "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "1 MiB",
+            "QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1", "QULOUD_HEAL_AUTOMATIC": "false",
+        ]
+        let host = Node("host", in: folder, settings)
+        try await host.make("--quorum", "1")
+        try await host.start()
+        func join(_ name: String) async throws -> Node {
+            let friend = Node(name, in: folder, settings)
+            let invitation = try await host.run("invite", name, "--ticket", "--json").object(InviteReport.self)
+            _ = try await friend.run("join", invitation.address, invitation.code, "--data-dir", friend.data)
+            try await friend.start()
+            return friend
+        }
+        let garden = try await join("garden")
+        let documents = try Documents(at: folder.path + "/documents", megabytes: 1)
+        #expect(try await host.run("backup", documents.path).exit == .code(0))
+        // Only the friend has the files now.
+        try FileManager.default.removeItem(atPath: documents.path)
+        let refused = try await host.run("friends", "remove", "garden")
+        #expect(refused.exit == .code(3) && refused.text.contains("--force"), "\(refused)")
+        let shed = try await join("shed")
+        let removed = try await host.run("friends", "remove", "garden")
+        #expect(removed.exit == .code(0), "\(removed)")
+        await garden.stop()
+        #expect(try await host.run("status").exit == .code(0))
+        #expect(try await host.run("restore", "latest", "--to", folder.path + "/out").exit == .code(0))
+        await shed.stop()
+        await host.stop()
+    }
+}

@@ -1,0 +1,94 @@
+import Foundation
+import Glibc
+import QuloudServices
+import QuloudSystem
+import QuloudTestKit
+import Testing
+
+/// Retention must know what a snapshot contains.
+@Suite struct RetentionTests {
+    private func fill(_ folder: String, files: Int) throws {
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        for number in 0..<files {
+            try "\(folder) \(number)".write(toFile: "\(folder)/\(number)", atomically: false, encoding: .utf8)
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10)), arguments: [true, false])
+    func aDiskThatIsNotMountedNeverCostsItsLastSnapshot(leavesMountPoint: Bool) async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let (disk, home) = (fleet.folder.path + "/disk", fleet.folder.path + "/home")
+            try fill(disk, files: 5)
+            try fill(home, files: 50)
+            try await fleet.configure(
+                "[[backup]]\nname = \"all\"\npaths = [\"\(disk)\", \"\(home)\"]\nkeep = { last = 1 }")
+            let whole = try await fleet.owner.run("backup", "all", "--json").object(BackupReport.self).snapshot
+            try FileManager.default.removeItem(atPath: disk)
+            if leavesMountPoint { try fill(disk, files: 0) }
+            for _ in 0..<3 {
+                let backup = try await fleet.owner.run("backup", "all")
+                #expect(backup.exit == .code(3) && backup.text.contains("is the disk mounted?"), "\(backup)")
+            }
+            #expect(try await fleet.snapshots().map(\.id).first == whole)
+            #expect(try await fleet.findings().contains(.sourceShrunk))
+            #expect(try await fleet.status().recoverability?.item(ofSet: "all")?.isWhole == false)
+            guard leavesMountPoint else {
+                // The disk is back.
+                try fill(disk, files: 5)
+                #expect(try await fleet.owner.run("backup", "all").exit == .code(0))
+                return #expect(try await fleet.snapshots().count == 1)
+            }
+            #expect(try await fleet.owner.run("accept", "other").exit == .code(10))
+            let accepted = try await fleet.owner.run("accept", "all")
+            #expect(accepted.exit == .code(0) && accepted.text.contains(whole.prefix(12)), "\(accepted)")
+            #expect(try await fleet.owner.run("status").exit == .code(0))
+            #expect(try await fleet.owner.run("backup", "all").exit == .code(0))
+            #expect(try await fleet.snapshots().count == 1)
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func anUndeletedSnapshotOutlivesTheNextBackup() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            try fill(fleet.folder.path + "/docs", files: 1)
+            try await fleet.configure(
+                "[[backup]]\nname = \"docs\"\npaths = [\"\(fleet.folder.path)/docs\"]\nkeep = { last = 1 }")
+            let first = try await fleet.owner.run("backup", "docs", "--json").object(BackupReport.self).snapshot
+            #expect(try await fleet.owner.run("backup", "docs").exit == .code(0))
+            let back = try await fleet.owner.run("undelete", first)
+            #expect(back.exit == .code(0) && back.text.contains("pinned"), "\(back)")
+            #expect(try await fleet.owner.run("backup", "docs").exit == .code(0))
+            #expect(try await fleet.snapshots().map(\.id).contains(first))
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func anAfterCommandThatFailsOrIsPreventedIsNotForgotten() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let folder = fleet.folder.path
+            try fill(folder + "/docs", files: 1)
+            try await fleet.configure(
+                """
+                [[backup]]
+                name = "docs"
+                paths = ["\(folder)/docs"]
+                before = "touch \(folder)/stopped; while test -e \(folder)/hold; do sleep 0.1; done"
+                after = "test -e \(folder)/works && rm \(folder)/stopped"
+                """)
+            #expect(try await fleet.owner.run("backup", "docs").exit == .code(3))
+            #expect(try await fleet.owner.run("events", "--json").text.contains("command.failed"))
+            try await fleet.configure("")
+            #expect(try await fleet.findings().contains(.commandFailed))
+
+            for name in ["works", "hold"] { try fleet.folder.write(name, "") }
+            unlink(folder + "/stopped")
+            let backup = try await fleet.owner.begin("backup", "docs")
+            try await eventually("the service is stopped") { access(folder + "/stopped", F_OK) == 0 }
+            await fleet.owner.stop(SIGKILL)
+            unlink(folder + "/hold")
+            _ = await backup.outcome()
+            #expect(try await fleet.findings().contains(.commandFailed))
+            try await fleet.owner.start()
+            try await eventually("the service is started again") { access(folder + "/stopped", F_OK) != 0 }
+            try await eventually("the finding ends") { try await !fleet.findings().contains(.commandFailed) }
+        }
+    }
+}
