@@ -43,7 +43,7 @@ struct Doctor: Sendable {
 
     private var sets: [Finding] {
         configuration.backups.flatMap { set in
-            set.paths.filter { access($0, F_OK) != 0 }.map { path in
+            set.paths.filter { !FileAccess.exists($0) }.map { path in
                 Finding(
                     .attention, "backups", "\(path) of backup set \(set.name) is not there",
                     hint: "is it mounted, and typed as it is called? Paths stand in its [[backup]]")

@@ -72,7 +72,7 @@ package struct IndexOpening: Sendable {
             try AtomicFile.write([], to: Array(directory.rebuildMark.utf8), permissions: 0o600)
             // The log of a lost database must not be taken for the new one's.
             let aside = "\(directory.index).damaged-\(time.now.milliseconds)"
-            for suffix in ["", "-wal", "-shm"] where access(directory.index + suffix, F_OK) == 0 {
+            for suffix in ["", "-wal", "-shm"] where FileAccess.exists(directory.index + suffix) {
                 guard rename(directory.index + suffix, aside + suffix) == 0 else { throw Errno(errno, "rename") }
             }
         } catch {

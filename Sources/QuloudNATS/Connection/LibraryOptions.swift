@@ -1,5 +1,6 @@
 import CNATS
 import Glibc
+import QuloudSystem
 
 /// Owns libnats's connection options built from settings. The library clones them when it connects.
 final class LibraryOptions {
@@ -115,7 +116,7 @@ final class LibraryOptions {
     }
 
     private static func checkReadable(_ path: String, _ what: String) throws(NATSError) {
-        guard access(path, R_OK) == 0 else {
+        guard FileAccess.permits(R_OK, path) else {
             let why = strerror(errno).map { String(cString: $0) } ?? ""
             throw NATSError(.badSettings, "read \(what)", path, detail: why)
         }
