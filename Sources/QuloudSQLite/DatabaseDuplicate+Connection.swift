@@ -21,6 +21,9 @@ extension DatabaseDuplicate {
             // The file may be made to harm whoever opens it.
             _ = quloud_sqlite_switch(pointer, SQLITE_DBCONFIG_DEFENSIVE, 1)
             _ = quloud_sqlite_switch(pointer, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0)
+            // Skips definitions that this SQLite cannot parse or does not trust, instead of calling the file malformed.
+            // The defensive mode still prevents writes to the schema.
+            _ = quloud_sqlite_switch(pointer, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1)
         }
 
         deinit {
@@ -63,6 +66,8 @@ extension DatabaseDuplicate {
                 handle, 1000, { $0.map { Connection.workTime() > $0.load(as: Double.self) } ?? false ? 1 : 0 }, workEnd)
         }
 
+        func liftWorkLimit() { sqlite3_progress_handler(handle, 0, nil, nil) }
+
         private static func workTime() -> Double {
             var time = timespec()
             clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
@@ -70,14 +75,25 @@ extension DatabaseDuplicate {
         }
 
         /// The first column of the first row; `nil` when the statement cannot be run here, or takes too long.
-        func first(_ sql: String) throws(DatabaseCopyError) -> String? {
+        func first(_ sql: String) throws(DatabaseCopyError) -> String? { try rows(sql, limit: 1)?.first?.first }
+
+        /// Up to `limit` rows as text; `nil` when the statement cannot be run here, or takes too long.
+        func rows(_ sql: String, limit: Int = .max) throws(DatabaseCopyError) -> [[String]]? {
             defer { withExtendedLifetime(self) {} }
             var statement: OpaquePointer?
             var code = sqlite3_prepare_v2(handle, sql, -1, &statement, nil)
             defer { sqlite3_finalize(statement) }
+            var rows: [[String]] = []
             if code == SQLITE_OK { code = sqlite3_step(statement) }
-            if code == SQLITE_ROW { return sqlite3_column_text(statement, 0).map { String(cString: $0) } }
-            let harmless = [SQLITE_ERROR, SQLITE_NOMEM, SQLITE_TOOBIG, SQLITE_INTERRUPT, SQLITE_DONE]
+            while code == SQLITE_ROW {
+                rows.append(
+                    (0..<sqlite3_column_count(statement)).map { column in
+                        sqlite3_column_text(statement, column).map { String(cString: $0) } ?? ""
+                    })
+                code = rows.count < limit ? sqlite3_step(statement) : SQLITE_DONE
+            }
+            if code == SQLITE_DONE { return rows }
+            let harmless = [SQLITE_ERROR, SQLITE_NOMEM, SQLITE_TOOBIG, SQLITE_INTERRUPT]
             guard !harmless.contains(code & 0xFF) else { return nil }
             throw error(code)
         }

@@ -9,6 +9,17 @@ package final class ChildProcess: Sendable {
     package enum Exit: Sendable, Equatable {
         case code(Int32)
         case signal(Int32)
+
+        /// - Parameter status: from `waitpid(2)`.
+        init(status: Int32) { self = status & 0x7F == 0 ? .code(status >> 8 & 0xFF) : .signal(status & 0x7F) }
+
+        /// The predicate of a sentence, such as "exited with status 1".
+        package var summary: String {
+            switch self {
+            case .code(let code): "exited with status \(code)"
+            case .signal(let number): "was killed by signal \(number)"
+            }
+        }
     }
 
     /// The child could not be started: the program and the system's reason (`errno`).
@@ -82,7 +93,7 @@ package final class ChildProcess: Sendable {
         let (exit, waiters) = state.withLock { state in
             var status: Int32 = 0
             while waitpid(id, &status, 0) < 0, errno == EINTR {}
-            let exit: Exit = status & 0x7F == 0 ? .code(status >> 8 & 0xFF) : .signal(status & 0x7F)
+            let exit = Exit(status: status)
             state.exit = exit
             defer { state.waiters = [] }
             return (exit, state.waiters)

@@ -166,4 +166,65 @@ import Testing
             """)
         #expect { try copy() } throws: { ($0 as? DatabaseCopyError)?.kind == .damaged }
     }
+
+    /// Scripts that leave a table `t` and an index `i` which this SQLite cannot fully interpret.
+    private static let foreignSchemas = [
+        "create index i on t(json_extract(x, '$.id'))",
+        "alter table t add id as (x ->> 'id'); create index i on t(id)",
+        "create index i on t(x); " + rewriting("not null", "syntax 1_000 of the future"),
+        "pragma auto_vacuum = full; vacuum; create index i on t(x); " + rewriting("not null", "default 1_0_x"),
+        "create index i on t(x collate nocase); " + rewriting("nocase", "own_collation"),
+        "create index i on t(lower(x)); " + rewriting("lower", "own_function"),
+    ]
+
+    private static func rewriting(_ old: String, _ new: String) -> String {
+        "pragma writable_schema = on; update sqlite_master set sql = replace(sql, '\(old)', '\(new)')"
+    }
+
+    /// - Parameter damaged: the table or index whose root page is overwritten.
+    /// - Returns: what copying and checking throws.
+    private func problem(with schema: String, damaged: String = "") throws -> DatabaseCopyError.Kind? {
+        try python(
+            """
+            d.execute("pragma synchronous = off"); d.execute("create table t(x not null)")
+            d.execute("create table w(a, b primary key) without rowid"); d.execute("begin")
+            d.executemany("insert into t values (?)", [('{"id": %d}' % n + ' ' * 200,) for n in range(200)])
+            d.execute("insert into w select rowid, x from t"); d.execute("commit")
+            d.execute("pragma journal_mode = wal"); d.executescript("\(schema)")
+            roots = d.execute("select rootpage from sqlite_master where name = '\(damaged)'").fetchall(); d.close()
+            with open('\(path)', 'r+b') as f:
+                for root, in roots: f.seek(4096 * (root - 1)); f.write(b'\\xab' * 4096)
+            """)
+        let target = folder.path + "/copy"
+        do throws(DatabaseCopyError) {
+            try DatabaseDuplicate.make(of: Array(path.utf8), at: target, patience: .seconds(10))
+            try DatabaseDuplicate.check(Array(target.utf8))
+            return nil
+        } catch {
+            return error.kind
+        }
+    }
+
+    @Test(arguments: foreignSchemas) func aSchemaThatSQLiteCannotInterpretIsNoDamage(schema: String) throws {
+        #expect(try problem(with: schema) == nil)
+    }
+
+    @Test(arguments: foreignSchemas, ["t", "w"])
+    func aDamagedTableIsFoundWhateverTheSchema(schema: String, table: String) throws {
+        #expect(try problem(with: schema, damaged: table) == .damaged)
+    }
+
+    @Test(arguments: foreignSchemas + ["create index i on t(x)"])
+    func aDamagedIndexIsToldApartFromADamagedTable(schema: String) throws {
+        #expect(try problem(with: schema, damaged: "i") == .brokenIndex)
+    }
+
+    @Test func aTruncatedFileIsDamaged() throws {
+        try python(
+            """
+            d.execute("create table t(x)"); d.execute("insert into t values (zeroblob(100000))"); d.close()
+            os.truncate('\(path)', 4096 * 10)
+            """)
+        #expect { try copy() } throws: { ($0 as? DatabaseCopyError)?.kind == .damaged }
+    }
 }

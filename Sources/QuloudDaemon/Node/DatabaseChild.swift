@@ -12,22 +12,23 @@ import Synchronization
 package final class DatabaseChild: DatabaseCopier {
     /// Of this node alone.
     private let folder: String
-    /// Databases that used up their time, until when they are left alone.
-    private let exhausting = Mutex<[SystemPath: ContinuousClock.Instant]>([:])
+    /// Jobs that used up their time, until when they are left alone.
+    private let exhausting = Mutex<[Job: ContinuousClock.Instant]>([:])
+    /// Set by `run()`. Any other program that links this code would do its own work when started as the child.
+    private static let isAvailable = Atomic(false)
     private static let program = "/proc/self/exe"
     /// Not by arguments, which everybody on the machine can read. Without a target the source is checked.
     private static let (source, target) = ("QULOUD_COPY_DATABASE", "QULOUD_COPY_TO")
     private static let patience: Duration = .seconds(30)
 
-    /// `nil` where this process is another program, which cannot be such a child.
+    /// A check that runs out of time must not hold up the next copy.
+    private struct Job: Hashable {
+        let database: SystemPath
+        let isCopy: Bool
+    }
+
     /// - Parameter folder: is made, and emptied: a crash may have left a copy.
-    init?(folder: String) {
-        var name = [CChar](repeating: 0, count: Int(PATH_MAX))
-        let length = readlink(Self.program, &name, name.count)
-        let path = name.prefix(max(0, length)).map { UInt8(bitPattern: $0) }
-        // What was replaced by an update has " (deleted)" behind its name.
-        let file = path.split(separator: UInt8(ascii: "/")).last?.split(separator: UInt8(ascii: " ")).first
-        guard file?.elementsEqual("quloud".utf8) == true else { return nil }
+    init(folder: String) {
         mkdir(folder, 0o700)
         // Copies are read as files of a source are, which follows no link.
         let resolved = realpath(folder, nil)
@@ -77,7 +78,11 @@ package final class DatabaseChild: DatabaseCopier {
     private func run(
         on path: SystemPath, for database: SystemPath, _ more: [String: String]
     ) async throws(DatabaseCopyError) {
-        let isResting = exhausting.withLock { $0[database].map { $0 > .now } ?? false }
+        guard Self.isAvailable.load(ordering: .relaxed) else {
+            throw DatabaseCopyError(.failed, "this program cannot start the process that copies databases")
+        }
+        let job = Job(database: database, isCopy: more[Self.target] != nil)
+        let isResting = exhausting.withLock { $0[job].map { $0 > .now } ?? false }
         guard !isResting else {
             throw DatabaseCopyError(.failed, "SQLite used up its time with it; it is tried again within a day")
         }
@@ -87,10 +92,10 @@ package final class DatabaseChild: DatabaseCopier {
                 Self.program, [], environment: variables, timeout: .seconds(6 * 3600))
             try Task.checkCancellation()
             if exit == .signal(SIGXCPU) {
-                exhausting.withLock { $0[database] = .now + .seconds(86_400) }
+                exhausting.withLock { $0[job] = .now + .seconds(86_400) }
                 throw DatabaseCopyError(.failed, "SQLite used up its time with it")
             }
-            guard case .code(0) = exit else { throw Self.error(output) }
+            guard case .code(0) = exit else { throw Self.error(output, exit) }
         } catch let error as DatabaseCopyError {
             throw error
         } catch {
@@ -100,6 +105,7 @@ package final class DatabaseChild: DatabaseCopier {
 
     /// What the child does, when this process is one: its exit status.
     package static func run() -> Int32? {
+        isAvailable.store(true, ordering: .relaxed)
         let variables = Environment.all()
         guard let source = variables[source].flatMap({ Hex.decode($0) }) else { return nil }
         do throws(DatabaseCopyError) {
@@ -117,12 +123,11 @@ package final class DatabaseChild: DatabaseCopier {
         }
     }
 
-    private static func error(_ output: String) -> DatabaseCopyError {
-        let kinds: [DatabaseCopyError.Kind] = [.busy, .damaged, .full, .failed]
+    private static func error(_ output: String, _ exit: ChildProcess.Exit) -> DatabaseCopyError {
         let line = output.split(separator: "\n").last ?? ""
-        for kind in kinds where line.hasPrefix("\(kind) ") {
+        for kind in DatabaseCopyError.Kind.allCases where line.hasPrefix("\(kind) ") {
             return DatabaseCopyError(kind, String(line.dropFirst("\(kind) ".count)))
         }
-        return DatabaseCopyError(.failed, "the copy was interrupted")
+        return DatabaseCopyError(.failed, "the process for SQLite \(exit.summary)")
     }
 }

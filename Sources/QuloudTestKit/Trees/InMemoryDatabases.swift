@@ -9,6 +9,7 @@ package final class InMemoryDatabases: DatabaseCopier {
 
     private let tree: InMemoryTree
     private let trouble = Mutex<DatabaseCopyError?>(nil)
+    private let checkTrouble = Mutex<DatabaseCopyError?>(nil)
     private let paths = Mutex<[String]>([])
     /// In order.
     package var copied: [String] { paths.withLock { $0 } }
@@ -17,6 +18,9 @@ package final class InMemoryDatabases: DatabaseCopier {
 
     /// From now on this is thrown; nothing for nil.
     package func fail(with error: DatabaseCopyError?) { trouble.withLock { $0 = error } }
+
+    /// From now on copies succeed, and checks throw this.
+    package func failChecks(with error: DatabaseCopyError) { checkTrouble.withLock { $0 = error } }
 
     package func copy(_ path: SystemPath) async throws(DatabaseCopyError) -> DatabaseCopy {
         if let error = trouble.withLock({ $0 }), error.kind != .damaged { throw error }
@@ -32,7 +36,7 @@ package final class InMemoryDatabases: DatabaseCopier {
     }
 
     package func check(_ path: SystemPath) async throws(DatabaseCopyError) {
-        if let error = trouble.withLock({ $0 }) { throw error }
+        if let error = trouble.withLock({ $0 }) ?? checkTrouble.withLock({ $0 }) { throw error }
     }
 
     package func openScratch() throws(TreeError) -> any RestoreScratch { InMemoryScratch(tree) }

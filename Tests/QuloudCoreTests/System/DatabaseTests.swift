@@ -139,6 +139,26 @@ extension SystemTests {
             }
         }
 
+        @Test(arguments: [DatabaseCopyError.Kind.brokenIndex, .failed], [2, 400])
+        func onlyDamageKeepsADatabaseFromBeingSavedAndRestored(kind: DatabaseCopyError.Kind, pages: Int) async throws {
+            try await with { owner in
+                var database = DatabasePages(count: pages)
+                owner.tree.write(Self.path, database.bytes)
+                try await owner.backup()
+                database.change(0..<2, seed: 3)
+                owner.pass(.seconds(5))
+                owner.tree.write(Self.path, database.bytes)
+                owner.databases.failChecks(with: DatabaseCopyError(kind, "the reason"))
+                let snapshot = try await owner.backup().snapshot
+                #expect(owner.notes.value.contains { $0.subject == Self.path && $0.text.contains("the reason") })
+
+                let saved = try #require(try await SnapshotBrowser(owner.context).databases(in: snapshot).first)
+                #expect(saved.digest == SHA256.hash(database.bytes))
+                try await DatabaseReturn(owner.context, tree: owner.tree, observer: { _ in })
+                    .run(saved, of: snapshot, into: try owner.databases.openScratch())
+            }
+        }
+
         /// A trial finds out what a restore would bring.
         @Test func whatComesBackIsComparedWithWhatWasSaved() async throws {
             try await with { owner in

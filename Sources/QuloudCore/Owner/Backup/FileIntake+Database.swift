@@ -25,22 +25,24 @@ extension FileIntake {
         let size = copy.file.stamp.size
         var taken: TakenFile
         if size <= bundledMax {
-            try await copy.check()
+            let warning = try await copy.check()
             let bytes = try await copy.file.read(at: 0, count: Int(size))
             count(bytes.count)
             taken = TakenFile(
                 runs: [try await bundle.add(bytes, path: path)], size: size, attributes: entry.attributes,
-                stamp: entry.stamp)
+                stamp: entry.stamp, note: warning)
             taken.database = DatabaseTraces(
                 digest: SHA256.hash(bytes), pages: PageHashes(pageSize: copy.pageSize, size: 0))
         } else {
             // Both read all of it. If it is damaged, what was placed meanwhile is let go of by the next `prune`.
-            async let check: Void = copy.check()
+            async let check = copy.check()
             let (runs, traces) = try await pages(of: copy, at: path, earlier: earlier)
-            try await check
-            taken = TakenFile(runs: runs, size: size, attributes: entry.attributes, stamp: entry.stamp)
+            let warning = try await check
+            taken = TakenFile(runs: runs, size: size, attributes: entry.attributes, stamp: entry.stamp, note: warning)
             taken.database = traces
         }
+        // A check that was cancelled looks like one that failed.
+        try Task.checkCancellation()
         return taken
     }
 

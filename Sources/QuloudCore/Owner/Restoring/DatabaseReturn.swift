@@ -35,7 +35,10 @@ package struct DatabaseReturn: Sendable {
         do throws(DatabaseCopyError) {
             try await context.databases?.check(place)
         } catch {
-            throw DatabaseReturnError.unsound("\(error)")
+            try Task.checkCancellation()
+            guard let warning = error.checkWarning else { throw DatabaseReturnError.unsound("\(error)") }
+            observer(
+                .note(Note(.fileUnrestored, subject: PathText.text(SystemPath().appending(database.path)), warning)))
         }
     }
 
