@@ -5,8 +5,8 @@ struct EventScanner {
     private let text: [UInt8]
     private var position = 0
     /// Of the value that is looked at.
-    private var name: [UInt8] = []
-    private(set) var fields: [LogField] = []
+    private var name = EventFields.root
+    private(set) var fields = EventFields()
 
     init(_ text: [UInt8]) { self.text = text }
 
@@ -45,24 +45,23 @@ struct EventScanner {
         }
     }
 
-    private mutating func note(_ value: some Sequence<UInt8>) { fields.append(LogField(name, value)) }
+    private mutating func note(_ value: some Sequence<UInt8>) { fields.addValue(Array(value), named: name) }
 
     private mutating func members(depth: Int) throws(EventFault) {
         position += 1
         skipSpace()
         if take(UInt8(ascii: "}")) { return }
-        let outer = name.count
+        let outer = name
         repeat {
             skipSpace()
             guard next == UInt8(ascii: "\"") else { throw fault("a field needs a name in quotes") }
             let key = try string()
-            if outer > 0 { name.append(UInt8(ascii: ".")) }
-            name += key
+            name = fields.addName(key, below: outer)
             skipSpace()
             guard take(UInt8(ascii: ":")) else { throw fault("after the name of a field \":\" is missing") }
             skipSpace()
             try value(depth: depth + 1)
-            name.removeSubrange(outer...)
+            name = outer
             skipSpace()
         } while take(UInt8(ascii: ","))
         guard take(UInt8(ascii: "}")) else { throw fault("\",\" or \"}\" is missing") }

@@ -5,7 +5,7 @@ package struct EventText: Sendable, Equatable {
 
     package let bytes: [UInt8]
     /// What its fields say, also those of objects within it: "user.name". Each element of an array counts for the field that the array has.
-    package let fields: [LogField]
+    package let fields: EventFields
 
     /// - Parameter text: with whatever space and line ends around and between its parts.
     package init(_ text: some Sequence<UInt8>) throws(EventFault) {
@@ -13,9 +13,7 @@ package struct EventText: Sendable, Equatable {
         var bytes = text.map { $0 == 0x0A || $0 == 0x0D ? 0x20 : $0 }
         while bytes.last == 0x20 || bytes.last == 0x09 { bytes.removeLast() }
         bytes.removeFirst(bytes.prefix { $0 == 0x20 || $0 == 0x09 }.count)
-        guard bytes.count <= Self.countMax else {
-            throw EventFault(at: Self.countMax, "it is longer than \(Self.countMax >> 10) KiB")
-        }
+        guard bytes.count <= Self.countMax else { throw .tooLong }
         guard String(validating: bytes, as: UTF8.self) != nil else { throw EventFault(at: 0, "it is not UTF-8") }
         var scanner = EventScanner(bytes)
         try scanner.run()
@@ -26,8 +24,8 @@ package struct EventText: Sendable, Equatable {
     /// When the event says it happened: by a field that programs use for it.
     package var time: Timestamp? {
         for name in Self.timeNames {
-            guard let field = fields.first(where: { $0.name == name }) else { continue }
-            if let time = EventTime.parse(field.value) { return time }
+            guard let value = fields.firstValue(named: name) else { continue }
+            if let time = EventTime.parse(value) { return time }
         }
         return nil
     }
@@ -35,6 +33,10 @@ package struct EventText: Sendable, Equatable {
     private static let timeNames = ["time", "timestamp", "@timestamp", "ts", "__REALTIME_TIMESTAMP"].map {
         Array($0.utf8)
     }
+}
+
+extension EventFault {
+    package static let tooLong = EventFault(at: EventText.countMax, "it is longer than \(EventText.countMax >> 10) KiB")
 }
 
 /// A plain value and what it is called.

@@ -13,7 +13,7 @@ package struct LogQuery: Sendable, Equatable {
         guard isInTime(event.happenedAt...event.happenedAt) else { return false }
         guard !fields.isEmpty else { return true }
         guard let text = try? EventText(event.text) else { return false }
-        return fields.allSatisfy(text.fields.contains)
+        return fields.allSatisfy(text.fields.has)
     }
 
     /// False when none of its events is wanted.

@@ -14,7 +14,11 @@ package struct SeenValues: Sendable, Equatable {
 
     package init(in events: some Sequence<EventText>) {
         var seen: Set<UInt64> = []
-        for event in events { for field in event.fields { seen.insert(Self.hash(field)) } }
+        for event in events {
+            event.fields.forEachValue(reducingNamesFrom: Self.basis, by: Self.add) { name, value in
+                seen.insert(Self.hash(name: name, value: value))
+            }
+        }
         let count = min(max(seen.count * Self.bitsPerValue / 8, 8), Self.countMax)
         var bits = [UInt8](repeating: 0, count: count)
         for hash in seen { for place in Self.places(of: hash, in: count) { bits[place / 8] |= 1 << (place % 8) } }
@@ -23,20 +27,25 @@ package struct SeenValues: Sendable, Equatable {
 
     package func mayHave(_ field: LogField) -> Bool {
         guard !bits.isEmpty else { return true }
-        return Self.places(of: Self.hash(field), in: bits.count).allSatisfy { bits[$0 / 8] & 1 << ($0 % 8) != 0 }
+        let hash = Self.hash(name: Self.add(Self.basis, field.name), value: field.value)
+        return Self.places(of: hash, in: bits.count).allSatisfy { bits[$0 / 8] & 1 << ($0 % 8) != 0 }
     }
 
     private static func places(of hash: UInt64, in count: Int) -> [Int] {
         (0..<UInt64(probes)).map { Int((hash >> 32 &+ $0 &* (hash & 0xFFFF_FFFF | 1)) % UInt64(count * 8)) }
     }
 
+    private static let basis: UInt64 = 0xCBF2_9CE4_8422_2325
+
+    /// Continues an FNV-1a hash.
+    private static func add(_ hash: UInt64, _ bytes: [UInt8]) -> UInt64 {
+        bytes.reduce(hash) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    }
+
     /// FNV-1a, stirred once more so that all bits depend on all bytes.
-    private static func hash(_ field: LogField) -> UInt64 {
-        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-        func add(_ byte: UInt8) { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        field.name.forEach(add)
-        add(0)
-        field.value.forEach(add)
+    /// - Parameter name: the hash of the name alone.
+    private static func hash(name: UInt64, value: [UInt8]) -> UInt64 {
+        var hash = add(add(name, [0]), value)
         hash = (hash ^ hash >> 33) &* 0xFF51_AFD7_ED55_8CCD
         return hash ^ hash >> 33
     }

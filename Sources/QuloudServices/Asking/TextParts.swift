@@ -20,17 +20,20 @@ enum TextParts {
     /// - Returns: none for what is no text.
     static func passages(of bytes: [UInt8]) -> [String] {
         guard let text = String(validating: bytes, as: UTF8.self), !text.contains("\0") else { return [] }
-        var (parts, current) = ([String](), "")
+        // Counting the characters of a string takes linear time, so each line is counted once.
+        var (parts, current, currentCount) = ([String](), "", 0)
         for paragraph in text.split(omittingEmptySubsequences: true, whereSeparator: \.isNewline) {
-            if !current.isEmpty, current.count + paragraph.count > size {
+            var (rest, restCount) = (paragraph, paragraph.count)
+            if !current.isEmpty, currentCount + restCount > size {
                 parts.append(current)
-                current = ""
+                (current, currentCount) = ("", 0)
             }
-            var rest = paragraph[...]
-            while rest.count > size {
-                parts.append(String(rest.prefix(size)))
-                rest = rest.dropFirst(size)
+            while restCount > size {
+                let part = rest.prefix(size)
+                parts.append(String(part))
+                (rest, restCount) = (rest[part.endIndex...], restCount - size)
             }
+            currentCount += restCount + (current.isEmpty ? 0 : 1)
             current += (current.isEmpty ? "" : "\n") + rest
         }
         return current.isEmpty ? parts : parts + [current]

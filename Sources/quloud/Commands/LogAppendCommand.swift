@@ -17,9 +17,9 @@ struct LogAppendCommand: Command {
         try await session.asking(withFabric: false) { node in
             let sender = EventSender(log: log, node: node, output: session.output)
             if let event {
-                try await sender.send([try text(Array(event.utf8))])
+                try await sender.send(try events(InputLine(bytes: Array(event.utf8)), isContinuation: false))
             } else {
-                try await sendLines(by: sender)
+                try await sendLines(by: sender, session.output)
             }
             if !waits { sender.conclude() }
         }
@@ -33,32 +33,39 @@ struct LogAppendCommand: Command {
         }
     }
 
-    /// - Throws: `EventFault`.
-    private func text(_ line: [UInt8]) throws(EventFault) -> EventText {
-        do throws(EventFault) { return try EventText(line) } catch {
-            guard takesText, line.count <= EventText.countMax / 8 else { throw error }
-            let plain = JSONValue.object([.init("text", .string(String(decoding: line, as: UTF8.self)))])
-            return try EventText(plain.text.utf8)
+    private func events(_ line: InputLine, isContinuation: Bool) throws(EventFault) -> [EventText] {
+        guard takesText else {
+            guard !line.continues else { throw EventFault.tooLong }
+            return [try EventText(line.bytes)]
         }
+        if !isContinuation, !line.continues, let event = try? EventText(line.bytes) { return [event] }
+        return try line.plainEvents()
     }
 
-    private func sendLines(by sender: EventSender) async throws {
+    private func sendLines(by sender: EventSender, _ output: Output) async throws {
         let input = InputLines(sizeMax: EventText.countMax)
-        var number = 0
+        var (number, isContinuation) = (0, false)
         while true {
             let lines = try await input.next()
             guard !lines.isEmpty else { return }
             var texts: [EventText] = []
             for line in lines {
-                number += 1
+                defer { isContinuation = line.continues }
+                if !isContinuation { number += 1 }
+                let isWhole = !isContinuation && !line.continues
                 // Nobody means anything by an empty one.
-                if line.allSatisfy({ [0x20, 0x09, 0x0D].contains($0) }) { continue }
-                do throws(EventFault) { texts.append(try text(line)) } catch {
+                if isWhole, line.bytes.allSatisfy({ [0x20, 0x09, 0x0D].contains($0) }) { continue }
+                let parts: [EventText]
+                do throws(EventFault) { parts = try events(line, isContinuation: isContinuation) } catch {
                     try await sender.send(texts)
                     throw Failure(
                         .usage, "line \(number): \(error.failure.message)",
                         hint: "the lines before it are in the log; --text takes lines that are no JSON, too")
                 }
+                if !isContinuation, line.continues || parts.count > 1 {
+                    output.note("line \(number) is too long for one event, and is stored as several")
+                }
+                texts += parts
             }
             try await sender.send(texts)
         }

@@ -33,7 +33,8 @@ enum LogCommand {
             trim        lets events go that came before a time
 
             Options:
-              --text              append: takes lines that are no JSON as {"text": "..."}
+              --text              append: takes lines that are no JSON as {"text": "..."}; a line
+                                  over 256 KiB becomes several events, marked "continues": true
               --send              append: sends what waits at once, and returns when holders have it
               --from TIME         query: "2026-11-01", "2026-11-01T14:30", "yesterday 14:00", or how long
                                   ago: "2h"

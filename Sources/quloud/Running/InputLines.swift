@@ -6,7 +6,7 @@ import Synchronization
 
 /// Lines of standard input, as many at a time as are there: whoever writes slowly is heard at once, whoever writes fast, in heaps.
 final class InputLines: Sendable {
-    /// - Parameter sizeMax: of a line.
+    /// - Parameter sizeMax: a line that grows longer without ending comes in parts.
     init(sizeMax: Int) { self.sizeMax = sizeMax }
 
     private let sizeMax: Int
@@ -16,8 +16,8 @@ final class InputLines: Sendable {
     private let isCancelled = Atomic(false)
 
     /// Empty at the end.
-    func next() async throws -> [[UInt8]] {
-        let lines: [[UInt8]] = try await withTaskCancellationHandler {
+    func next() async throws -> [InputLine] {
+        let lines: [InputLine] = try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { continuation in
                 reading.async { continuation.resume(with: Result { try self.read() }) }
             }
@@ -28,7 +28,7 @@ final class InputLines: Sendable {
         return lines
     }
 
-    private func read() throws -> [[UInt8]] {
+    private func read() throws -> [InputLine] {
         var buffer = [UInt8](repeating: 0, count: 128 << 10)
         while !isCancelled.load(ordering: .relaxed) {
             var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
@@ -38,18 +38,21 @@ final class InputLines: Sendable {
             guard count >= 0 else {
                 throw Failure(.failed, "cannot read standard input: \(Errno(errno, "read").message)")
             }
-            let lines = rest.withLock { rest -> [[UInt8]] in
+            let lines = rest.withLock { rest -> [InputLine] in
                 if count == 0 {
                     defer { rest = [] }
-                    return rest.isEmpty ? [] : [rest]
+                    return rest.isEmpty ? [] : [InputLine(bytes: rest)]
                 }
                 var lines = buffer[..<count].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
                     .map { Array($0) }
                 lines[0] = rest + lines[0]
                 rest = lines.removeLast()
-                return lines
+                let complete = lines.map { InputLine(bytes: $0) }
+                guard rest.count > sizeMax else { return complete }
+                let (part, remainder) = InputLine(bytes: rest).split(near: sizeMax)
+                rest = remainder.bytes
+                return complete + [part]
             }
-            guard rest.withLock({ $0.count <= sizeMax }) else { return lines + [rest.withLock { $0 }] }
             if count == 0 || !lines.isEmpty { return lines }
         }
         return []

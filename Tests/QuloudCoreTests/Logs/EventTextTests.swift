@@ -19,6 +19,24 @@ import Testing
         #expect(found == fields)
     }
 
+    /// With every name spelled out, the fields of this event would take 7 GB.
+    @Test(.timeLimit(.minutes(1))) func aLongKeyAboveManyValuesIsIndexedAndFound() throws {
+        let key = String(repeating: "k", count: 120_000)
+        let text = try event("{\"\(key)\":[" + String(repeating: "0,", count: 60_000) + "{\"a\":1}]}")
+        var query = LogQuery(try LogName("log"))
+        query.fields = [LogField("\(key).a".utf8, "1".utf8)]
+        let time = Timestamp(seconds: 0)
+        let isSeen = SeenValues(in: [text]).mayHave(query.fields[0])
+        let isFound = query.wants(LogEvent(number: 1, receivedAt: time, happenedAt: time, text: text.bytes))
+        #expect(isSeen && isFound)
+    }
+
+    /// Filters are stored in batches, so a change of the hash would hide old events from queries.
+    @Test func theFilterOfABatchKeepsItsBits() throws {
+        let text = try event(#"{"user":{"name":"ada","ids":[1,2]},"x":true}"#)
+        #expect(SeenValues(in: [text]).bits == [32, 8, 4, 240, 129, 38, 1, 5])
+    }
+
     @Test func itStaysOnOneLineByteForByte() throws {
         #expect(try event("  {\"a\":  1}\n").bytes == Array("{\"a\":  1}".utf8))
         #expect(try event("{\n\"a\":1\r\n}").bytes == Array("{ \"a\":1  }".utf8))
