@@ -9,10 +9,14 @@ package enum Pipe {
     private static let greeting: UInt8 = 1
 
     /// Writes what comes from `input` until that ends.
-    package static func send(_ input: FileDescriptor, through output: FileDescriptor) throws(Errno) {
+    /// - Parameter isComplete: is asked at the end of the input. If it says no, the reader sees a break.
+    package static func send(
+        _ input: FileDescriptor, through output: FileDescriptor, isComplete: () -> Bool = { true }
+    ) throws(Errno) {
         try output.writeNext([greeting])
         while true {
             let piece = try input.readSome(pieceMax)
+            if piece.isEmpty, !isComplete() { return }
             let length = UInt32(piece.count).bigEndian
             try output.writeNext(withUnsafeBytes(of: length) { Array($0) } + piece)
             if piece.isEmpty { return }

@@ -71,7 +71,10 @@ package struct BackupRequest: Operation {
         if inCopies { settings.pieces = nil }
         if let cutting = chunking.flatMap(Cutting.init(rawValue:)) { settings.cutting = cutting }
         var task = await owner.task(backingUp: paths.map(\.bytes), without: excludes.map(\.bytes))
-        if let stream { task.paths = [stream.path] }
+        if let stream {
+            task.paths = [stream.path]
+            task.accept = { try BackupStream.requireComplete($0) }
+        }
         task.label = label
         task.forcesReading = forcesReading
         task.vault = vault
@@ -108,6 +111,19 @@ package struct BackupStream: Codable, Sendable, Equatable {
     }
 
     var path: SystemPath { [UInt8(ascii: "/")] + name.bytes }
+
+    /// A snapshot without the stream's content would become `latest` and hide the last good one.
+    static func requireComplete(_ progress: BackupProgress) throws(Failure) {
+        guard progress.problems == 0 else {
+            throw Failure(
+                .failed, "no snapshot was made: the input broke off before its end", hint: "run the backup again")
+        }
+        guard progress.bytes > 0 else {
+            throw Failure(
+                .failed, "no snapshot was made: the input is empty",
+                hint: "check the program that writes it")
+        }
+    }
 
     func open(in node: NodeServices) throws(Failure) -> any SourceTree {
         guard TreePath.isName(name.bytes) else {

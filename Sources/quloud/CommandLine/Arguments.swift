@@ -84,6 +84,12 @@ struct Arguments {
         return rest
     }
 
+    /// Takes all positional arguments that are left, including empty ones.
+    mutating func rest() -> [RawText] {
+        defer { positionals = [] }
+        return Array(positionals)
+    }
+
     /// Complains about what is left.
     func finish() throws(UsageError) {
         guard let first = positionals.first else { return }

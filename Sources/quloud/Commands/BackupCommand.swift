@@ -1,8 +1,8 @@
-import Glibc
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
+import QuloudSystem
 
 /// `quloud backup`: one snapshot of the given folders and files, or one of each named set.
 struct BackupCommand: Command {
@@ -21,9 +21,14 @@ struct BackupCommand: Command {
     var list: RawText?
     /// What standard input is saved as, instead of paths.
     var stream: RawText?
+    /// A program and its arguments, whose output is saved instead of standard input.
+    var producer: [RawText] = []
     var isDry = false
     /// What a disk is to carry, it carries whole.
     var inCopies = false
+
+    /// A producer starts as the calling user; `run` changes the user afterwards.
+    var worksAsNode: Bool { producer.isEmpty }
 
     static let definition = CommandDefinition(
         name: "backup", summary: "back up folders and files as a new snapshot",
@@ -32,12 +37,14 @@ struct BackupCommand: Command {
             Option("chunking", value: "METHOD"), Option("force-read"),
             Option("vault", value: "NAME"), Option("tag", value: "WORD", isRepeatable: true), Option("all"),
             Option("dry-run"), Option("files-from", value: "FILE", isRaw: true),
-            Option("stdin", value: "NAME", isRaw: true),
+            Option("stdin", value: "NAME", isRaw: true), Option("stdin-from-command"),
+            Option("stdin-filename", value: "NAME", isRaw: true),
         ],
         help: """
             Usage: quloud backup PATH... [options]
                    quloud backup SET... | --all
                    PROGRAM | quloud backup --stdin NAME
+                   quloud backup [--stdin-filename NAME] --stdin-from-command -- PROGRAM [ARGUMENT...]
 
             Cuts, seals and places what has changed, waits for the receipts of the quorum, and
             records a snapshot. Exit status 3: some files could not be read, or some chunks do not
@@ -60,7 +67,13 @@ struct BackupCommand: Command {
                                   is new begins a vault of its own
               --tag WORD          a word that the snapshot carries; may be repeated
               --files-from FILE   more paths, one in each line; "-" reads them from standard input
-              --stdin NAME        save what comes from standard input as a file of this name
+              --stdin NAME        save what comes from standard input as a file of this name; empty
+                                  input is refused
+              --stdin-from-command
+                                  run PROGRAM and save its output; if it fails, no snapshot is made.
+                                  Safer than a pipe, which hides the exit status
+              --stdin-filename NAME
+                                  the name of the file for that output (default: "stdin")
               --dry-run           only tell what would be saved; -v names each file to be read
 
             Examples:
@@ -70,6 +83,7 @@ struct BackupCommand: Command {
               quloud backup ~ --exclude "*.tmp" --exclude node_modules
               quloud backup --chunking fixed /var/lib/machines/disk.img
               pg_dump shop | quloud backup --stdin shop.sql --tag database
+              quloud backup --stdin-filename shop.sql --stdin-from-command -- pg_dump shop
             """
     ) { arguments throws(UsageError) in
         let chunking = try arguments.setting("chunking", for: "owner.chunking").flatMap { ChunkingMethod(rawValue: $0) }
@@ -79,6 +93,7 @@ struct BackupCommand: Command {
             forcesReading: arguments.flag("force-read"), vault: arguments.value("vault"),
             tags: arguments.values("tag"), list: arguments.values("files-from").first,
             stream: arguments.values("stdin").first, isDry: arguments.flag("dry-run"))
+        try command.takeProducer(from: &arguments)
         let hasOthers = command.areAll || command.list != nil || command.stream != nil
         if !hasOthers { command.paths = [try arguments.nextPath("the name of a set, a PATH, or --all")] }
         command.paths += try arguments.paths("PATH")
@@ -94,7 +109,37 @@ struct BackupCommand: Command {
 }
 
 extension BackupCommand {
+    private mutating func takeProducer(from arguments: inout Arguments) throws(UsageError) {
+        let name = arguments.values("stdin-filename").first
+        guard name == nil || stream == nil else {
+            throw UsageError("--stdin and --stdin-filename both name the file", hint: "keep one of them")
+        }
+        guard arguments.flag("stdin-from-command") else {
+            guard name != nil else { return }
+            throw UsageError("--stdin-filename needs --stdin-from-command", hint: "for a pipe, write --stdin NAME")
+        }
+        producer = [try arguments.nextPath("a PROGRAM after --stdin-from-command --")] + arguments.rest()
+        stream = stream ?? name ?? "stdin"
+    }
+
+    private func startProducer(_ session: Session) throws -> InputProducer? {
+        guard let program = producer.first else { return nil }
+        // Without a node there is no point in starting it.
+        _ = try session.existingNode()
+        let started: InputProducer
+        do throws(Errno) {
+            started = try InputProducer.start(producer.map(\.bytes))
+        } catch {
+            throw Failure(
+                .failed, "cannot start \(program): \(error.message)",
+                hint: "write the program and its arguments as separate words after --")
+        }
+        try session.becomeUserOfNode()
+        return started
+    }
+
     func run(_ session: Session) async throws {
+        let producer = try startProducer(session)
         var paths = paths
         if let list { paths += try PathList.read(list, session) }
         let sets = try chosenSets(session)
@@ -116,13 +161,17 @@ extension BackupCommand {
         if let stream {
             let made = try InputPipe(in: session.existingNode().configuration.node.dataDirectory)
             request.stream = BackupStream(name: stream, pipe: made.path)
-            made.start()
+            made.start(from: producer)
             pipe = made
         }
         defer { withExtendedLifetime(pipe) {} }
-        let report = try await session.perform(request)
-        if stream != nil, report.bytes == 0 {
-            session.output.note("nothing came from standard input: did the program that writes it fail?")
+        let report: BackupReport
+        do {
+            report = try await session.perform(request)
+        } catch {
+            // The node only knows that the stream broke off.
+            guard Failure(explaining: error).kind != .interrupted, let cause = pipe?.failure else { throw error }
+            throw cause
         }
         try session.conclude(report, text: report.text, report.shortfall)
     }
@@ -140,7 +189,7 @@ extension BackupCommand {
             named = paths.compactMap(\.exactText).filter(known.contains)
         }
         if !areAll, let word = paths.first?.exactText, named.isEmpty, !known.isEmpty, !word.contains("/"),
-            access(word, F_OK) != 0
+            !FileAccess.exists(word)
         {
             let nearest = Suggestion.nearest(to: word, among: known)
             throw UsageError(

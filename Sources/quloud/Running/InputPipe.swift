@@ -2,11 +2,16 @@ import Dispatch
 import Glibc
 import QuloudCore
 import QuloudSystem
+import Synchronization
 
 /// Hands standard input on to the node, through a FIFO that nobody else can open.
 final class InputPipe: Sendable {
     let path: RawText
     private let pumping = DispatchQueue(label: "quloud.input")
+    private let problem = Mutex<Failure?>(nil)
+
+    /// Why the input broke off. It is known before the node sees the break.
+    var failure: Failure? { problem.withLock { $0 } }
 
     /// - Parameter directory: the node's own, which it can read whatever user it runs as.
     init(in directory: String) throws(Failure) {
@@ -26,11 +31,38 @@ final class InputPipe: Sendable {
     deinit { unlink(path.text) }
 
     /// Begins to write once the node reads.
-    func start() {
-        pumping.async { [path] in
-            // What breaks off on the way, the node notices.
+    /// - Parameter producer: writes the input, which is complete only if it succeeds.
+    func start(from producer: InputProducer?) {
+        pumping.async { [weak self, path] in
+            // The node notices when nothing arrives.
             guard let output = try? FileDescriptor.open(path.bytes, O_WRONLY) else { return }
-            try? Pipe.send(FileDescriptor(dup(STDIN_FILENO)), through: output)
+            defer { withExtendedLifetime(output) {} }
+            var failure: Failure?
+            do throws(Errno) {
+                try Pipe.send(FileDescriptor(dup(STDIN_FILENO)), through: output) {
+                    failure = producer.flatMap(Self.failure(of:))
+                    return failure == nil
+                }
+            } catch {
+                // A node that stopped reading reports its own reason.
+                guard error.code != EPIPE else { return }
+                failure = Failure(
+                    .failed, "no snapshot was made: cannot read standard input: \(error.message)",
+                    hint: "redirect a file or a pipe to it")
+            }
+            self?.problem.withLock { $0 = failure }
         }
+    }
+
+    private static func failure(of producer: InputProducer) -> Failure? {
+        let reason: String
+        do throws(Errno) {
+            let exit = try producer.wait()
+            guard exit != .code(0) else { return nil }
+            reason = "the command \(exit.summary)"
+        } catch {
+            reason = "the exit status of the command is unknown: \(error.message)"
+        }
+        return Failure(.failed, "no snapshot was made: \(reason)", hint: "fix the command and run the backup again")
     }
 }
