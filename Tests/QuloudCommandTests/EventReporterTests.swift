@@ -8,8 +8,13 @@ import Testing
 @testable import quloud
 
 @Suite struct EventReporterTests {
-    /// What is written to standard error for a warning and an information.
-    private func written(_ options: GlobalOptions) -> [String] {
+    private static let warningAndDetail = [
+        OperationEvent.note(NoteReport(isWarning: true, subject: "s", text: "bad")),
+        .note(NoteReport(isWarning: false, subject: "s", text: "fine")),
+    ]
+
+    /// What is written to standard error.
+    private func written(_ options: GlobalOptions, _ events: [OperationEvent] = warningAndDetail) -> [String] {
         let written = Mutex<[String]>([])
         let output = Output(options) { _ in
         } error: { text in
@@ -17,19 +22,27 @@ import Testing
         }
         let reporter = EventReporter(output)
         reporter.show(.progress(ProgressReport(phase: .backup)))
-        reporter.show(.note(NoteReport(isWarning: true, subject: "s", text: "bad")))
-        reporter.show(.note(NoteReport(isWarning: false, subject: "s", text: "fine")))
+        events.forEach(reporter.show)
         reporter.finish()
         return written.withLock { $0 }
     }
 
-    @Test func warningsAreShownUnlessQuietAndTheRestWhenVerbose() {
-        #expect(written(GlobalOptions(quiet: true)) == [])
-        #expect(written(GlobalOptions(json: true, quiet: true)) == [])
+    @Test func waitingIsExplainedAndQuietNamesTheFilesThatFailed() {
+        let events = [
+            Note(.workWaits, "waiting"), Note(.brokerLost, "away"), Note(.fileListed, subject: "/a", "new"),
+            Note(.fileUnread, subject: "/b", "denied"),
+        ].map { OperationEvent($0) }
+        #expect(written(GlobalOptions(), events) == ["note: waiting\n", "warning: away\n", "warning: /b: denied\n"])
+        #expect(written(GlobalOptions(quiet: true), events) == ["warning: /b: denied\n"])
+        #expect(written(GlobalOptions(verbosity: 1), events).count == 4)
+    }
+
+    @Test func warningsAreAlwaysShownAndDetailsWhenVerbose() {
         let json = [
             #"{"event":"note","warning":true,"subject":"s","text":"bad"}"#,
             #"{"event":"note","warning":false,"subject":"s","text":"fine"}"#,
         ]
+        #expect(written(GlobalOptions(json: true, quiet: true)) == [json[0] + "\n"])
         #expect(written(GlobalOptions(json: true)) == [json[0] + "\n"])
         #expect(written(GlobalOptions(json: true, verbosity: 1)) == json.map { $0 + "\n" })
     }

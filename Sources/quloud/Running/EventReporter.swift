@@ -1,4 +1,5 @@
 import Glibc
+import QuloudCore
 import QuloudPresentation
 import QuloudServices
 import QuloudSystem
@@ -50,9 +51,18 @@ final class EventReporter: Sendable {
         }
     }
 
-    /// Warnings always, but with `--quiet`; the rest with `--verbose`.
+    /// `--quiet` keeps the warnings that explain a result. Only details need `--verbose`.
+    private func isShown(_ note: NoteReport) -> Bool {
+        if output.options.quiet { return note.isWarning && !Self.delays.contains(note.event) }
+        let isDetail = note.event.map { $0 == .fileListed || $0.severity == .debug } ?? !(note.isWarning || note.isNews)
+        return !isDetail || output.options.verbosity > 0
+    }
+
+    /// Warnings that the work outlasts. If it does not, it ends with an error of its own.
+    private static let delays: Set<NodeEvent?> = [.brokerLost, .brokerStuck, .brokerDelayed]
+
     private func show(_ note: NoteReport) {
-        guard note.isWarning || note.isNews ? !output.options.quiet : output.options.verbosity > 0 else { return }
+        guard isShown(note) else { return }
         progress.clear()
         output.side(output.options.json ? note.json : note.line)
     }
