@@ -11,6 +11,8 @@ final class OutputTail: Sendable {
     private let queue = DispatchQueue(label: "quloud.output")
     private let tail = Mutex<[UInt8]>([])
     private let isOver = Atomic(false)
+    /// Every process has closed its end of the pipe.
+    private let isDrained = Atomic(false)
 
     init(sizeMax: Int) throws(Errno) {
         var ends: [Int32] = [0, 0]
@@ -30,9 +32,22 @@ final class OutputTail: Sendable {
     /// Once the child has ended. What it left running may not keep anybody waiting.
     func finish() async -> [UInt8] {
         isOver.store(true, ordering: .releasing)
-        return await withCheckedContinuation { continuation in
+        let bytes: [UInt8] = await withCheckedContinuation { continuation in
             queue.async { [self] in continuation.resume(returning: tail.withLock { $0 }) }
         }
+        if !isDrained.load(ordering: .acquiring) { await discardFurtherOutput() }
+        return bytes
+    }
+
+    /// A process that the child left running would die of SIGPIPE once the pipe has no reader. It may outlive this
+    /// process, so the pipe goes to a detached `cat`, which ends with the last writer.
+    private func discardFurtherOutput() async {
+        guard let null = try? FileDescriptor.open(Array("/dev/null".utf8), O_WRONLY) else { return }
+        // The shell gives a background command /dev/null as its input, unless it is redirected.
+        let shell = try? await ChildProcess.spawn(
+            "/bin/sh", ["-c", "cd /; exec 3<&0; /bin/cat <&3 &"], input: input.number, output: null.number)
+        withExtendedLifetime((input, null)) {}
+        _ = await shell?.wait()
     }
 
     private func read() {
@@ -48,7 +63,7 @@ final class OutputTail: Sendable {
             guard ready > 0 else { continue }
             let count = Glibc.read(input.number, &buffer, buffer.count)
             if count < 0, errno == EINTR { continue }
-            guard count > 0 else { return }
+            guard count > 0 else { return isDrained.store(true, ordering: .releasing) }
             tail.withLock { tail in
                 tail += buffer[..<count]
                 tail.removeFirst(max(0, tail.count - sizeMax))

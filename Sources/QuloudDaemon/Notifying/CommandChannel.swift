@@ -6,13 +6,15 @@ import QuloudServices
 struct CommandChannel: MessageChannel {
     let command: String
     private static let timeMax: Duration = .seconds(60)
+    /// Linux starts no program with a variable of 128 KiB. Standard input has the full text.
+    private static let variableMax = 64 << 10
 
     func deliver(_ message: HookMessage) async throws {
         try await Self.run(
             command, reading: JSONLine.text(message) + "\n",
             variables: [
                 "QULOUD_EVENT": message.event, "QULOUD_SEVERITY": message.severity, "QULOUD_TITLE": message.title,
-                "QULOUD_TEXT": message.body(.current),
+                "QULOUD_TEXT": message.body(.current, bytesMax: Self.variableMax),
             ])
     }
 
@@ -26,6 +28,10 @@ struct CommandChannel: MessageChannel {
         guard report.hasFailed else { return }
         let how = report.isTimedOut ? "took too long" : report.status.map { "ended with status \($0)" } ?? "was stopped"
         let last = report.output.split(separator: "\n").last.map { ": \($0)" } ?? ""
-        throw Failure(.failed, "the command \(how)\(last)", hint: "run it by hand, as the user that the node runs as")
+        let failure = Failure(
+            .failed, "the command \(how)\(last)", hint: "run it by hand, as the user that the node runs as")
+        // The shell exits with 126 or 127 when it cannot start the program.
+        guard let status = report.status, status != 126, status != 127 else { throw failure }
+        throw MessageRefused(failure)
     }
 }

@@ -9,19 +9,12 @@ struct MailChannel: MessageChannel {
     /// As services and crontabs find it.
     private static let command = "PATH=\"$PATH:/usr/sbin:/usr/lib\"; exec sendmail -i -t"
 
-    func deliver(_ message: HookMessage) async throws {
-        let text = """
-            To: \(address)
-            Subject: \(Self.encoded("[quloud] " + message.title))
-            Auto-Submitted: auto-generated
-            MIME-Version: 1.0
-            Content-Type: text/plain; charset=utf-8
-            Content-Transfer-Encoding: 8bit
+    /// RFC 5322 limits a line to 998 bytes.
+    private static let lineLimit = 998
 
-            \(message.body(.current))
-            """
+    func deliver(_ message: HookMessage) async throws {
         do {
-            try await CommandChannel.run(Self.command, reading: text)
+            try await CommandChannel.run(Self.command, reading: mail(for: message))
         } catch let failure as Failure where failure.message.contains("status 127") {
             throw Failure(
                 .failed, "this machine has no sendmail", hint: "install one, for example: apt-get install msmtp-mta")
@@ -30,11 +23,34 @@ struct MailChannel: MessageChannel {
 
     func beat(isWell: Bool, text: String) async throws {}
 
+    func mail(for message: HookMessage) -> String {
+        let body = message.body(.current)
+        let fits = body.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { $0.count < Self.lineLimit }
+        return """
+            To: \(address)
+            Subject: \(Self.encoded("[quloud] " + message.title))
+            Auto-Submitted: auto-generated
+            MIME-Version: 1.0
+            Content-Type: text/plain; charset=utf-8
+            Content-Transfer-Encoding: \(fits ? "8bit" : "base64")
+
+            \(fits ? body : Self.base64Lines(body))
+            """
+    }
+
+    /// Lines of 76 characters, over text with CRLF line ends (RFC 2045).
+    private static func base64Lines(_ text: String) -> String {
+        let bytes: [UInt8] = text.utf8.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] }
+        return stride(from: 0, to: bytes.count, by: 57)
+            .map { Data(bytes[$0...].prefix(57)).base64EncodedString() + "\n" }.joined()
+    }
+
     /// A header holds ASCII alone: RFC 2047 says how the rest is written, in words of at most 75 characters.
     static func encoded(_ text: String) -> String {
         guard text.utf8.contains(where: { $0 >= 0x80 }) else { return text }
         var words: [[UInt8]] = [[]]
-        for character in text {
+        // By scalars: a single character can be of any length.
+        for character in text.unicodeScalars.map({ String($0) }) {
             if words[words.count - 1].count + character.utf8.count > 42 { words.append([]) }
             words[words.count - 1] += character.utf8
         }

@@ -15,6 +15,10 @@ struct WebChannel: MessageChannel {
     /// Of a webhook what signs the messages, of others a token; empty for none.
     let secretFile: String
     private let client = WebClient()
+    /// ntfy takes a longer body for an attachment, which most servers refuse.
+    private static let ntfyBytesMax = 4095
+    /// Statuses that concern the address, the login or the server's state, and so every message.
+    private static let generalFailures: Set = [401, 403, 404, 405, 408, 429, 502, 503, 504]
 
     init(_ kind: Kind, to target: String, secretFile: String) {
         (self.kind, self.target, self.secretFile) = (kind, target, secretFile)
@@ -64,7 +68,8 @@ struct WebChannel: MessageChannel {
                 Self.headers("text/plain; charset=utf-8")
                 + ["Title: \(message.title)", "Priority: \(level)"]
                 + (secret.map { ["Authorization: Bearer \($0)"] } ?? [])
-            return WebRequest(to: address, headers: headers, body: Array(message.body(.current).utf8))
+            let body = message.body(.current, bytesMax: Self.ntfyBytesMax)
+            return WebRequest(to: address, headers: headers, body: Array(body.utf8))
         }
     }
 
@@ -78,12 +83,28 @@ struct WebChannel: MessageChannel {
             throw Failure(
                 .failed, "the server was not reached: \(error)", hint: "is the address right, and the server on?")
         }
-        guard !(200..<300).contains(answer.status) else { return }
+        guard !(200..<300).contains(answer.status) else { return try Self.requireCounted(answer) }
         let said = answer.text.split(separator: "\n").first.map { ": \(SafeText.line(String($0.prefix(200))))" } ?? ""
-        throw Failure(
+        let failure = Failure(
             .failed, "the server refused the message, with status \(answer.status)\(said)",
             hint: (300..<400).contains(answer.status)
                 ? "it has moved: write its new address" : "are address and secret_file right?")
+        if answer.status < 400 || Self.generalFailures.contains(answer.status) { throw failure }
+        throw MessageRefused(failure)
+    }
+
+    /// healthchecks.io also answers a ping that it ignores with status 200, and gives the reason in the body.
+    private static func requireCounted(_ answer: WebAnswer) throws(Failure) {
+        if answer.text.hasPrefix("OK (not found)") {
+            throw Failure(
+                .failed, "the server ignored the ping: it has no check at this address",
+                hint: "copy the ping URL from the check's page again")
+        }
+        if answer.text.hasPrefix("OK (rate limited)") {
+            throw Failure(
+                .failed, "the server ignored the ping: the check is pinged too often",
+                hint: "raise `every`, and give each node a check of its own")
+        }
     }
 
     private func address() throws -> String {

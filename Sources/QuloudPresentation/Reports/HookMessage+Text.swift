@@ -10,10 +10,23 @@ extension HookMessage {
     }
 
     /// The same in full, with what to do and since when.
-    package func body(_ time: TimeText) -> String {
-        var lines = [text]
-        if let hint { lines.append("What to do: \(hint)") }
+    /// - Parameter bytesMax: the receiver's limit, at least 1,024. The text is shortened first, so the advice stays.
+    package func body(_ time: TimeText, bytesMax: Int = .max) -> String {
+        var lines: [String] = []
+        if let hint { lines.append(Self.shortened(SafeText.line("What to do: \(hint)"), to: bytesMax / 2)) }
         if let since { lines.append((isOver ? "It began " : "Since ") + time.date(since)) }
-        return lines.map { SafeText.line($0) }.joined(separator: "\n") + "\n"
+        let rest = "\n" + lines.map { $0 + "\n" }.joined()
+        return Self.shortened(SafeText.line(text), to: bytesMax - rest.utf8.count) + rest
+    }
+
+    private static func shortened(_ line: String, to bytesMax: Int) -> String {
+        guard line.utf8.count > bytesMax else { return line }
+        let mark = "… (shortened)"
+        var room = bytesMax - mark.utf8.count
+        let kept = line.unicodeScalars.prefix { scalar in
+            room -= UTF8.width(scalar)
+            return room >= 0
+        }
+        return String(Substring(kept)) + mark
     }
 }

@@ -16,11 +16,19 @@ package struct Hook: Sendable {
 /// Gets messages to where they are to be read.
 package protocol MessageChannel: Sendable {
     /// Returns when whoever is to pass it on has taken it; bounded in time.
-    /// - Throws: `Failure`, without any secret. It is tried again later.
+    /// - Throws: `Failure`, without any secret. It is tried again later. `MessageRefused` if the fault may
+    ///   lie with this message.
     func deliver(_ message: HookMessage) async throws
 
     /// Tells that all is well, or that something is wrong: only for hooks with a heartbeat.
     func beat(isWell: Bool, text: String) async throws
+}
+
+/// The receiver was reached and rejected one message. It may accept others.
+package struct MessageRefused: ExplainedError {
+    package let failure: Failure
+
+    package init(_ failure: Failure) { self.failure = failure }
 }
 
 /// What one hook knows of the past.

@@ -32,7 +32,7 @@ package struct HookMessage: Codable, Sendable, Equatable {
     package var isLoss: Bool { !isOver && severity == "\(Finding.Severity.loss)" }
 
     /// Of a finding: what it shares with other messages of the same one.
-    fileprivate var subject: String? { finding.map { "\($0) \(about ?? "")" } }
+    var subject: String? { finding.map { "\($0) \(about ?? "")" } }
 }
 
 extension HookMessage {
@@ -61,55 +61,5 @@ extension HookMessage {
         Self(
             id: "test-\(now)", time: now, event: Self.test, severity: "info", host: host,
             text: "this is a test: messages get through")
-    }
-}
-
-/// Messages that are to be delivered, in their order, again and again until they are.
-package struct Outbox: Codable, Sendable, Equatable {
-    private(set) package var messages: [HookMessage] = []
-    private(set) package var failures = 0
-    /// Since when nothing gets through, and why.
-    private(set) package var failingSince: Int64?
-    private(set) package var problem: String?
-    private var nextTry: Int64 = 0
-
-    private static let messagesMax = 100
-    private static let firstPause: Int64 = 30_000
-    private static let longestPause: Int64 = 3_600_000
-
-    package init() {}
-
-    /// What stood in the way may be gone.
-    mutating func restarted() { nextTry = 0 }
-
-    /// What began and ended while nothing got through is not worth a word any more, and of several reminders one is enough.
-    mutating func add(_ message: HookMessage) {
-        let earlier = messages.filter { $0.subject != nil && $0.subject == message.subject }
-        if message.isOver, earlier.contains(where: { $0.event == NodeEvent.findingBegan.rawValue }) {
-            messages.removeAll { $0.subject == message.subject }
-            return
-        }
-        if message.isReminder, !earlier.isEmpty { return }
-        if message.isOver { messages.removeAll { $0.isReminder && $0.subject == message.subject } }
-        messages.append(message)
-        if messages.count > Self.messagesMax { messages.removeFirst(messages.count - Self.messagesMax) }
-    }
-
-    /// The next one, when it is time for it.
-    func due(at now: Int64) -> HookMessage? {
-        // A clock that was set back must not hold anything up for longer than a pause lasts.
-        now >= nextTry || nextTry - now > Self.longestPause ? messages.first : nil
-    }
-
-    mutating func delivered(_ id: String) {
-        messages.removeAll { $0.id == id }
-        (failures, failingSince, problem, nextTry) = (0, nil, nil, 0)
-    }
-
-    mutating func failed(_ why: String, at now: Int64) {
-        nextTry = now + min(Self.firstPause << Int64(min(failures, 8)), Self.longestPause)
-        failures += 1
-        failingSince = failingSince ?? now
-        problem = why
     }
 }

@@ -155,9 +155,24 @@ package final class Notifier: Sendable {
             try await hook.channel.deliver(message)
             await change(hook) { $0.outbox.delivered(message.id) }
             logger.tell(.messageSent, "\(hook.name) was told", [.hook: .string(hook.name)])
+        } catch let refusal as MessageRefused where !Task.isCancelled {
+            await refused(message, by: hook, refusal.failure.message)
         } catch {
             await failed(hook, error)
         }
+    }
+
+    private func refused(_ message: HookMessage, by hook: Hook, _ reason: String) async {
+        var (isFirst, isDropped) = (false, false)
+        await change(hook) {
+            isFirst = $0.outbox.problem != reason
+            isDropped = $0.outbox.refused(message.id, reason, at: time.now.milliseconds)
+        }
+        guard isFirst || isDropped else { return }
+        let outcome = isDropped ? "repeatedly, so it was dropped" : "and it will be sent again"
+        logger.tell(
+            .messageFailed, "\(hook.name) refused a message (\(message.finding ?? message.event)) \(outcome)",
+            [.hook: .string(hook.name), .error: .string(reason)])
     }
 
     /// Only a node that was looked at not long ago may say that it is well. False when there was nothing to say.

@@ -4,6 +4,7 @@ import QuloudSystem
 import QuloudTestKit
 
 /// A web server that notes what is posted to it. What `answer` in its folder says is the status it answers with; "hang" for none.
+/// A text after the status is the body of the answer.
 final class Receiver: Sendable {
     struct Post: Decodable, Sendable {
         let path: String
@@ -27,12 +28,13 @@ final class Receiver: Sendable {
                 body = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
                 answer = open("answer").read().strip() if os.path.exists("answer") else "200"
                 if answer == "hang": time.sleep(600)
-                status = int(answer)
+                code, _, text = answer.partition(" ")
+                status = int(code)
                 with open("posts", "a") as posts:
                     posts.write(json.dumps({"path": self.path, "headers": dict(self.headers), "body": body, "status": status}) + "\\n")
                 self.send_response(status)
                 self.end_headers()
-                self.wfile.write(b"that is all")
+                self.wfile.write((text or "that is all").encode())
             def log_message(self, *_): pass
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         server.daemon_threads = True

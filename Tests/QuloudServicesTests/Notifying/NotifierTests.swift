@@ -16,6 +16,7 @@ import Testing
 
         func deliver(_ message: HookMessage) async throws {
             if hangs { try await Task.sleep(for: .seconds(3600)) }
+            if message.text == "unacceptable" { throw MessageRefused(Failure(.failed, "status 400")) }
             log.withLock { $0.append("\(message.event) \(message.finding ?? "")") }
         }
 
@@ -85,6 +86,14 @@ import Testing
         #expect(
             good.taken == ["finding.began disk_full", "backup.finished ", "finding.ended disk_full"])
         #expect(stuck.taken.isEmpty)
+    }
+
+    @Test(.timeLimit(.minutes(1))) func aRefusedMessageHoldsUpNoOther() async throws {
+        let (time, channel) = (ManualTime(), Channel())
+        let hook = Hook(name: "hook", rule: try rule("attention"), channel: channel)
+        let findings = [Finding(.attention, .brokerAway, "unacceptable"), Finding(.attention, .diskFull, "full")]
+        try await run(notifier([hook], time, Kept()) { findings }, time) { !channel.taken.isEmpty }
+        #expect(channel.taken == ["finding.began disk_full"])
     }
 
     /// What a node cannot say of itself it does not say.

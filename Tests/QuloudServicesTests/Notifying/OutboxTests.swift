@@ -44,6 +44,35 @@ import Testing
         #expect(outbox == Outbox())
     }
 
+    @Test func aRefusedMessageLetsLaterOnesPassAndIsDroppedInTheEnd() {
+        var outbox = Outbox()
+        outbox.add(message(.began, id: "a"))
+        var drops = [outbox.refused("a", "too large", at: 0)]
+        #expect(outbox.due(at: 1) == nil)
+        outbox.add(message(.began, .brokerAway, id: "b"))
+        #expect(outbox.due(at: 1)?.id == "b")
+        outbox.delivered("b")
+        #expect(outbox.problem == "too large" && outbox.due(at: 30_000)?.id == "a")
+        for _ in 0..<4 { drops.append(outbox.refused("a", "too large", at: 30_000)) }
+        #expect(drops == [false, false, false, false, true] && outbox == Outbox())
+    }
+
+    @Test func nothingIsDroppedWhileEverythingIsRefused() {
+        var outbox = Outbox()
+        outbox.add(message(.began, id: "a"))
+        let drops = (0..<20).map { _ in outbox.refused("a", "status 500", at: 0) }
+        #expect(!drops.contains(true) && outbox.due(at: 3_600_000)?.id == "a")
+    }
+
+    @Test func anAllClearDoesNotArriveAfterTheNextAlarm() {
+        var outbox = Outbox()
+        outbox.add(message(.ended, id: "a"))
+        _ = outbox.refused("a", "status 500", at: 0)
+        outbox.add(message(.began, id: "b"))
+        outbox.delivered("b")
+        #expect(outbox == Outbox())
+    }
+
     @Test func itDoesNotGrowWithoutEnd() {
         var outbox = Outbox()
         for number in 0..<1000 {
