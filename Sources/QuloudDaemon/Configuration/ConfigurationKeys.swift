@@ -34,7 +34,7 @@ extension ConfigurationKey {
             "node", "label", \.node.label,
             """
             What this node could fail together with, such as a site or a power circuit. Owners spread the replicas of a \
-            chunk over different labels. At most 64 characters; empty: none.
+            chunk over different labels, and use holders with their own label last. At most 64 characters; empty: none.
             """, check: ConfigurationCheck.label),
     ]
 

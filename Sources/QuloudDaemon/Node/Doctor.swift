@@ -14,7 +14,9 @@ struct Doctor: Sendable {
     func examine() async -> [Finding] {
         let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
-        return [configurationFinding] + user + keys + files + sets + disk + store + broker + clock
+        return [configurationFinding] + SiteAdvice.findings(configuration) + user + keys + files + sets + disk + store
+            + broker
+            + clock
     }
 
     private var configurationFinding: Finding {
