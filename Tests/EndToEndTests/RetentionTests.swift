@@ -31,6 +31,7 @@ import Testing
             }
             #expect(try await fleet.snapshots().map(\.id).first == whole)
             #expect(try await fleet.findings().contains(.sourceShrunk))
+            #expect(try await fleet.owner.run("drill").exit == .code(3))
             #expect(try await fleet.status().recoverability?.item(ofSet: "all")?.isWhole == false)
             guard leavesMountPoint else {
                 // The disk is back.

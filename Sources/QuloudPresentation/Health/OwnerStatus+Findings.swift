@@ -7,7 +7,7 @@ extension OwnerStatus {
             + holderFindings(time)
             + headFindings + (recoverability?.findings(offline: offlineHolders, time) ?? [])
             + sets.flatMap(upkeepFindings)
-            + keyFindings(time)
+            + keyFindings(time) + (keyDisclosures?.findings(time) ?? [])
     }
 
     private var offlineHolders: [String] {
@@ -81,6 +81,12 @@ extension OwnerStatus {
                 Finding(
                     .attention, .clockOff, "\(clockProblem): no backup and no audit until it is set",
                     hint: Self.setClock))
+        }
+        if let logProblem {
+            findings.append(
+                Finding(
+                    .attention, .logsStuck, SafeText.line(logProblem),
+                    hint: "check that the holders are online, then run quloud heal; quloud log list shows what waits"))
         }
         if let brokerProblem {
             findings.append(

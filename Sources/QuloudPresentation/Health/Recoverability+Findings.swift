@@ -5,7 +5,20 @@ extension Recoverability {
     /// - Parameter offline: the names of the holders that do not answer.
     func findings(offline: [String], _ time: TimeText) -> [Finding] {
         backups.flatMap { $0.shrinkFindings(time) + [$0.unrestorable(offline), $0.weakness].compactMap(\.self) }
-            + [siteFinding].compactMap(\.self)
+            + [siteFinding].compactMap(\.self) + keyFindings
+    }
+
+    private var keyFindings: [Finding] {
+        Dictionary(grouping: keys.filter { !$0.isObtainable }, by: \.vault).sorted { $0.key < $1.key }.map {
+            vault, keys in
+            let (name, people) = (SafeText.line(vault), keys.map { SafeText.line($0.person) }.joined(separator: ", "))
+            return Finding(
+                .attention, .keyUnobtainable, of: vault,
+                "\(people) could not obtain the key to vault \(name): \(keys.first?.problem ?? "")",
+                hint:
+                    "start the trustees' nodes and run quloud requests, or name others: quloud vault trust \(name) FRIEND..."
+            )
+        }
     }
 
     private var siteFinding: Finding? {

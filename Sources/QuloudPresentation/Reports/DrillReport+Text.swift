@@ -15,7 +15,7 @@ extension DrillReport {
 extension [DrillReport] {
     package var loss: Failure? {
         let failed = flatMap(\.failed)
-        guard !failed.isEmpty else { return nil }
+        guard !failed.isEmpty else { return flatMap { $0.shrunk ?? [] }.shortfall }
         return Failure(
             .loss, failed.prefix(20).map { "did not come back: \(SafeText.line($0.text))" },
             hint: "the warnings say why; start all holders, then run quloud audit and quloud heal")

@@ -19,6 +19,18 @@ extension Recoverability {
     }
 }
 
+extension [Recoverability.ShrunkFolder] {
+    /// For a command that has read a snapshot in which these folders lack files.
+    var shortfall: Failure? {
+        guard let first else { return nil }
+        return Failure(
+            .partly, map { "\(SafeText.line($0.path.text)) was empty or much smaller when this snapshot was made" },
+            hint:
+                "snapshot \(shortID(first.snapshot)) has the missing files: quloud restore \(shortID(first.snapshot)) --to FOLDER"
+        )
+    }
+}
+
 extension IfLostReport {
     package func text(_ time: TimeText) -> String {
         var lines: [String] = []

@@ -53,6 +53,7 @@ extension Finding {
         case leasesEnding = "leases_ending"
         case settingsUnsaved = "settings_unsaved"
         case configurationChanged = "configuration_changed"
+        case logsStuck = "logs_stuck"
         case keepAmbiguous = "keep_ambiguous"
     }
 }
@@ -118,6 +119,7 @@ extension Finding.Name {
         case .leasesEnding: ("store", "A member's leases on this node expire soon, or have expired.")
         case .settingsUnsaved: ("recovery", "A recovery would not bring back the current settings.")
         case .configurationChanged: ("node", "The configuration file was edited, but not reloaded.")
+        case .logsStuck: ("logs", "Events do not reach the holders, or the custody log is not fully recovered.")
         case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
         }
     }

@@ -26,7 +26,8 @@ extension OwnerService {
         }
         facts += try await logFacts(references.logs, survey)
         facts += vaults.values.sorted { $0.name < $1.name }
-        return Recoverability(facts, keptUntil: try await survey.keptUntil(), site: context.settings.site)
+        return Recoverability(
+            facts, keys: try await keyAccess(), keptUntil: try await survey.keptUntil(), site: context.settings.site)
     }
 
     /// The settings that the chunks of a snapshot are stored by.
@@ -41,13 +42,7 @@ extension OwnerService {
         let kind: Recoverability.Kind = snapshot.notes.set.isEmpty ? .folders : .set
         var facts = RecoverabilityFacts(kind, snapshot.seriesName, copies, settings(of: snapshot))
         (facts.isExact, facts.isWhole) = (census.isExact, snapshot.problems == 0)
-        facts.shrunk = snapshot.baselines(among: all).flatMap { baseline in
-            snapshot.notes.shrinkMarks.compactMap { $0.root(in: baseline) }.map {
-                Recoverability.ShrunkFolder(
-                    path: RawText(bytes: baseline.base.appending($0)), snapshot: baseline.id.description,
-                    snapshotAt: baseline.createdAt.milliseconds)
-            }
-        }
+        facts.shrunk = snapshot.shrunkFolders(among: all)
         let isWhole = facts.isWhole && facts.shrunk.isEmpty
         let whole = all.last { $0.isOfSeries(of: snapshot) && $0.problems == 0 && $0.notes.shrinkMarks.isEmpty }
         facts.wholeAt = (isWhole ? snapshot : whole)?.createdAt
@@ -61,7 +56,7 @@ extension OwnerService {
 
     func custodyCensus(_ survey: RestoreSurvey) async throws -> CustodyCensus {
         var census = CustodyCensus()
-        // A log that a recovery has not read completely yet cannot be listed. Status says so by itself.
+        // A log that a recovery has not read completely yet cannot be listed. `logProblem` reports that.
         guard try await context.catalog.custody().isLearnt else { return census }
         try await context.catalog.liveReferences { references in
             var logs: [String: [LogBatch]] = [:]
@@ -94,6 +89,25 @@ extension OwnerService {
         }
     }
 
+    /// Why events or entries do not reach the holders; nil if they do.
+    func logProblem() async throws -> String? {
+        guard try await context.catalog.custody().isLearnt else {
+            return
+                "the custody log has not been recovered completely, so event logs, shares and vaults are not monitored"
+        }
+        switch logs {
+        case nil: return nil
+        case .failure(let failure): return failure.message
+        case .success(let logs):
+            let usual = logs.rules.after + logs.rules.pause(after: try await context.catalog.head()?.sequence ?? 0)
+            let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
+            let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
+            guard !stuck.isEmpty else { return nil }
+            return
+                "events of \(stuck.map(\.name.text).joined(separator: ", ")) are overdue, and only this machine has them"
+        }
+    }
+
     /// Logs with events that only this machine has.
     func unsentLogs() async throws -> Set<String> {
         guard case .success(let logs) = logs else { return [] }
@@ -117,6 +131,16 @@ extension Snapshot {
     /// Its set, or its folders if it has none.
     var seriesName: String {
         notes.set.isEmpty ? roots.map { PathText.text(base.appending($0)) }.joined(separator: ", ") : notes.set
+    }
+
+    func shrunkFolders(among all: [Snapshot]) -> [Recoverability.ShrunkFolder] {
+        baselines(among: all).flatMap { baseline in
+            notes.shrinkMarks.compactMap { $0.root(in: baseline) }.map {
+                Recoverability.ShrunkFolder(
+                    path: RawText(bytes: baseline.base.appending($0)), snapshot: baseline.id.description,
+                    snapshotAt: baseline.createdAt.milliseconds)
+            }
+        }
     }
 
     func isOfSeries(of other: Snapshot) -> Bool {

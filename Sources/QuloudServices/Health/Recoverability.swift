@@ -46,6 +46,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
     }
 
     package var items: [Item]
+    /// For each person who is entitled to a vault's key: could they obtain it?
+    package var keys: [KeyAccess]
     /// Holders keep everything until then, even if this node never renews a lease.
     package var keptUntil: Int64?
     /// This machine's label; empty for none.
@@ -73,8 +75,8 @@ package struct RecoverabilityFacts: Sendable {
 
 extension Recoverability {
     /// A pure function of its facts.
-    package init(_ facts: [RecoverabilityFacts], keptUntil: Timestamp?, site: String) {
-        (self.keptUntil, self.site) = (keptUntil?.milliseconds, site)
+    package init(_ facts: [RecoverabilityFacts], keys: [KeyAccess], keptUntil: Timestamp?, site: String) {
+        (self.keys, self.keptUntil, self.site) = (keys, keptUntil?.milliseconds, site)
         items = facts.map { facts in
             let outlook = RestoreOutlook(facts.copies, wanting: facts.settings)
             return Item(

@@ -55,6 +55,8 @@ package struct DrillReport: Codable, Sendable, Equatable {
     package var failed: [RawText]
     package var firstFileSeconds: Double?
     package var seconds: Double
+    /// Folders that were empty or much smaller in this snapshot, so that the drill says little about them.
+    package var shrunk: [Recoverability.ShrunkFolder]?
 }
 
 extension OwnerService {
@@ -84,7 +86,8 @@ extension OwnerService {
             set: snapshot.notes.set, snapshot: snapshot.id.description, files: result.files, bytes: result.bytes,
             compared: result.compared,
             failed: result.failed.map { RawText(bytes: snapshot.base.appending($0)) },
-            firstFileSeconds: result.firstFile?.inSeconds, seconds: took.inSeconds)
+            firstFileSeconds: result.firstFile?.inSeconds, seconds: took.inSeconds,
+            shrunk: snapshot.shrunkFolders(among: try await context.catalog.snapshots()))
         tell(report)
         return report
     }

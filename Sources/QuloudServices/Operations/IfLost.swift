@@ -56,7 +56,7 @@ package struct IfLostRequest: Operation {
                 throw Failure(
                     .usage, "this machine has no label, so it is not known which holders share its site",
                     hint:
-                        "set the same [node] label on all machines of this site; quloud doctor suggests which they are")
+                        "set the same [node] label on all machines of this site")
             }
             return (holders.atThisSite, true)
         default:

@@ -329,6 +329,8 @@ package struct OwnerService: Sendable {
         status.work = board.work
         status.witnessing = try await witnessing()
         status.keyRequests = trusts.requests.map { KeyRequestReport($0) }
+        status.keyDisclosures = try await keyDisclosures()
+        status.logProblem = try await logProblem()
         status.add(try await Audit.progress(in: context))
         if plan.audits {
             let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }

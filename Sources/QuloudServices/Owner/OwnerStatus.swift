@@ -114,6 +114,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var witnessing: Witnessing = .init()
     /// Who came to trustees for a key, as was heard last.
     package var keyRequests: [KeyRequestReport] = []
+    /// Keys that trustees have disclosed.
+    package var keyDisclosures: [KeyDisclosure]?
+    /// Why events or custody entries are not safe with the holders, in words.
+    package var logProblem: String?
     /// What the node works at now, the oldest first.
     package var work: [WorkReport] = []
 

@@ -31,8 +31,8 @@ extension OwnerStatus {
         if let failure, failure.number > success?.number ?? 0 {
             sets[index].problem = sets[index].problem ?? failure[.error]?.text
         }
-        guard recoverability?.item(ofSet: name)?.isProtected != true else {
-            sets[index].lastProtectedAt = sets[index].lastAt
+        if let item = recoverability?.item(ofSet: name), item.isProtected {
+            sets[index].lastProtectedAt = item.shrunk.isEmpty ? sets[index].lastAt : item.wholeAt
             return
         }
         let known = journal.newest(.backupFinished) { $0[.protected]?.isTrue == true && $0[.set]?.text == name }

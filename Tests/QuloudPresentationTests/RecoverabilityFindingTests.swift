@@ -1,0 +1,33 @@
+import QuloudCore
+import Testing
+
+@testable import QuloudPresentation
+@testable import QuloudServices
+
+@Suite struct RecoverabilityFindingTests {
+    private let time = TimeText(now: Samples.now, isUTC: true)
+
+    private func status(_ change: (inout OwnerStatus) -> Void) -> StatusReport {
+        StatusReport(
+            node: Samples.other, dataDirectory: "/d", isRunning: true, owner: with(Samples.owner, change), holder: nil,
+            machine: MachineStatus()
+        ).examined(time)
+    }
+
+    @Test func aSetThatWasNeverBackedUpIsNotEverything() {
+        let report = status { $0.sets = [SetReport(name: "mail", snapshots: 0, isRunning: false)] }
+        #expect(report.findings.map(\.name) == [.setUnsaved] && !report.headline(time).contains("Everything"))
+        let running = status { $0.sets = [SetReport(name: "mail", snapshots: 0, isRunning: true)] }
+        #expect(running.findings.worst == .note && running.headline(time) == "The first backup of mail is under way.")
+    }
+
+    @Test func aKeyThatNobodyCouldObtainNeedsAttention() {
+        let key = KeyAccess(vault: "papers", person: "Mia", needed: 2, available: 1, problem: "1 of 2 trustees")
+        let report = status { $0.recoverability = Recoverability([], keys: [key], keptUntil: nil, site: "") }
+        #expect(report.findings.map(\.name) == [.keyUnobtainable] && report.findings.worst == .attention)
+    }
+
+    @Test func eventsThatOnlyThisMachineHasNeedAttention() {
+        #expect(status { $0.logProblem = "events of door are overdue" }.findings.map(\.name) == [.logsStuck])
+    }
+}
