@@ -48,6 +48,8 @@ final class LibraryOptions {
         try checkPlain(settings.name)
         try check(natsOptions_SetName(options, settings.name), "set", "connection name")
         try check(natsOptions_SetTimeout(options, settings.connectTimeout.milliseconds), "set", "connect timeout")
+        // The configured address comes first: others may be private ones of another household, which stay silent.
+        try check(natsOptions_SetNoRandomize(options, true), "set", "broker addresses")
         try check(natsOptions_SetPingInterval(options, settings.pingInterval.milliseconds), "set", "ping interval")
         try check(natsOptions_SetReconnectWait(options, wait), "set", "reconnect wait")
         try check(natsOptions_SetReconnectJitter(options, wait / 5, wait / 5), "set", "reconnect wait")
