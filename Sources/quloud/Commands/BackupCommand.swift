@@ -69,11 +69,9 @@ struct BackupCommand: Command {
               --files-from FILE   more paths, one in each line; "-" reads them from standard input
               --stdin NAME        save what comes from standard input as a file of this name; empty
                                   input is refused
-              --stdin-from-command
-                                  run PROGRAM and save its output; if it fails, no snapshot is made.
-                                  Safer than a pipe, which hides the exit status
-              --stdin-filename NAME
-                                  the name of the file for that output (default: "stdin")
+              --stdin-from-command   run PROGRAM and save its output; if it fails, no snapshot is
+                                  made. Safer than a pipe, which hides the exit status
+              --stdin-filename NAME  the name of the file for that output (default: "stdin")
               --dry-run           only tell what would be saved; -v names each file to be read
 
             Examples:
