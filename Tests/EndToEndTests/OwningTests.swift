@@ -106,8 +106,13 @@ import Testing
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
             let disk = fleet.folder.path + "/disk"
             mkdir(disk, 0o755)
+            // The node would upload the second copy by itself.
+            #expect(try await fleet.owner.run("pause", "1h").exit == .code(0))
             let export = try await fleet.owner.run("export", disk, documents.path)
             #expect(export.exit == .code(0) && export.text.contains("quloud import"), "\(export)")
+            let held = try await fleet.holders[0].run("holdings", "--json").object(HoldingsReport.self)
+            #expect(held.stored.chunks == 0, "an export uploads nothing")
+            _ = try await fleet.owner.run("heal")
             #expect(try await fleet.status().chunksBelowQuorum == 0)
 
             let friend = try await fleet.join(2)

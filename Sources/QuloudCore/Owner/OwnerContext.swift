@@ -7,7 +7,7 @@ package struct OwnerContext: Sendable {
     package let vaults: Vaults
     package let catalog: any OwnerCatalog
     /// Waits for a broker that is away, so that nothing built upon it has to.
-    package let fabric: any OwnerFabric
+    package private(set) var fabric: any OwnerFabric
     /// Tells of a broker that is waited for.
     package let broker: BrokerWatch
     /// What is known of the links of nodes.
@@ -17,7 +17,9 @@ package struct OwnerContext: Sendable {
     package let settings: OwnerSettings
     /// This daemon's own holder role, which never counts as a place for the owner's chunks.
     package let ownNode: NodeID?
-    package let limits: LinkLimits
+    package private(set) var limits: LinkLimits
+    /// During an export, the only holder that is uploaded to.
+    private var destination: NodeID?
     /// Shared by all who fetch for one piece of work.
     package let silence: NodeSilence
     let told: ToldPieces
@@ -73,6 +75,7 @@ package struct OwnerContext: Sendable {
         fabric = other.fabric
         broker = other.broker
         limits = other.limits
+        destination = other.destination
         paces = other.paces
         self.silence = silence
         told = scratch == nil ? other.told : ToldPieces()
@@ -101,7 +104,19 @@ package struct OwnerContext: Sendable {
     }
 
     /// The same with other settings.
-    package func with(_ settings: OwnerSettings) -> OwnerContext { OwnerContext(self, settings, silence: silence) }
+    package func with(_ settings: OwnerSettings) -> OwnerContext {
+        OwnerContext(self, destination == nil ? settings : settings.forExport, silence: silence)
+    }
+
+    /// For an export: the limit on uploads is meant for the line, which `fabric` does not use for them.
+    func uploading(onlyTo node: NodeID, over fabric: any OwnerFabric) -> OwnerContext {
+        var context = forNewWork()
+        (context.destination, context.fabric) = (node, fabric)
+        context.limits = LinkLimits(up: LinkLimits.none(time).up, down: limits.down)
+        return context
+    }
+
+    func mayUpload(to node: NodeID) -> Bool { destination == nil || destination == node }
 
     /// The same with other keys.
     func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, silence: silence, keys: keys) }
@@ -188,6 +203,14 @@ package struct OwnerSettings: Sendable {
     package var places: Int { max(copies, pieces?.total ?? 0) }
 
     package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }
+
+    /// One disk cannot take several pieces of a chunk: it gets whole ones, with as many copies as survive the same losses.
+    fileprivate var forExport: OwnerSettings {
+        var settings = self
+        if copies > quorum { (settings.usualQuorum, settings.quorum) = (usualQuorum ?? quorum, copies) }
+        (settings.pieces, settings.up) = (nil, nil)
+        return settings
+    }
 }
 
 /// Patience with holders while chunks are placed.

@@ -137,6 +137,9 @@ struct NodeAssembly: Sendable {
         services.friends = friends
         services.keepsOwner = directory.hasOwner
         services.cards = .onDisk
+        services.openDisk = { [configuration, node] in
+            try await DiskNode(folder: $0.text).openForExport(by: node, besides: configuration, note: $1)
+        }
         services.openCatalog = { [directory] in try await directory.scratchCatalog() }
         services.openTexts = { [directory] in try await directory.texts(of: $0) }
         return services

@@ -36,12 +36,18 @@ package struct NodeServices: Sendable {
     package var openTexts: @Sendable (_ vault: String) async throws -> any TextIndex = { _ in
         throw Failure(.failed, "there is no place for an index here")
     }
+    /// Opens the holder in a folder that `quloud export` has prepared.
+    package var openDisk:
+        @Sendable (RawText, _ note: @escaping @Sendable (Note) -> Void) async throws
+            -> (ExportDisk, close: @Sendable () async -> Void) = { _, _ in
+                throw Failure(.failed, "this node cannot open a disk")
+            }
     /// The keys of an owner are here, whether it is at work or not.
     package var keepsOwner = false
     /// Tells whoever runs the broker that this node goes; nil where it did not join by an invitation.
     package var sayFarewell: (@Sendable () async throws -> Void)?
     /// Or why there is none.
-    private let ownerRole: Result<OwnerService, Failure>
+    private var ownerRole: Result<OwnerService, Failure>
     /// Opens a folder to restore into, made where it is missing; true: what is there is replaced.
     package let openTarget: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree
     /// A folder beside the place of a file that is to be restored there; true: what is there is replaced.
@@ -52,7 +58,7 @@ package struct NodeServices: Sendable {
     let openStore: @Sendable (RawText) async throws -> ForeignStore
     /// `nil` where the node has no holder role.
     package let holderStatus: @Sendable () async throws -> HolderStatus?
-    package let machineStatus: @Sendable () async -> MachineStatus
+    package var machineStatus: @Sendable () async -> MachineStatus
 
     package init(
         node: NodeID, dataDirectory: String, isRunning: Bool, owner: Result<OwnerService, Failure>,
@@ -76,6 +82,12 @@ package struct NodeServices: Sendable {
     }
 
     package func owner() throws(Failure) -> OwnerService { try ownerRole.get() }
+
+    func with(_ owner: OwnerService) -> NodeServices {
+        var services = self
+        services.ownerRole = .success(owner)
+        return services
+    }
 
     func requiredHub() throws(Failure) -> HubService {
         if let hub { return hub }

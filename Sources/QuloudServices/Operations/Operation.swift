@@ -39,7 +39,7 @@ package enum Operations {
         VaultsRequest.self, RotateRequest.self, ForgetByRuleRequest.self, PinRequest.self,
         FindRequest.self, CompareRequest.self, DrillRequest.self, LookRequest.self, FolderRequest.self,
         ReadRequest.self, StatisticsRequest.self, EstimateRequest.self, PauseRequest.self, ReloadRequest.self,
-        ImportRequest.self, PlanRequest.self,
+        ExportRequest.self, ImportRequest.self, PlanRequest.self,
         DatabasesRequest.self, DatabaseVersionsRequest.self, DatabaseRestoreRequest.self, DatabaseDrillRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, LeaveRequest.self, WriteCardRequest.self,
         CardAuditRequest.self, RetireRequest.self,

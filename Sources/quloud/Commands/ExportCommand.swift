@@ -22,6 +22,9 @@ struct ExportCommand: Command {
             holds sealed chunks only. Once its holder has been silent for [audit] grace, your node looks
             for the chunks elsewhere, and finds them on that machine.
 
+            Export uploads nothing: the disk gets one copy, and the running node uploads any further
+            copies that the quorum asks for. Exit status 3: some files or chunks are not on the disk.
+
             Examples:
               quloud export /media/disk ~/Pictures
               quloud export /media/disk
@@ -34,49 +37,23 @@ struct ExportCommand: Command {
 extension ExportCommand {
     func run(_ session: Session) async throws {
         let folder = session.absolute(folder)
-        let disk = try await DiskNode(folder: folder.text).prepare(besides: session.existingNode().configuration)
-        let (isServing, isDone) = (Promise<Void>(), Promise<Void>())
-        let placed = try await withThrowingTaskGroup(of: Int?.self) { group in
-            group.addTask {
-                do {
-                    try await QuloudNode.run(
-                        disk, logger: .silent, stop: { _ = try? await isDone.value() }, load: { disk },
-                        ready: { _ in isServing.fulfil(.success(())) })
-                } catch {
-                    isServing.fulfil(.failure(error))
-                    throw error
-                }
-                return nil
-            }
-            group.addTask {
-                defer { isDone.fulfil(.success(())) }
-                try await isServing.value()
-                return try await fill(session)
-            }
-            var placed = 0
-            for try await part in group { placed += part ?? 0 }
-            return placed
-        }
-        session.output.text(
-            placed > 0
-                ? "now take the disk to the other machine, and run there: quloud import \(folder)"
-                : "every chunk is on as many nodes as wanted already: raise [owner] quorum for one more")
+        let configuration = try session.existingNode().configuration
+        try await DiskNode(folder: folder.text).prepare(besides: configuration)
+        let report = try await session.perform(
+            ExportRequest(folder: folder, backups: backups(sets: configuration.backups.map(\.name), session)))
+        for backup in report.backups { try session.conclude(backup, text: backup.text, nil) }
+        session.output.text(report.text(folder: folder))
+        try session.conclude(report.shortfall)
     }
 
-    /// Returns how many replicas found a place.
-    private func fill(_ session: Session) async throws -> Int {
-        var placed = 0
-        if !paths.isEmpty {
-            do { try await BackupCommand(paths: paths, inCopies: true).run(session) } catch let failure as Failure
-                where failure.kind == .partly
-            {}
-            placed += 1
-        }
-        while true {
-            let report = try await session.perform(HealRequest())
-            placed += report.replicasPlaced
-            if report.stillBelow == 0 || report.replicasPlaced == 0 { return placed }
-        }
+    /// One for each set that is named, and one for all other paths.
+    private func backups(sets: [String], _ session: Session) -> [BackupRequest] {
+        let named = paths.compactMap(\.exactText).filter(sets.contains).map { BackupRequest(set: $0) }
+        let others = paths.filter { path in !sets.contains { $0 == path.exactText } }
+        guard !others.isEmpty else { return named }
+        var request = BackupRequest(paths: others.map(session.absolute))
+        request.inCopies = true
+        return named + [request]
     }
 }
 
@@ -102,7 +79,9 @@ struct ImportCommand: Command {
 
 extension ImportCommand {
     func run(_ session: Session) async throws {
-        let report = try await session.perform(ImportRequest(folder: session.absolute(folder)))
+        let folder = session.absolute(folder)
+        try await DiskNode(folder: folder.text).takeOwnership()
+        let report = try await session.perform(ImportRequest(folder: folder))
         try session.conclude(report, text: report.text, report.shortfall)
     }
 }

@@ -89,7 +89,7 @@ actor CandidateSearch {
     /// A quorum has answered. The word of it may come late, when all are known.
     private func begin(with first: [Announcement]) {
         let off = context.clock.off
-        candidates.meet(first.filter { off[$0.node] == nil })
+        candidates.meet(first.filter { off[$0.node] == nil && context.mayUpload(to: $0.node) })
         enough.fulfil(.success(()))
     }
 
@@ -103,7 +103,7 @@ actor CandidateSearch {
         // They would take no ticket, or grant leases by a time of their own.
         let off = context.clock.off
         let all = answers.filter { off[$0.node] == nil }
-        candidates.update(with: all, needed: context.settings.places)
+        candidates.update(with: all.filter { context.mayUpload(to: $0.node) }, needed: context.settings.places)
         let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
         if !seen.isEmpty { try await context.catalog.saw(seen) }
         // Whoever is given chunks now must not be given up for a silence that is over.
