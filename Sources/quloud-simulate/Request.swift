@@ -2,9 +2,11 @@ import QuloudSimulation
 
 /// What is to be simulated.
 struct Request {
+    /// A run of `--green` with this many seeds fails if it misses a story.
+    static let greenCoverageSeeds = 60
     static let usage = """
         Usage: scripts/simulate [--debug] [--seconds S | --seeds N | --seed N [--verbose]] [--jobs J] [--first SEED]
-                                [--until INVARIANT]
+                                [--until INVARIANT] [--green]
                scripts/simulate [--debug] --haul GIB
                scripts/simulate [--debug] --long-tail
                scripts/simulate [--debug] --year [DAYS]
@@ -18,6 +20,7 @@ struct Request {
           --seed N        one seed; with --verbose everything that happens
           --first SEED    the first seed (1)
           --jobs J        processes at the same time (one for each core)
+          --green         checks status against restores (green-is-true); \(greenCoverageSeeds) seeds or more must also reach every story
           --haul GIB      sends so many gibibytes over 1 Mbit/s with 300 ms there and back, in simulated time, with cuts
           --long-tail     restores copies and pieces from friends of whom one has a slow line
           --year DAYS     lets a household back up for so many days (365), and shows month by month what that takes
@@ -34,6 +37,7 @@ struct Request {
     var count: UInt64? = nil
     var jobs = 0
     var isVerbose = false
+    var isGreen = false
     var until: String? = nil
 
     init?(_ arguments: [String]) {
@@ -41,6 +45,10 @@ struct Request {
         while let option = rest.popFirst() {
             if option == "--verbose" {
                 isVerbose = true
+                continue
+            }
+            if option == "--green" {
+                isGreen = true
                 continue
             }
             guard let text = rest.popFirst() else { return nil }

@@ -12,20 +12,21 @@ struct Supervisor {
     /// Returns the exit status.
     func run() async -> Int32 {
         let start = ContinuousClock.now
-        var total = Totals()
+        var total = Totals(isGreen: request.isGreen)
         let jobs =
             request.count == 1 ? 1 : max(1, request.jobs > 0 ? request.jobs : sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         await withTaskGroup(of: Totals.self) { group in
             for job in 0..<jobs { group.addTask { await work(job, of: jobs) } }
             for await one in group { total.add(one) }
         }
+        total.requireCoverage()
         total.report(wall: ContinuousClock.now - start, isOne: request.count == 1)
         return total.failures == 0 ? 0 : 1
     }
 
     /// One worker after the other, should one end in the middle of a seed: that is a finding, and the next goes on.
     private func work(_ job: Int, of jobs: Int) async -> Totals {
-        var totals = Totals()
+        var totals = Totals(isGreen: request.isGreen)
         let start = ContinuousClock.now
         var next = request.first + UInt64(job)
         var left = request.count.map { ($0 + UInt64(jobs - 1 - job)) / UInt64(jobs) } ?? .max
@@ -67,7 +68,9 @@ struct Supervisor {
         let child: ChildProcess
         do {
             child = try await ChildProcess.spawn(
-                "/proc/self/exe", ["--worker"] + numbers.map(String.init) + (request.until.map { [$0] } ?? []),
+                "/proc/self/exe",
+                ["--worker"] + numbers.map(String.init) + (request.until.map { [$0] } ?? [])
+                    + (request.isGreen ? ["--green"] : []),
                 environment: [
                     "SWIFT_DETERMINISTIC_HASHING=1", "SWIFT_BACKTRACE=enable=no", "PATH=/usr/bin:/bin",
                     "\(SimulatedDisk.placeVariable)=\(disks)",

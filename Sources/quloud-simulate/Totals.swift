@@ -12,6 +12,21 @@ struct Totals: Sendable {
     private var faults: [String: Int] = [:]
     private var states: [String: Int] = [:]
     private var digest = ""
+    private let isGreen: Bool
+
+    init(isGreen: Bool) { self.isGreen = isGreen }
+
+    private var missing: [String] {
+        guard !isGreen else { return Coverage.green.subtracting(states.keys).sorted() }
+        return Coverage.faults.subtracting(faults.keys).sorted() + Coverage.states.subtracting(states.keys).sorted()
+    }
+
+    /// A run that never sees a green status, or never plays a story, would pass without having checked it.
+    mutating func requireCoverage() {
+        guard isGreen, seeds >= Request.greenCoverageSeeds, !missing.isEmpty else { return }
+        failures += 1
+        say("coverage: \(seeds) seeds never reached: \(missing.joined(separator: "; "))")
+    }
 
     mutating func hear(_ line: String) {
         guard line.hasPrefix("@ ") else { return say(line) }
@@ -36,7 +51,8 @@ struct Totals: Sendable {
 
     mutating func fail(_ seed: UInt64, _ invariant: String, _ text: String) {
         failures += 1
-        say("seed \(seed): \(invariant): \(text)\n  replay: scripts/simulate --seed \(seed) --verbose")
+        let family = isGreen ? " --green" : ""
+        say("seed \(seed): \(invariant): \(text)\n  replay: scripts/simulate\(family) --seed \(seed) --verbose")
     }
 
     mutating func add(_ other: Totals) {
@@ -60,8 +76,6 @@ struct Totals: Sendable {
         list("faults", faults)
         list("states", states)
         if !isOne {
-            let missing = [Coverage.faults.subtracting(faults.keys), Coverage.states.subtracting(states.keys)]
-                .flatMap { $0.sorted() }
             say("not reached: \(missing.count)")
             for name in missing { say("            \(name)") }
         }

@@ -12,7 +12,8 @@ import QuloudSystem
 enum Worker {
     static func run(_ arguments: [String]) -> Int32 {
         let numbers = arguments.compactMap { UInt64($0) }
-        let until = arguments.count > 5 ? arguments[5] : nil
+        let until = arguments.first(where: Simulation.invariants.contains)
+        let isGreen = arguments.contains("--green")
         guard numbers.count == 5, Simulation.prepare() else { return 70 }
         let (first, stride, count, seconds) = (numbers[0], numbers[1], numbers[2], numbers[3])
         raiseDescriptorLimit()
@@ -23,7 +24,10 @@ enum Worker {
         var done: UInt64 = 0
         while done < count, seconds == 0 || ContinuousClock.now - start < .seconds(Int64(seconds)) {
             say("begin \(seed)")
-            let outcome = Simulation.run(seed, tally: tally, isVerbose: numbers[4] == 1)
+            let outcome =
+                isGreen
+                ? Simulation.runGreen(seed, tally: tally, isVerbose: numbers[4] == 1)
+                : Simulation.run(seed, tally: tally, isVerbose: numbers[4] == 1)
             if let violation = outcome.violation {
                 say("violation \(seed) \(violation.invariant) \(violation.text)")
             }

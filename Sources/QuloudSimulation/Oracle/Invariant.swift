@@ -24,12 +24,14 @@ enum Invariant: String, Sendable, CaseIterable {
     case oneHistory = "one-history"
     /// 12: every event that was taken is in its log, once, unless the only machine that had it is lost.
     case eventsKept = "events-kept"
+    /// 13: whenever status is green, a restore succeeds; and a healthy fabric is green.
+    case greenIsTrue = "green-is-true"
     /// Nothing waits for ever.
     case terminates
 }
 
 /// An invariant that did not hold.
-package struct Violation: Sendable {
+package struct Violation: Error {
     package let invariant: String
     package let text: String
 }

@@ -34,6 +34,9 @@ package enum Coverage {
                 "rounds to rest", "suspect",
             ])
 
+    /// What a run of `green-is-true` has to reach.
+    package static let green = Set(GreenMilestone.allCases.map(\.rawValue))
+
     /// How anything that an owner does may end.
     private static let operations = ["audit", "backup", "heal", "recover", "renew", "restore"].flatMap { name in
         ["done", "killed", "catalog failed", "catalog full", "fabric unreachable"].map { "\(name): \($0)" }

@@ -1,0 +1,64 @@
+import QuloudCore
+import QuloudServices
+import QuloudSystem
+import QuloudTestKit
+import Synchronization
+
+/// What all nodes of one seed share: time, the broker, randomness and the transcript.
+final class GreenStage: Sendable {
+    let plan: GreenPlan
+    let scheduler: Scheduler
+    let clock: NodeClock
+    let fabric: SimulatedFabric
+    let draw: SharedDraw
+    private let isVerbose: Bool
+    private let slowReleases = Atomic(false)
+
+    init(seed: UInt64, isVerbose: Bool) {
+        self.isVerbose = isVerbose
+        draw = SharedDraw(seed: seed, stream: 21)
+        plan = draw { GreenPlan(&$0) }
+        scheduler = Scheduler(seed: seed)
+        clock = NodeClock(scheduler)
+        var rules = SimulatedFabric.Rules()
+        rules.hurries = false
+        fabric = SimulatedFabric(time: clock, rules: rules)
+        let network = SharedDraw(seed: seed, stream: 22)
+        fabric.tap { [scheduler] in scheduler.record($0.bytes.prefix(32)) }
+        // Messages overtake each other, but none is lost: the other worlds cover an unreliable network.
+        fabric.intercept { [weak self] crossing in
+            let isSlow = crossing.kind == .question(.release) && self?.slowReleases.load(ordering: .relaxed) == true
+            return network { isSlow || $0.chance(0.1) ? .delay($0.milliseconds(1...(isSlow ? 2000 : 100))) : .pass }
+        }
+    }
+
+    /// Lets a backup overtake the requests to release chunks.
+    func setReleasesSlow(_ areSlow: Bool) { slowReleases.store(areSlow, ordering: .relaxed) }
+
+    func freshEntropy() -> SeededEntropy { SeededEntropy(seed: draw { $0.next() }) }
+
+    func log(_ text: @autoclosure () -> String) {
+        if isVerbose { StandardStream.output.write("\(scheduler.uptime.wholeMilliseconds) ms  \(text())\n") }
+    }
+
+    func logger(_ name: String) -> Logger {
+        guard isVerbose else { return .silent }
+        return Logger(level: .info, style: .text(time: false)) { [self] in log("    \(name): \($0.dropLast())") }
+    }
+
+    /// A running node for operations to work on. Restores go into `target`.
+    func services(of node: NodeID, owner: OwnerService?, target: InMemoryTree = InMemoryTree()) -> NodeServices {
+        let unused = Failure(.notFound, "this simulated node has no such part")
+        var services = NodeServices(
+            node: node, dataDirectory: "/data", isRunning: true, owner: owner.map { .success($0) } ?? .failure(unused),
+            openTarget: { (folder, overwrite) throws(TreeError) in
+                target.restoring(into: String(decoding: folder, as: UTF8.self), overwrite: overwrite)
+            },
+            openScratch: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
+            openStream: { _ in InMemoryTree() }, openStore: { _ in throw unused }, holderStatus: { nil },
+            machineStatus: { MachineStatus() })
+        services.now = { [clock] in clock.now }
+        services.openCatalog = { InMemoryOwnerCatalog() }
+        return services
+    }
+}

@@ -1,0 +1,32 @@
+import QuloudTestKit
+import Synchronization
+
+extension Simulation {
+    /// Runs one seed of the households in which `green-is-true` is checked.
+    package static func runGreen(_ seed: UInt64, tally: Tally, isVerbose: Bool = false) -> Outcome {
+        SeededSodium.seed(seed)
+        SeededSQLite.seed(seed)
+        let stage = GreenStage(seed: seed, isVerbose: isVerbose)
+        let found = Mutex<Violation?>(nil)
+        let problem = stage.scheduler.play(over: stage.fabric) {
+            try await withTemporaryFolder(below: SimulatedDisk.place) { folder in
+                let world = try await GreenWorld(seed: seed, on: stage, in: folder, tally: tally)
+                do { try await world.run() } catch {
+                    let violation =
+                        error as? Violation
+                        ?? Violation(invariant: Invariant.terminates.rawValue, text: "the story ended early: \(error)")
+                    found.withLock { $0 = violation }
+                }
+                await world.end()
+            }
+        }
+        let scheduler = stage.scheduler
+        return Outcome(
+            seed: seed,
+            violation: found.withLock { $0 }
+                ?? problem.map { Violation(invariant: Invariant.terminates.rawValue, text: $0) },
+            steps: scheduler.steps, digest: scheduler.digest,
+            nodeTime: (scheduler.uptime - scheduler.passed) * (stage.plan.holdersOffSite + stage.plan.holdersOnSite + 1)
+        )
+    }
+}
