@@ -3,7 +3,7 @@ import QuloudSimulation
 /// What is to be simulated.
 struct Request {
     /// A run of `--green` with this many seeds fails if it misses a story.
-    static let greenCoverageSeeds = 60
+    static let greenCoverageSeeds = 200
     static let usage = """
         Usage: scripts/simulate [--debug] [--seconds S | --seeds N | --seed N [--verbose]] [--jobs J] [--first SEED]
                                 [--until INVARIANT] [--green]

@@ -18,11 +18,15 @@ struct GreenPlan: Sendable {
     let trash: Duration
     let holdersOnSite: Int
     let holdersOffSite: Int
-    /// Each seed draws from a few episodes only, so that those meet each other often.
+    /// In order. Stories are short, since every recovery costs real cryptography.
     let episodes: [GreenEpisode]
-    let length: Int
 
-    init(_ draw: inout Draw) {
+    init(seed: UInt64, _ draw: inout Draw) {
+        // Consecutive seeds take turns, so that a small sample has every episode.
+        let all = GreenEpisode.allCases
+        var episodes = (0..<draw.int(1...4)).compactMap { _ in draw.one(of: all) }
+        episodes.insert(all[Int(seed % UInt64(all.count))], at: draw.index(2))
+        self.episodes = episodes
         var settings = OwnerSettings()
         settings.quorum = draw.one(of: [1, 1, 2, 2, 3]) ?? 1
         settings.compressionLevel = 1
@@ -33,13 +37,13 @@ struct GreenPlan: Sendable {
         if deletesAtOnce { settings.guardFor = .zero }
         trash = deletesAtOnce ? .zero : .seconds(86_400)
         self.settings = settings
-        sets = (0..<draw.int(1...3)).map { Self.set($0, &draw) }
+        var sets = (0..<(draw.one(of: [1, 1, 2, 2, 2, 3]) ?? 1)).map { Self.set($0, &draw) }
+        if episodes.contains(.trustees) { sets[0].vault = Self.vault }
+        self.sets = sets
         isHost = draw.chance(0.5)
         usesSQLite = draw.chance(0.25)
         holdersOnSite = draw.one(of: [0, 0, 1, 2]) ?? 0
         holdersOffSite = Self.places(for: sets, settings) + draw.int(0...1)
-        episodes = [.backup, .upkeep] + GreenEpisode.allCases.filter { _ in draw.chance(0.3) }
-        length = draw.int(6...12)
     }
 
     /// How many holders the most demanding set needs.
@@ -65,14 +69,13 @@ struct GreenPlan: Sendable {
         let first = draw.chance(0.7) ? 0 : 1
         let roots = draw.chance(0.3) ? [roots[first], roots[2]] : [roots[first]]
         var set = BackupSet(name: "set\(index + 1)", paths: roots.map { "/home/\($0)" })
-        set.keep.last = draw.int(1...3)
+        set.keep.last = draw.int(1...2)
         switch draw.index(5) {
         case 0: set.quorum = draw.int(2...3)
         case 1: set.pieces = PieceCounts(needed: 2, total: 4)
         case 2: set.pieces = PieceCounts(needed: draw.int(1...2), total: 3)
         default: break
         }
-        if index == 0, draw.chance(0.4) { set.vault = vault }
         return set
     }
 }

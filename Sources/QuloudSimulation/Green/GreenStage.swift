@@ -17,7 +17,7 @@ final class GreenStage: Sendable {
     init(seed: UInt64, isVerbose: Bool) {
         self.isVerbose = isVerbose
         draw = SharedDraw(seed: seed, stream: 21)
-        plan = draw { GreenPlan(&$0) }
+        plan = draw { GreenPlan(seed: seed, &$0) }
         scheduler = Scheduler(seed: seed)
         clock = NodeClock(scheduler)
         var rules = SimulatedFabric.Rules()

@@ -11,9 +11,10 @@ extension GreenWorld {
     }
 
     func backUp(_ set: BackupSet) async throws {
+        let isFirstSinceAbsence = hasUnseenAbsence
         let report = try await backUp(set) { _ in }
         // Whoever reads only the exit status is misled in the same way as by a green status.
-        if let report, report.isProtected, report.problems == 0, isAnyHolderAbsent {
+        if let report, report.isProtected, report.problems == 0, isFirstSinceAbsence {
             try await checkProtected(report)
         }
     }
@@ -41,15 +42,7 @@ extension GreenWorld {
 
     /// Begins a trouble, or ends one: the disk comes back, or the owner accepts the change.
     func troubleSource() async throws {
-        if let trouble = sources.trouble {
-            if trouble.kind != .missing, trouble.acceptedBy.isEmpty, draw({ $0.chance(0.6) }) {
-                return try await accept(trouble)
-            }
-            stage.log("  \(trouble.root) is back")
-            sources.endTrouble()
-            for set in plan.sets where set.paths.contains(trouble.root) { try await backUp(set) }
-            return
-        }
+        if let trouble = sources.trouble { return try await resolve(trouble) }
         let set = someSet()
         guard let root = draw({ $0.one(of: set.paths) }),
             let kind = draw({ $0.one(of: GreenSources.Trouble.Kind.allCases) })
@@ -62,6 +55,19 @@ extension GreenWorld {
         case .missing: reach(.missing)
         }
         for _ in 0..<draw({ $0.int(1...set.keep.last + 1) }) { try await editAndBackUp(set) }
+        guard let trouble = sources.trouble, draw({ $0.chance(0.5) }) else { return }
+        try await checkPromisedAreListed()
+        try await examine()
+        try await resolve(trouble)
+    }
+
+    private func resolve(_ trouble: GreenSources.Trouble) async throws {
+        if trouble.kind != .missing, trouble.acceptedBy.isEmpty, draw({ $0.chance(0.7) }) {
+            return try await accept(trouble)
+        }
+        stage.log("  \(trouble.root) is back")
+        sources.endTrouble()
+        for set in plan.sets where set.paths.contains(trouble.root) { try await backUp(set) }
     }
 
     private func accept(_ trouble: GreenSources.Trouble) async throws {

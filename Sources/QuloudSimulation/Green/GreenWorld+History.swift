@@ -7,10 +7,16 @@ extension GreenWorld {
         if let report = try? await owner.perform(PruneRequest()), report.released > 0 { reach(.released) }
     }
 
+    /// Backs up until the set's rule has forgotten a snapshot, unless one was forgotten before.
+    func forgetSomething(of set: BackupSet) async throws {
+        guard try await owner.disk.catalog.forgotten().isEmpty else { return }
+        for _ in 0..<set.keep.last { try await editAndBackUp(set) }
+    }
+
     /// The backup often needs again what the prune has just given up.
     func pruneBesideBackup() async throws {
         let set = someSet()
-        for _ in 0..<set.keep.last { try await editAndBackUp(set) }
+        try await forgetSomething(of: set)
         draw { sources.edit(set.paths, &$0) }
         stage.setReleasesSlow(true)
         defer { stage.setReleasesSlow(false) }
@@ -35,9 +41,7 @@ extension GreenWorld {
 
     func undelete() async throws {
         let set = someSet()
-        if try await owner.disk.catalog.forgotten().isEmpty {
-            for _ in 0..<set.keep.last { try await editAndBackUp(set) }
-        }
+        try await forgetSomething(of: set)
         let forgotten = try await owner.disk.catalog.forgotten().map(\.snapshot.id)
         guard let snapshot = draw({ $0.one(of: forgotten) }),
             let report = try? await owner.perform(UndeleteRequest(snapshot: "\(snapshot)"))
@@ -46,6 +50,7 @@ extension GreenWorld {
         if report.missingChunks == 0 {
             ledger.pinned.insert(snapshot)
             reach(.undeleted)
+            try await editAndBackUp(set)
         } else {
             // It was pruned on purpose, and the owner has been told.
             _ = try? await owner.perform(PinRequest(snapshots: ["\(snapshot)"], isPinned: false))
@@ -92,7 +97,7 @@ extension GreenWorld {
     }
 
     func entrust(to trustees: [GreenHolder]) async throws {
-        guard plan.sets.contains(where: { $0.vault == GreenPlan.vault }), !trustees.isEmpty else { return }
+        guard !trustees.isEmpty else { return }
         stage.log("  trustees: \(trustees.map(\.name))")
         _ = try? await owner.perform(TrustVaultRequest(GreenPlan.vault, trustees: trustees.map(\.name)))
         guard !hasHeir else { return }

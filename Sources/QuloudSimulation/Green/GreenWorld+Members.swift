@@ -56,7 +56,7 @@ extension GreenWorld {
         lostHolders.insert(holder.member.node)
         (hasUnseenAbsence, mayHaveLostData) = (true, true)
         try await replace(holder)
-        guard draw({ $0.chance(0.6) }) else { return }
+        guard draw({ $0.chance(0.7) }) else { return }
         try await editAndBackUp(someSet())
         try await examine()
     }

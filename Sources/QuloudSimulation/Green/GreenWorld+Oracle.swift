@@ -9,7 +9,7 @@ extension GreenWorld {
 
     /// If status is green, the words must bring everything back. If not, the node must not have destroyed anything yet.
     func examine() async throws {
-        let asksHeir = hasHeir && draw { $0.chance(0.5) }
+        let asksHeir = hasHeir && draw { $0.chance(0.8) }
         // Readers see a backup only once the daemon has told the trustees, which it does within a minute.
         if asksHeir { try? await owner.service.tendTrusts() }
         let status = try await observedStatus()
@@ -18,7 +18,7 @@ extension GreenWorld {
         reach(.recoveredWhileGreen)
         if isAnyHolderAbsent { reach(.greenWithAbsentHolder) }
         mayHaveLostData = false
-        try await checkClaims(of: status, about: someSet())
+        if draw({ $0.chance(0.6) }) { try await checkClaims(of: status, about: someSet()) }
         if asksHeir { try await checkHeir() }
     }
 
@@ -52,6 +52,7 @@ extension GreenWorld {
     func checkHealthyIsGreen() async throws {
         guard !mayHaveLostData else { return }
         stage.log("everything is put right")
+        let isAnythingRepaired = isAnyHolderAbsent || sources.trouble != nil
         sources.endTrouble()
         for holder in holders where holder.isOff { setOff(holder, false) }
         while holders.count(where: { !$0.isOnSite }) < plan.places { try addHolder() }
@@ -75,8 +76,9 @@ extension GreenWorld {
                 )
             }
         }
+        try await checkPromisedAreListed()
         reach(.healthyIsGreen)
-        try await examine()
+        if isAnythingRepaired { try await examine() }
     }
 
     // MARK: Status

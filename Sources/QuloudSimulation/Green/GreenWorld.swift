@@ -52,15 +52,14 @@ final class GreenWorld {
         try publishRoster()
         try await stage.clock.sleep(for: .seconds(5))
         for set in plan.sets { try await backUp(set) }
-        for _ in 0..<plan.length {
-            guard let episode = draw({ $0.one(of: plan.episodes) }) else { continue }
+        for episode in plan.episodes {
+            if draw({ $0.chance(0.1) }) { try await examine() }
             stage.log(episode.rawValue)
             try await play(episode)
             try await checkPromisedAreListed()
-            if draw({ $0.chance(0.3) }) { try await examine() }
         }
         try await examine()
-        try await checkHealthyIsGreen()
+        if draw({ $0.chance(0.3) }) { try await checkHealthyIsGreen() }
     }
 
     func end() async {
@@ -76,7 +75,9 @@ final class GreenWorld {
         case .restart: try await restart(on: owner.disk)
         case .hoursPass: try await passHours()
         case .sourceTrouble: try await troubleSource()
-        case .prune: await prune()
+        case .prune:
+            try await forgetSomething(of: someSet())
+            await prune()
         case .pruneBesideBackup: try await pruneBesideBackup()
         case .pin: try await togglePin()
         case .undelete: try await undelete()
