@@ -38,6 +38,13 @@ struct GreenSources {
         }
     }
 
+    /// Gives the large files the content of the first backup again.
+    mutating func revert(_ roots: [String]) {
+        for root in roots where root != trouble?.root {
+            for number in 0..<Self.largeFiles { write(number, in: root, version: 0) }
+        }
+    }
+
     mutating func begin(_ kind: Trouble.Kind, in root: String) {
         trouble = Trouble(root: root, kind: kind)
         tree.remove(root)

@@ -13,11 +13,11 @@ extension GreenWorld {
         for _ in 0..<set.keep.last { try await editAndBackUp(set) }
     }
 
-    /// The backup often needs again what the prune has just given up.
+    /// The backup needs again what the prune has just given up.
     func pruneBesideBackup() async throws {
         let set = someSet()
         try await forgetSomething(of: set)
-        draw { sources.edit(set.paths, &$0) }
+        sources.revert(set.paths)
         stage.setReleasesSlow(true)
         defer { stage.setReleasesSlow(false) }
         let machine = owner
