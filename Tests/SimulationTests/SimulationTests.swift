@@ -28,6 +28,32 @@ import Testing
         #expect(run.output.contains("every invariant held"))
     }
 
+    #if DEBUG
+        private static let greenSeeds = "36"
+    #else
+        /// Enough for the run to fail if it misses a story.
+        private static let greenSeeds = "200"
+    #endif
+
+    @Test func wheneverStatusIsGreenARestoreSucceeds() async throws {
+        let seeds = ProcessInfo.processInfo.environment["QULOUD_SIMULATED_SEEDS"] ?? Self.greenSeeds
+        let run = try await simulate("--green", "--seeds", seeds)
+        #expect(run.exit == .code(0), "\(run.output)")
+        let reached = run.output.components(separatedBy: "not reached:")[0]
+        #expect(reached.contains("green: recovered from the words"), "\(run.output)")
+    }
+
+    @Test func aSeedOfGreenIsTrueReplaysAfterOthers() async throws {
+        let alone = try await simulate("--green", "--seed", "3")
+        let digest = alone.output.split(separator: "\n").first { $0.hasPrefix("digest:") }?.split(separator: " ").last
+        let together = try await CapturedRun.run(
+            "/usr/bin/env",
+            ["SWIFT_DETERMINISTIC_HASHING=1", Self.path, "--worker", "1", "1", "3", "0", "0", "--green"],
+            outputMax: 1 << 20)
+        let end = together.output.split(separator: "\n").first { $0.hasPrefix("@ end 3 ") }
+        #expect(digest != nil && end?.split(separator: " ")[4] == digest)
+    }
+
     /// 1 Mbit/s and 300 ms there and back take two hours and a half for each of them.
     @Test func gigabytesGoOverASlowLineThatIsBrokenOff() async throws {
         let run = try await simulate("--haul", "2")

@@ -3,15 +3,17 @@ import QuloudCrypto
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import Synchronization
 
 /// One process of an owner's node, used through the operations that the commands call.
 struct GreenMachine: Sendable {
     /// What outlives a process, and is lost with the machine.
-    struct Disk: Sendable {
+    final class Disk: Sendable {
         let node: NodeID
         let catalog: any OwnerCatalog
         let spool = InMemoryLogSpool()
         let journal: EventJournal
+        let confirmations = Mutex<[String: TrusteeConfirmation]>([:])
 
         init(_ catalog: any OwnerCatalog = InMemoryOwnerCatalog(), on stage: GreenStage) {
             node = .numbered(stage.draw { $0.next() })
@@ -41,6 +43,7 @@ struct GreenMachine: Sendable {
         var service = OwnerService(
             context, tree: tree, sets: BackupSets(sets), logger: stage.logger(name).recording(disk.journal.record))
         service.logs = .success(EventLogs(disk.spool, LogRules(), time: stage.clock))
+        service.resume(disk.confirmations.withLock { $0 }) { saved in disk.confirmations.withLock { $0 = saved } }
         self.service = service
         services = stage.services(of: disk.node, owner: service, target: target)
         (services.journal, services.host) = (disk.journal, name)

@@ -29,7 +29,7 @@ struct GreenPlan: Sendable {
         self.episodes = episodes
         var settings = OwnerSettings()
         settings.quorum = draw.one(of: [1, 1, 2, 2, 3]) ?? 1
-        settings.compressionLevel = 1
+        (settings.site, settings.compressionLevel) = (Self.site, 1)
         (settings.memoryMax, settings.cutFrom) = (8 << 20, 2048)
         settings.chunkSizes = ChunkSizes(least: 4096, average: 8192, most: 16_384, bundled: 1024)
         settings.grace = .seconds(86_400)
@@ -58,6 +58,11 @@ struct GreenPlan: Sendable {
         sets.contains { one in
             sets.contains { $0.vault == one.vault && spare(of: $0) > spare(of: one) && $0.paths[0] == one.paths[0] }
         }
+    }
+
+    /// A set may find its chunks erasure-coded by a weaker one. Only a reseal can raise those.
+    var mayNeedReseal: Bool {
+        sets.contains { one in one.pieces != nil && sets.contains { spare(of: $0) > spare(of: one) } }
     }
 
     private static func places(for sets: [BackupSet], _ settings: OwnerSettings) -> Int {

@@ -74,7 +74,8 @@ extension GreenWorld {
         for set in plan.sets where set.paths.contains(trouble.root) {
             guard let report = try await backUp(set, beside: { _ in }), let snapshot = SnapshotID(hex: report.snapshot)
             else { continue }
-            //ACCEPT
+            // An accept that reports a failure may have taken effect, so the source counts as healthy either way.
+            _ = try? await owner.perform(AcceptRequest(set.name))
             sources.accept(for: set.name)
             ledger.record(snapshot, of: set.name, roots: set.paths, from: sources)
             reach(.accepted)

@@ -25,6 +25,13 @@ extension GreenWorld {
         try await stage.clock.sleep(for: draw { $0.milliseconds(0...500) })
         try await backUp(set) { _ in _ = await pruning.result }
         if let report = try? await pruning.value, report.chunks > 0 { reach(.prunedBesideBackup) }
+        try await letHoldersSweep()
+    }
+
+    /// Released chunks can be fetched until the holder's next sweep.
+    func letHoldersSweep() async throws {
+        stage.scheduler.pass(.seconds(3600))
+        try await stage.clock.sleep(for: .seconds(1))
     }
 
     func togglePin() async throws {

@@ -13,12 +13,12 @@ extension GreenWorld {
         // Readers see a backup only once the daemon has told the trustees, which it does within a minute.
         if asksHeir { try? await owner.service.tendTrusts() }
         let status = try await observedStatus()
+        if draw({ $0.chance(0.6) }) { try await checkClaims(of: status, about: someSet()) }
         guard status.isGreen else { return try await checkNothingIsDestroyed() }
         try await withRecoveredMachine("status is green") { try await compareEverything(on: $0) }
         reach(.recoveredWhileGreen)
         if isAnyHolderAbsent { reach(.greenWithAbsentHolder) }
         mayHaveLostData = false
-        if draw({ $0.chance(0.6) }) { try await checkClaims(of: status, about: someSet()) }
         if asksHeir { try await checkHeir() }
     }
 
@@ -64,16 +64,21 @@ extension GreenWorld {
             try await entrust(to: holders.filter(\.isTrustee))
         }
         for set in plan.sets { try await backUp(set) }
+        if plan.mayNeedReseal, try await observedStatus().findings.contains(where: { $0.name == .redundancyWeak }) {
+            for vault in Set(plan.sets.map(\.vault)).sorted() {
+                _ = try? await owner.perform(RotateRequest(vault: vault, reseals: true))
+            }
+        }
         await prune()
         try await runSchedule()
         let status = try await observedStatus()
         guard status.isGreen else { throw violation("a healthy fabric is not green: \(status.alarms)") }
         for set in plan.sets {
-            let claim = claim(of: status, about: set)
-            guard claim.spare >= plan.spare(of: set), claim.survivesSite else {
+            let (claim, wanted) = (status.claim(about: set), plan.spare(of: set))
+            guard let claim, claim.spareHolders >= wanted, claim.survivesSiteLoss == true else {
                 throw violation(
-                    "in a healthy fabric, \(set.name) is configured for \(plan.spare(of: set)) spare holders, but has \(claim)"
-                )
+                    "in a healthy fabric, \(set.name) should survive this site and \(wanted) holders; status says "
+                        + "\(claim?.survivesSiteLoss == true) and \(claim?.spareHolders ?? -1)")
             }
         }
         try await checkPromisedAreListed()
@@ -96,24 +101,23 @@ extension GreenWorld {
         return status
     }
 
-    /// What status says that a set survives.
-    private func claim(of status: StatusReport, about set: BackupSet) -> (spare: Int, survivesSite: Bool) {
-        isAnyHolderAbsent ? (0, false) : (plan.spare(of: set), true)
-    }
-
+    /// Takes away as much as status says that a set survives. That holds whatever else status has to report.
     private func checkClaims(of status: StatusReport, about set: BackupSet) async throws {
-        let claim = claim(of: status, about: set)
+        guard let claim = status.claim(about: set), claim.isWhole else { return }
         var present = holders.filter { !$0.isOff }
         let onSite = present.filter(\.isOnSite)
-        if claim.survivesSite, !onSite.isEmpty {
+        if claim.survivesSiteLoss == true, !onSite.isEmpty {
             try await check(set, without: onSite, "status says \(set.name) survives the loss of this site")
             reach(.survivedSite)
         }
-        guard claim.spare > 0 else { return }
-        let lost = (0..<min(claim.spare, present.count)).map { _ in present.remove(at: draw { $0.index(present.count) })
+        guard claim.spareHolders > (status.isGreen ? 0 : -1) else { return }
+        var lost: [GreenHolder] = []
+        while lost.count < claim.spareHolders, !present.isEmpty {
+            let count = present.count
+            lost.append(present.remove(at: draw { $0.index(count) }))
         }
-        try await check(set, without: lost, "status says \(set.name) survives \(claim.spare) lost holders")
-        reach(.survivedHolders)
+        try await check(set, without: lost, "status says \(set.name) survives \(claim.spareHolders) lost holders")
+        if !lost.isEmpty { reach(.survivedHolders) }
     }
 
     // MARK: Restores
@@ -214,5 +218,8 @@ extension GreenWorld {
 
 extension StatusReport {
     fileprivate var isGreen: Bool { findings.worst < .attention }
+    fileprivate func claim(about set: BackupSet) -> Recoverability.Item? {
+        owner?.recoverability?.item(ofSet: set.name)
+    }
     fileprivate var alarms: String { findings.filter { $0.severity >= .attention }.map(\.text).joined(separator: "; ") }
 }

@@ -78,6 +78,7 @@ final class GreenWorld {
         case .prune:
             try await forgetSomething(of: someSet())
             await prune()
+            try await letHoldersSweep()
         case .pruneBesideBackup: try await pruneBesideBackup()
         case .pin: try await togglePin()
         case .undelete: try await undelete()
