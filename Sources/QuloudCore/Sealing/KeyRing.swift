@@ -14,9 +14,9 @@ package struct KeyRing: Sendable {
         /// It is no vault's, but that of a share: others have its secret.
         package fileprivate(set) var isOfShare = false
         /// Of `VaultKeys`.
-        let secret: SecretBytes
+        package let secret: SecretBytes
         /// Of `Ownership`.
-        let ownership: SecretBytes
+        package let ownership: SecretBytes
         /// Of its `ProofFactors`: those of the root under which it began, for all its epochs.
         let factors: SecretBytes
 

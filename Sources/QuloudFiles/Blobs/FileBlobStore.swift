@@ -49,7 +49,7 @@ package final class FileBlobStore: BlobStore {
         try await open(directory, expecting: expected, calls: .system, runner: runner)
     }
 
-    static func open(
+    package static func open(
         _ directory: SystemPath, expecting expected: StoreID? = nil, calls: BlobCalls,
         runner: BlockingPool.Runner? = nil
     ) async throws -> FileBlobStore {

@@ -1,4 +1,4 @@
-import Glibc
+import CJobHooks
 import Synchronization
 
 /// Where the concurrency runtime hands its jobs to: the scheduler of the world that runs now, instead of the pool of
@@ -11,19 +11,15 @@ enum JobHook {
     private typealias OriginalDelayed = @convention(thin) (UInt64, UnownedJob) -> Void
     private typealias Delayed = @convention(thin) (UInt64, UnownedJob, OriginalDelayed) -> Void
 
-    /// Returns false when the runtime has no such hooks. Nothing else may run tasks in this process afterwards.
+    /// Returns false when the hooks are already taken. Nothing else may run tasks in this process afterwards.
     static func install() -> Bool {
-        guard let global = symbol("swift_task_enqueueGlobal_hook"),
-            let main = symbol("swift_task_enqueueMainExecutor_hook"),
-            let delayed = symbol("swift_task_enqueueGlobalWithDelay_hook")
-        else { return false }
+        let (global, main, delayed) = (quloud_global_job_hook(), quloud_main_job_hook(), quloud_delayed_job_hook())
+        guard [global, main, delayed].allSatisfy({ $0.load(as: UInt.self) == 0 }) else { return false }
         global.assumingMemoryBound(to: Global?.self).pointee = { job, _ in JobHook.enqueue(job) }
         main.assumingMemoryBound(to: Global?.self).pointee = { job, _ in JobHook.enqueue(job) }
         delayed.assumingMemoryBound(to: Delayed?.self).pointee = { _, job, _ in JobHook.enqueueEscaped(job) }
         return true
     }
-
-    private static func symbol(_ name: String) -> UnsafeMutableRawPointer? { dlsym(nil, name) }
 
     private static func enqueue(_ job: UnownedJob) { current.withLock { $0 }?.enqueue(job) }
 

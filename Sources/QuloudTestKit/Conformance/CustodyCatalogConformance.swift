@@ -141,23 +141,6 @@ package enum CustodyCatalogConformance: String, ConformanceRule {
     }
 }
 
-extension Sample {
-    /// What comes into the log with a head.
-    package static func custody(
-        after log: CustodyLog, _ entries: [CustodyEntry], proposal: UInt64?, waiting: [CustodyEntry] = []
-    ) -> CustodyAddition {
-        var (log, leaves, nodes) = (log, [CustodyLeaf](), [MerkleNode: Bytes32]())
-        for entry in entries {
-            let leaf = CustodyLeaf(index: log.size, entry)
-            nodes.merge(log.append(leaf)) { $1 }
-            leaves.append(leaf)
-        }
-        return CustodyAddition(
-            log: log, checkpoint: Array("checkpoint of \(log.size)\n".utf8), leaves: leaves, nodes: nodes,
-            proposal: proposal, waiting: waiting)
-    }
-}
-
 extension SnapshotCatalog where Self: CustodyCatalog {
     /// Appends what is proposed and some entries, with a head behind whichever is the newest.
     @discardableResult

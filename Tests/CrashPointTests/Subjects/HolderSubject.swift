@@ -3,8 +3,6 @@ import QuloudFiles
 import QuloudSQLite
 import QuloudTestKit
 
-@testable import QuloudFiles
-
 /// The holder's store path, in the order of `AcceptChunks`, `ExpireLeases` and the removal of damaged blobs.
 struct HolderSubject: CrashSubject {
     static let name = "holder"

@@ -87,6 +87,23 @@ package enum Sample {
     }
 }
 
+extension Sample {
+    /// What comes into the log with a head.
+    package static func custody(
+        after log: CustodyLog, _ entries: [CustodyEntry], proposal: UInt64?, waiting: [CustodyEntry] = []
+    ) -> CustodyAddition {
+        var (log, leaves, nodes) = (log, [CustodyLeaf](), [MerkleNode: Bytes32]())
+        for entry in entries {
+            let leaf = CustodyLeaf(index: log.size, entry)
+            nodes.merge(log.append(leaf)) { $1 }
+            leaves.append(leaf)
+        }
+        return CustodyAddition(
+            log: log, checkpoint: Array("checkpoint of \(log.size)\n".utf8), leaves: leaves, nodes: nodes,
+            proposal: proposal, waiting: waiting)
+    }
+}
+
 extension OwnerCatalogReading {
     /// Prepares chunks and records where they lie, by number: chunk to nodes.
     static func place(_ places: [(UInt64, [UInt64])], quorum: Int = 3, in catalog: any OwnerCatalog) async throws {
