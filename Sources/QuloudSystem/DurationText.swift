@@ -1,12 +1,17 @@
-/// Durations as people write them: "90s", "15m", "12h", "30d".
+/// Durations as people write them: "90s", "15min", "12h", "30d", "2w", "6mo", "1y".
 package enum DurationText {
-    private static let units: [(name: Character, seconds: Int)] = [("d", 86_400), ("h", 3600), ("m", 60), ("s", 1)]
+    private static let units: [(name: String, seconds: Int)] = [("d", 86_400), ("h", 3600), ("m", 60), ("s", 1)]
+    /// Accepted, but never written. A month has 30 days, and a year 365.
+    private static let otherUnits: [(name: String, seconds: Int)] = [
+        ("min", 60), ("w", 7 * 86_400), ("mo", 30 * 86_400), ("y", 365 * 86_400),
+    ]
 
-    /// The duration, or nil when `text` is not a whole number followed by one of s, m, h, d.
+    /// The duration, or nil when `text` is not a whole number followed by one of s, m or min, h, d, w, mo, y.
     package static func parse(_ text: String) -> Duration? {
-        guard let unit = units.first(where: { $0.name == text.last }) else { return nil }
-        let digits = text.dropLast()
-        guard digits.allSatisfy({ $0.isASCII && $0.isNumber }), let count = Int(digits) else { return nil }
+        let digits = text.prefix { $0.isASCII && $0.isNumber }
+        guard let unit = (units + otherUnits).first(where: { $0.name == text[digits.endIndex...] }),
+            let count = Int(digits)
+        else { return nil }
         let (seconds, overflow) = count.multipliedReportingOverflow(by: unit.seconds)
         return overflow ? nil : .seconds(seconds)
     }

@@ -1,4 +1,5 @@
 import QuloudServices
+import QuloudSystem
 
 extension ConfigurationKey {
     /// The keys of a `[[backup]]`.
@@ -63,9 +64,7 @@ extension ConfigurationKey {
         keep("weekly", \.backup.keep.weekly, "The same for weeks."),
         keep("monthly", \.backup.keep.monthly, "The same for months."),
         keep("yearly", \.backup.keep.yearly, "The same for years."),
-        .duration(
-            backup, "keep.within", \.backup.keep.within, in: .zero...(.seconds(100 * 366 * 86_400)),
-            "All that are at most this much older than the newest."),
+        keepWithin,
         .list(
             backup, "keep.tags", \.backup.keep.tags, "All with one of these tags.", check: ConfigurationCheck.setName),
     ]
@@ -77,6 +76,31 @@ extension ConfigurationKey {
     ]
 
     package static let backup = "backup"
+
+    /// Text rather than a duration, because the spelling matters: "6m" is minutes here and months in restic and borg.
+    private static let keepWithin = Self(
+        section: backup, name: "keep.within", kind: .text(check: complaint(aboutKeepingWithin:)),
+        documentation: """
+            All that are at most this much older than the newest: "90min", "48h", "14d", "8w", "6mo" or "1y". A month \
+            has 30 days. "6m" could mean minutes or months, so a policy with it forgets nothing.
+            """
+    ) {
+        let text = DurationText.text($0.backup.keep.within)
+        // An ambiguous value stays ambiguous when it is written and read again.
+        return .text(text.hasSuffix("m") && $0.backup.keep.ambiguity == nil ? text + "in" : text)
+    } write: { configuration, value in
+        guard case .text(let text) = value, let within = DurationText.parse(text) else { return }
+        configuration.backup.keep.within = within
+        let count = text.dropLast()
+        configuration.backup.keep.ambiguity =
+            text.hasSuffix("m") && within > .zero
+            ? "keep.within = \"\(text)\" could mean minutes or months: write \"\(count)min\" or \"\(count)mo\"" : nil
+    }
+
+    private static func complaint(aboutKeepingWithin text: String) -> String? {
+        guard let within = DurationText.parse(text) else { return "is not a duration; write for example \"30d\"" }
+        return within <= .seconds(100 * 366 * 86_400) ? nil : "is out of range; allowed are 0s to 36600d"
+    }
 
     private static func keep(_ name: String, _ path: SettingPath<Int>, _ documentation: String) -> Self {
         number(backup, "keep.\(name)", path, in: 0...100_000, documentation)

@@ -33,6 +33,12 @@ import Testing
         #expect(set.leavesOut.filesAbove == 1 << 30 && set.schedule == nil && set.quorum == nil)
     }
 
+    @Test(arguments: [("6min", 360), ("6mo", 180 * 86_400), ("2w", 14 * 86_400), ("1y", 365 * 86_400), ("0m", 0)])
+    func keepWithinTakesUnambiguousUnits(text: String, seconds: Int) throws {
+        let keep = try resolve("[[backup]]\nname = \"a\"\npaths = \"/a\"\nkeep.within = \"\(text)\"")[0].keep
+        #expect(keep.within == .seconds(seconds) && keep.ambiguity == nil)
+    }
+
     /// A rate alone, a list, or a table of hours.
     @Test(arguments: [
         ("up = \"2 Mbit/s\"", ["2 Mbit/s"]),

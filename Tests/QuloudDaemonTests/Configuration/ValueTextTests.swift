@@ -25,13 +25,18 @@ import Testing
         #expect(ByteSize.parse(ByteSize.text(bytes)) == bytes)
     }
 
-    @Test(arguments: [("90s", 90), ("15m", 900), ("12h", 43_200), ("30d", 2_592_000), ("0s", 0)])
+    @Test(arguments: [
+        ("90s", 90), ("15m", 900), ("12h", 43_200), ("30d", 2_592_000), ("0s", 0), ("6min", 360), ("2w", 1_209_600),
+        ("6mo", 15_552_000), ("1y", 31_536_000),
+    ])
     func durationsAreRead(text: String, seconds: Int) {
         #expect(DurationText.parse(text) == .seconds(seconds))
         #expect(DurationText.parse(DurationText.text(.seconds(seconds))) == .seconds(seconds))
     }
 
-    @Test(arguments: ["", "s", "30", "30x", "-1d", "1.5h", "1 d", "1d2h", "9223372036854775807d", "٣d", "+1d"])
+    @Test(arguments: [
+        "", "s", "30", "30x", "-1d", "1.5h", "1 d", "1d2h", "9223372036854775807d", "٣d", "+1d", "mo", "6mi",
+    ])
     func whatIsNoDurationIsRefused(text: String) {
         #expect(DurationText.parse(text) == nil)
     }
