@@ -21,8 +21,8 @@ import Testing
             .appendingPathComponent("Rehearsal/rehearsal.py").path
         let home = try TestFolder()
         let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, [:])
-        // 77: this machine cannot play several, and it says why.
-        #expect(outcome.exit == .code(0) || outcome.exit == .code(77), "\(outcome)")
-        if outcome.exit == .code(77) { print(outcome.text) }
+        // 77: this machine cannot play several, and the script says why.
+        if outcome.exit == .code(77) { try Test.cancel("\(outcome.text)") }
+        #expect(outcome.exit == .code(0), "\(outcome)")
     }
 }

@@ -179,7 +179,10 @@ import Testing
 
     @Test(.timeLimit(.minutes(10))) func noPlaintextNameOrKeyCrossesTheWireOrLiesOnHoldersDisks() async throws {
         try await Fleet.with(holders: 3) { fleet, owner, _ in
-            guard case .urls(let urls) = owner.fabric.broker else { return }
+            guard case .urls(let urls) = owner.fabric.broker else {
+                Issue.record("the owner has no broker address to listen in on")
+                return
+            }
             let spy = try await NATSConnection.connect(try NATSProvider.settings(urls, owner.fabric))
             let tap = try await spy.subscribe(">", pendingCountMax: 100_000, pendingBytesMax: 512 << 20)
             let source = fleet.folder + "/source"
@@ -203,7 +206,9 @@ import Testing
             #expect(wire.count > 50)
             for message in wire { #expect(!Self.holds(message, any: secrets)) }
             for name in ["holder0", "holder1", "holder2", "hub"] {
-                for file in Self.files(below: fleet.folder + "/" + name) {
+                let files = Self.files(below: fleet.folder + "/" + name)
+                #expect(files.contains { $0.contains(name == "hub" ? "/jetstream/" : "/blobs/") }, "\(name): \(files)")
+                for file in files {
                     let bytes = try FileDescriptor.open(Array(file.utf8), O_RDONLY).read(at: 0, count: 64 << 20)
                     #expect(!Self.holds(bytes, any: secrets), "in \(file)")
                 }

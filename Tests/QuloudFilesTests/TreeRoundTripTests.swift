@@ -10,9 +10,27 @@ import Testing
 @Suite struct TreeRoundTripTests {
     private let source = FileSourceTree()
 
-    @Test func aNastyTreeComesBackTheSame() async throws {
+    @Test func aNastyTreeComesBackTheSame() async throws { try await roundTrip { _ in } }
+
+    @Test(.enabled(if: isRoot, "making devices and giving files away needs root"))
+    func devicesAndOwnersComeBackTheSame() async throws { try await roundTrip(adding: addWhatNeedsRoot) }
+
+    @Test func extendedAttributesComeBackTheSame() async throws {
+        try await roundTrip { root in
+            let tagged = try root.file("tagged")
+            guard (try? tagged.setXattr(Array("user.mime".utf8), Array("text/plain\0binary".utf8))) != nil else {
+                try Test.cancel("no extended attributes here")
+            }
+            try tagged.setXattr(Array("user.empty".utf8), [])
+            try root.directory(Array("deep".utf8)).setXattr(Array("user.folder".utf8), [1])
+        }
+    }
+
+    private func roundTrip(adding more: (TestFolder) throws -> Void) async throws {
         try await TestFolder.with { folder in
-            try makeNastyTree(try folder.folder("from"))
+            let root = try folder.folder("from")
+            try makeNastyTree(root)
+            try more(root)
             let from = folder["from"]
             let tree = try FileRestoreTree(root: folder["to"], overwrite: false)
             var copy = Copy(source: source, tree: tree, base: from)
@@ -50,35 +68,31 @@ import Testing
         try middle.write(block, from: 0, count: block.count, at: 0)
         try middle.write(block, from: 0, count: block.count, at: 1 << 21)
         try root.file("only a hole").truncate(to: 1 << 20)
-        // Root reads what no one may.
-        if isRoot { try root.file("mode 0", "x", mode: 0) }
         for mode in [UInt16(0o400), 0o755, 0o4755, 0o2711, 0o1644, 0o6777] {
             try root.file("mode \(String(mode, radix: 8))", "x", mode: mode)
         }
         try root.file("old").setModified(seconds: -1234, nanoseconds: 999_999_999)
         try root.file("precise").setModified(seconds: 1_700_000_000, nanoseconds: 123_456_789)
-        let tagged = try root.file("tagged")
-        try? tagged.setXattr(Array("user.mime".utf8), Array("text/plain\0binary".utf8))
-        try? tagged.setXattr(Array("user.empty".utf8), [])
         try root.directory().makeSpecial(Array("pipe".utf8), .fifo, mode: 0o600)
         try root.directory().setPermissions(of: Array("pipe".utf8), 0o622)
         try root.directory().makeSpecial(Array("socket".utf8), .socket, mode: 0o600)
         try root.directory().setModified(of: Array("socket".utf8), seconds: 44, nanoseconds: 44)
-        if isRoot {
-            try root.directory().makeSpecial(Array("disk".utf8), .blockDevice, mode: 0o640, major: 259, minor: 300)
-            try root.directory().makeSpecial(Array("null".utf8), .characterDevice, mode: 0o666, major: 1, minor: 3)
-            try root.directory().setOwner(of: Array("disk".utf8), user: 1234, group: 5678)
-            try root.file("other's", "x").setOwner(user: 1234, group: 5678)
-            try root.symlink("other's link", to: "x")
-            try root.directory().setOwner(of: Array("other's link".utf8), user: 1234, group: 5678)
-        }
         try root.directory().setModified(of: Array("dangling".utf8), seconds: 77, nanoseconds: 7)
         let deep = try root.folder("deep").folder("deeper")
         try deep.file("file", "deep")
         try deep.directory().setPermissions(0o3555)
         try deep.directory().setModified(seconds: 42, nanoseconds: 42)
         try root.directory(Array("deep".utf8)).setModified(seconds: 43, nanoseconds: 43)
-        try? root.directory(Array("deep".utf8)).setXattr(Array("user.folder".utf8), [1])
+    }
+
+    private func addWhatNeedsRoot(_ root: TestFolder) throws {
+        try root.file("mode 0", "x", mode: 0)
+        try root.directory().makeSpecial(Array("disk".utf8), .blockDevice, mode: 0o640, major: 259, minor: 300)
+        try root.directory().makeSpecial(Array("null".utf8), .characterDevice, mode: 0o666, major: 1, minor: 3)
+        try root.directory().setOwner(of: Array("disk".utf8), user: 1234, group: 5678)
+        try root.file("other's", "x").setOwner(user: 1234, group: 5678)
+        try root.symlink("other's link", to: "x")
+        try root.directory().setOwner(of: Array("other's link".utf8), user: 1234, group: 5678)
     }
 
     private struct Described: Equatable {

@@ -1,3 +1,4 @@
+import CSystem
 import Glibc
 import QuloudSystem
 import QuloudTestKit
@@ -5,15 +6,57 @@ import Testing
 
 @Suite struct UncachedContentTests {
     /// Around where it begins to pass the cache, and with and without a rest behind the last block.
-    @Test(arguments: [0, 1, 65_535, 65_536, 65_537, 700_001, 1 << 20]) func everyByteIsThere(size: Int) throws {
-        let folder = try QuloudTestKit.TestFolder()
-        defer { withExtendedLifetime(folder) {} }
-        let bytes = (0..<size).map { UInt8($0 % 251) }
-        let file = try FileDescriptor.open(Array((folder.path + "/file").utf8), O_RDWR | O_CREAT, mode: 0o600)
+    private static let sizes = [0, 1, 65_535, 65_536, 65_537, 700_001, 1 << 20]
+    private let folder: QuloudTestKit.TestFolder
+
+    init() throws { folder = try QuloudTestKit.TestFolder() }
+
+    /// Both calls fall back to cached I/O, which returns the same bytes: only the page cache shows which way they took.
+    @Test(arguments: sizes.filter { $0 >= 65_536 }) func everyByteIsThere(size: Int) throws {
+        guard try hasDirectIO() else { try Test.cancel("the temporary folder's file system has no direct I/O") }
+        let (file, bytes) = (try create("file"), pattern(size))
+        try file.writeUncached(bytes)
+        #expect(try !isFirstPageCached(file), "after writing")
+        #expect(try file.readUncached(count: size) == bytes)
+        #expect(try !isFirstPageCached(file), "after reading")
+        #expect(try file.read(at: 0, count: size + 1) == bytes)
+        #expect(try isFirstPageCached(file), "after an ordinary read")
+    }
+
+    @Test(arguments: sizes) func readsOfAnyLengthAreExact(size: Int) throws {
+        let (file, bytes) = (try create("file"), pattern(size))
         try file.writeUncached(bytes)
         for count in [size, size + 1, size / 2] {
             #expect(try file.readUncached(count: count) == Array(bytes.prefix(count)))
         }
         #expect(try file.read(at: 0, count: size + 1) == bytes)
+    }
+
+    private func pattern(_ size: Int) -> [UInt8] { (0..<size).map { UInt8($0 % 251) } }
+
+    private func create(_ name: String) throws -> FileDescriptor {
+        try FileDescriptor.open(Array((folder.path + "/" + name).utf8), O_RDWR | O_CREAT, mode: 0o600)
+    }
+
+    /// Asks the kernel, not the code under test. tmpfs accepts the flag and caches anyway.
+    private func hasDirectIO() throws -> Bool {
+        let file = try create("probe")
+        let block = UnsafeMutableRawBufferPointer.allocate(byteCount: 65_536, alignment: 65_536)
+        defer { block.deallocate() }
+        block.initializeMemory(as: UInt8.self, repeating: 1)
+        guard quloud_bypass_cache(file.number, 1) == 0,
+            pwrite(file.number, block.baseAddress, block.count, 0) == block.count
+        else { return false }
+        return try !isFirstPageCached(file)
+    }
+
+    private func isFirstPageCached(_ file: FileDescriptor) throws -> Bool {
+        defer { withExtendedLifetime(file) {} }
+        let page = mmap(nil, 1, PROT_READ, MAP_SHARED, file.number, 0)
+        guard page != MAP_FAILED else { throw Errno(errno, "mmap") }
+        defer { munmap(page, 1) }
+        var residency: UInt8 = 0
+        guard mincore(page, 1, &residency) == 0 else { throw Errno(errno, "mincore") }
+        return residency & 1 == 1
     }
 }

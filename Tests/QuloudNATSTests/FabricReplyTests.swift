@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudTestKit
+import Synchronization
 import Testing
 
 @testable import QuloudNATS
@@ -81,21 +82,44 @@ struct FabricReplyTests {
     @Test(arguments: NATSServers.all)
     func aFloodOfQuestionsIsBounded(_ binary: String) async throws {
         var settings = FabricSettings()
-        settings.waitingQuestionsMax = 16
-        let bench = try await FabricBench(binary, settings: settings)
+        (settings.answersAtOnce, settings.waitingQuestionsMax) = (2, 16)
+        let flood = FloodTally()
+        let bench = try await FabricBench(binary, settings: settings) { note in
+            if note.event == .questionsDropped { flood.warnings.add(1, ordering: .relaxed) }
+        }
         let node = NodeID.drawn(from: SeededEntropy(seed: 1))
-        let serving = Task { try await bench.holders[0].serve(as: node) { _ in [7] } }
+        let serving = Task {
+            try await bench.holders[0].serve(as: node) { question in
+                // The flood is unsigned. Holding it back until all of it has arrived makes the queue overflow.
+                guard question.sender == nil else { return [7] }
+                flood.handled.add(1, ordering: .relaxed)
+                try? await flood.hasArrived.value()
+                return nil
+            }
+        }
         while (try? await bench.owner.ask(node, .prove, timeout: .seconds(1)) { _ in [1] }) == nil {}
         for _ in 0..<3000 {
             try await bench.owner.connection.publish(
                 FabricSubjects.question(.prove, to: node, from: bench.owner.member), reply: "_INBOX.nobody",
                 payload: [1])
         }
+        try await bench.owner.connection.flush(timeout: .seconds(120))
+        try await bench.holders[0].connection.flush(timeout: .seconds(120))
+        flood.hasArrived.fulfil(.success(()))
         while (try? await bench.owner.ask(node, .prove, timeout: .seconds(1)) { _ in [1] }) == nil {}
         serving.cancel()
         try await serving.value
+        let (handled, warnings) = (flood.handled.load(ordering: .relaxed), flood.warnings.load(ordering: .relaxed))
+        #expect((1...settings.answersAtOnce + settings.waitingQuestionsMax).contains(handled), "\(handled) of 3000")
+        #expect(warnings > 0)
         await bench.close()
     }
+}
+
+private final class FloodTally: Sendable {
+    let handled = Atomic(0)
+    let warnings = Atomic(0)
+    let hasArrived = Promise<Void>()
 }
 
 /// The fabric's error that `body` throws; nil when it throws none.

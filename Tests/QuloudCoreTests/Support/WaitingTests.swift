@@ -38,12 +38,25 @@ import Testing
     @Test func somethingLargerThanTheGatePassesAlone() async throws {
         let gate = ByteGate(capacity: 10)
         try await gate.enter(1000)
-        let second = Task { try await gate.enter(1) }
-        for _ in 0..<20 { await Task.yield() }
+        let hasEntered = Shared(false)
+        let small = Task {
+            try await gate.enter(1)
+            hasEntered.withLock { $0 = true }
+        }
+        await eventually { gate.isFull || hasEntered.withLock { $0 } }
+        try #require(gate.isFull, "the small one went in beside the large one")
         gate.leave(1000)
-        try await second.value
+        try await small.value
+
+        hasEntered.withLock { $0 = false }
+        let large = Task {
+            try await gate.enter(1000)
+            hasEntered.withLock { $0 = true }
+        }
+        await eventually { gate.isFull || hasEntered.withLock { $0 } }
+        try #require(gate.isFull, "the large one went in beside the small one")
         gate.leave(1)
-        try await gate.enter(1000)
+        try await large.value
     }
 
     @Test func theGateLetsInFirstComeFirstServed() async throws {

@@ -1,6 +1,7 @@
 import Glibc
-import QuloudDaemon
 import Testing
+
+@testable import QuloudDaemon
 
 @Suite struct ConfigurationTemplateTests {
     private static let example =
@@ -71,11 +72,36 @@ import Testing
         #expect(Set(ConfigurationKey.all.map(\.environmentName)).count == ConfigurationKey.all.count)
     }
 
-    @Test func everyKeyReadsWhatItWrites() {
-        for key in ConfigurationKey.all {
-            let text = "[\(key.section)]\n\(key.name) = \(key.text(key.defaultValue))\n"
-            #expect(throws: Never.self, "\(key.title)") { try TOMLDocument.entries(of: Array(text.utf8)) }
+    /// With a value other than the default, so that a key that reads or writes nothing cannot pass.
+    @Test func everyKeyReadsWhatItWrites() throws {
+        for key in ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys) {
+            let value = try #require(otherValue(of: key), "no sample fits \(key.title)")
+            let entry = try #require(try TOMLDocument.entries(of: Array("key = \(key.text(value))\n".utf8)).first)
+            var configuration = Configuration()
+            key.write(&configuration, try key.value(of: entry.value))
+            #expect(key.read(configuration) == value, "\(key.title)")
         }
+    }
+
+    private func otherValue(of key: ConfigurationKey) -> ConfigurationValue? {
+        let texts = [
+            "sample", "127.0.0.1:4321", "https://example.org/x", "ada@example.org", "daily 02:30", "2 of 3", "14d",
+            "08:00-18:00", "/srv/x",
+        ]
+        let candidates: [ConfigurationValue] =
+            switch key.kind {
+            case .text(let check): texts.filter { check($0) == nil }.map { .text($0) }
+            case .list(let check): texts.filter { check($0) == nil }.map { .list([$0]) }
+            case .flag: [.flag(true), .flag(false)]
+            case .number(let range), .bytes(let range): [.number(range.upperBound), .number(range.lowerBound)]
+            case .duration(let range): [.duration(range.upperBound), .duration(range.lowerBound)]
+            case .path: [.text("/srv/a \"b\"")]
+            case .paths: [.list(["/srv/a", "/srv/b"])]
+            case .choice(let names): names.map { .text($0) }
+            case .rates: [.list(["08:00-18:00 2 Mbit/s", "20 Mbit/s"])]
+            case .broker: [.list(["nats://a:1", "nats://b:2"])]
+            }
+        return candidates.first { $0 != key.defaultValue }
     }
 
     private func write(_ text: String, to path: String) throws {
