@@ -152,6 +152,13 @@ case "unit":
 case "shipped":
     let tools: Set = ["QuloudForeignBytes", "quloud-bench"]
     package.targets.removeAll { $0.type == .test && !shippedTests.contains($0.name) || tools.contains($0.name) }
+    // These tests run the programs and import neither. Linked into the bundle, a program's optimized async entry point
+    // can take the place of the bundle's own, because both get the same symbol.
+    for target in package.targets where target.type == .test {
+        target.dependencies.removeAll {
+            if case .byNameItem(let name, _) = $0 { ["quloud", "quloud-simulate"].contains(name) } else { false }
+        }
+    }
     // Only unit tests run the conformance suites, and they are slow to optimize.
     package.targets.first { $0.name == "QuloudTestKit" }?.exclude = ["Conformance"]
 default:
