@@ -114,6 +114,7 @@ final class FileRestoreFile: RestoreFile {
             let isDatabase = start.map(DatabaseFormat.isDatabase) ?? false
             let logs = isDatabase ? folder.logs(of: name, in: directory) : nil
             if let temporary {
+                try flush()
                 try folder.publish(temporary, as: name, in: directory)
             } else {
                 try folder.publish(unnamed: file, as: name, in: directory)
@@ -124,6 +125,18 @@ final class FileRestoreFile: RestoreFile {
         } catch {
             if let temporary { try? directory.unlink(temporary) }
             throw error
+        }
+    }
+
+    /// Network and FUSE file systems may store a file only when a descriptor is closed, and report a failure only there.
+    /// Closing a duplicate finds that out before the file replaces anything, and keeps the lock.
+    private func flush() throws(TreeError) {
+        do throws(Errno) {
+            let duplicate = withExtendedLifetime(file) { fcntl(file.number, F_DUPFD_CLOEXEC, 0) }
+            guard duplicate >= 0 else { throw Errno(errno, "duplicate") }
+            try FileDescriptor(duplicate).close()
+        } catch {
+            throw TreeError(error)
         }
     }
 

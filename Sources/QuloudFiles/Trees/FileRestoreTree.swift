@@ -184,7 +184,7 @@ package final class FileRestoreTree: RestoreTree {
             } catch  where error.isUnknownLink {
                 let file = try FileRestoreFile(path, in: folder, pool: pool)
                 return try Self.copy(originalName, in: originalDirectory, to: file) + [
-                    "a copy of \(original), as the file system has no hard links"
+                    "a copy of \(original), as the file system made no hard link (\(error.message))"
                 ]
             } catch {
                 throw TreeError(error)

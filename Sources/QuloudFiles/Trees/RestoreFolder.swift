@@ -212,12 +212,14 @@ extension RestoreFolder {
             }
         }
         if knowsLinks.load(ordering: .relaxed) {
+            var isLinked = false
             do throws(Errno) {
                 try directory.link(temporary, in: directory, as: name)
-                return try directory.unlink(temporary)
+                isLinked = true
             } catch  where error.isUnknownLink {
                 knowsLinks.store(false, ordering: .relaxed)
             }
+            if isLinked { return try directory.unlink(temporary) }
         }
         _ = try directory.open(name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
         do throws(Errno) {
@@ -244,8 +246,9 @@ extension RestoreFolder {
 extension Errno {
     /// The file system does not know the call.
     fileprivate var isUnknownCall: Bool { code == EINVAL || code == ENOSYS || code == EOPNOTSUPP }
-    /// The file system has no hard links, or has as many to this file as it can.
-    var isUnknownLink: Bool { isUnknownCall || code == EPERM || code == EMLINK || code == EXDEV }
+    /// The file system has no hard links, or has as many to this file as it can. rclone answers EIO; on a disk that
+    /// really fails, the other way fails too.
+    var isUnknownLink: Bool { isUnknownCall || code == EPERM || code == EMLINK || code == EXDEV || code == EIO }
 }
 
 // MARK: - What interrupted restores left

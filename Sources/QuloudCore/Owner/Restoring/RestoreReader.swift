@@ -144,7 +144,7 @@ actor RestoreReader {
     /// What was there keeps its attributes, unless it is to be overwritten and not only on the way to what is.
     private func directory(_ path: TreePath, _ attributes: EntryAttributes) async throws {
         let isReset = target.overwrites && isSelected(path)
-        guard let origin = try await writer.makeDirectory(path, isReset: isReset) else {
+        guard let origin = try await writer.makeDirectory(path, isReset: isReset, isAsked: isSelected(path)) else {
             lostDirectory = path
             return
         }

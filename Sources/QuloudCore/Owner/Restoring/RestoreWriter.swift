@@ -49,11 +49,24 @@ actor RestoreWriter {
 
     /// At once: it is there for whichever lane needs it first. A restore that ends early leaves some that are empty.
     /// `nil` when it cannot be made.
-    nonisolated func makeDirectory(_ path: TreePath, isReset: Bool) async throws -> DirectoryOrigin? {
+    /// - Parameter isAsked: it is part of what was selected, not only on the way there.
+    nonisolated func makeDirectory(
+        _ path: TreePath, isReset: Bool, isAsked: Bool = true
+    ) async throws -> DirectoryOrigin? {
         do { return try await target.makeDirectory(path, isReset: isReset) } catch {
-            try report(path, error)
+            try report(path, error == .taken && !isAsked ? await obstacle(at: path) : error)
             return nil
         }
+    }
+
+    /// Explains what blocks the way to the selection. It was not selected, so no option replaces it.
+    private nonisolated func obstacle(at path: TreePath) async -> TreeError {
+        var found = "is not a folder"
+        if case .symlink(let text)? = try? await target.look(at: path)?.kind {
+            found = "is now a symbolic link to \(PathText.text(text)), and a restore does not follow links"
+        }
+        return TreeError(
+            .exists, "nothing below it was restored: it \(found); move it away, or restore to another folder with --to")
     }
 
     /// A file more, of so many bytes.
@@ -293,7 +306,8 @@ actor RestoreWriter {
     }
 
     private nonisolated func keep(_ path: TreePath, with differences: [String]) {
-        remark(path, ["it is there already, with \(differences.joined(separator: ", "))"])
+        let advice = target.overwrites ? "" : " (--overwrite corrects that)"
+        remark(path, ["it is there already, with \(differences.joined(separator: ", "))\(advice)"])
     }
 
     /// What is not as it was saved, though it is there.
@@ -311,7 +325,9 @@ actor RestoreWriter {
         missing.insert(path)
         progress.update { $0.problems += 1 }
         let kept = isKept ? "; what came of it is kept for the next restore into this folder" : ""
-        remarks.tell(.failed, path, Self.describe(error) + kept)
+        let isIrreplaceable = target.overwrites && error as? TreeError == .taken
+        let reason = isIrreplaceable ? "something is there that cannot be replaced: move it away" : Self.describe(error)
+        remarks.tell(.failed, path, reason + kept)
     }
 
     private static func describe(_ error: any Error) -> String {
