@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -62,6 +63,8 @@ static void *begin(struct fuse_conn_info *connection, struct fuse_config *config
     (void)connection;
     // Snapshots never change: what the kernel knows of them stays true.
     config->kernel_cache = 1;
+    // Tools recognise hard links by their inode numbers.
+    config->use_ino = 1;
     config->entry_timeout = config->attr_timeout = 60;
     return fuse_get_context()->private_data;
 }
@@ -100,8 +103,23 @@ static int read_bytes(const char *path, char *buffer, size_t count, off_t offset
     return tree()->read(tree()->context, path, buffer, count, offset);
 }
 
+static off_t seek(const char *path, off_t offset, int whence, struct fuse_file_info *info) {
+    (void)info;
+    if (whence != SEEK_DATA && whence != SEEK_HOLE) return -EINVAL;
+    return tree()->seek(tree()->context, path, offset, whence == SEEK_HOLE);
+}
+
+static int get_xattr(const char *path, const char *name, char *buffer, size_t count) {
+    return tree()->xattr(tree()->context, path, name, buffer, count);
+}
+
+static int list_xattrs(const char *path, char *buffer, size_t count) { return get_xattr(path, NULL, buffer, count); }
+
 static const struct fuse_operations operations = {
-    .init = begin, .getattr = look, .readdir = list, .readlink = target, .read = read_bytes};
+    .init = begin, .getattr = look, .readdir = list, .readlink = target, .read = read_bytes,
+    .lseek = seek, .getxattr = get_xattr, .listxattr = list_xattrs};
+
+dev_t quloud_mount_device(uint32_t major_number, uint32_t minor_number) { return makedev(major_number, minor_number); }
 
 struct quloud_mount *quloud_mount_open(const char *folder, const struct quloud_tree *tree) {
     struct quloud_mount *mount = calloc(1, sizeof *mount);

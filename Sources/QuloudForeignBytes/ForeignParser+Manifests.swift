@@ -48,6 +48,7 @@ extension ForeignParser {
     } parse: { bytes in
         guard let first = bytes.first else { return .refused }
         let stream = Array(bytes.dropFirst())
+        _ = try? ManifestPart(stream).records()
         var whole = ManifestParser()
         let records = try whole.feed(stream)
         try whole.finish()
@@ -55,6 +56,7 @@ extension ForeignParser {
         var again = try parts.feed(Array(stream.prefix(Int(first))))
         again += try parts.feed(Array(stream.dropFirst(Int(first))))
         guard again == records else { return .broken("other records when it is cut") }
+        guard (try? ManifestPart(stream).records()) == records else { return .broken("other records as a part") }
         return .canonical(encoded(records), stream)
     }
 

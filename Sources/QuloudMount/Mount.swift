@@ -19,6 +19,8 @@ package final class Mount: Sendable {
         calls.list = { TreeBox.of($0).list($1, $2, $3) }
         calls.target = { TreeBox.of($0).target($1, $2, $3) }
         calls.read = { TreeBox.of($0).read($1, $2, $3, $4) }
+        calls.seek = { TreeBox.of($0).seek($1, $2, toHole: $3) }
+        calls.xattr = { TreeBox.of($0).xattr($1, $2, $3, $4) }
         let made = (folder + [0]).withUnsafeBufferPointer { name in
             name.baseAddress?.withMemoryRebound(to: CChar.self, capacity: name.count) { quloud_mount_open($0, &calls) }
         }
@@ -60,14 +62,14 @@ private final class TreeBox: Sendable {
             try await tree.entry(at: path)
         } taking: { entry in
             found?.pointee.st_mode = entry.mode
-            found?.pointee.st_nlink = 1
+            found?.pointee.st_ino = UInt(entry.inode)
+            found?.pointee.st_nlink = numericCast(entry.links)
+            found?.pointee.st_rdev = quloud_mount_device(entry.deviceMajor, entry.deviceMinor)
             found?.pointee.st_uid = entry.user
             found?.pointee.st_gid = entry.group
             found?.pointee.st_size = Int(entry.size)
-            found?.pointee.st_blocks = Int((entry.size + 511) / 512)
-            let (seconds, rest) = (entry.modified / 1000, entry.modified % 1000)
-            let time = timespec(
-                tv_sec: Int(rest < 0 ? seconds - 1 : seconds), tv_nsec: Int((rest + 1000) % 1000) * 1_000_000)
+            found?.pointee.st_blocks = entry.extents.reduce(0) { $0 + ($1.count + 511) / 512 }
+            let time = timespec(tv_sec: Int(entry.modifiedSeconds), tv_nsec: entry.modifiedNanoseconds)
             found?.pointee.st_mtim = time
             found?.pointee.st_ctim = time
             return 0
@@ -120,10 +122,37 @@ private final class TreeBox: Sendable {
         }
     }
 
-    /// Runs `work` and waits for it: these threads are the library's, not those of tasks.
-    private static func answer<Value: Sendable>(
-        _ work: @escaping @Sendable () async throws(Errno) -> Value, taking: (Value) -> Int32
+    func seek(_ path: UnsafePointer<CChar>?, _ offset: Int64, toHole: Bool) -> Int64 {
+        let path = Self.bytes(path)
+        return Self.answer { [tree] () throws(Errno) in
+            try await tree.entry(at: path)
+        } taking: { entry in
+            entry.seek(from: offset, toHole: toHole) ?? -Int64(ENXIO)
+        }
+    }
+
+    func xattr(
+        _ path: UnsafePointer<CChar>?, _ name: UnsafePointer<CChar>?, _ buffer: UnsafeMutablePointer<CChar>?,
+        _ count: Int
     ) -> Int32 {
+        let path = Self.bytes(path)
+        return Self.answer { [tree] () throws(Errno) in
+            try await tree.entry(at: path).xattrs
+        } taking: { (xattrs: [[UInt8]: [UInt8]]) -> Int32 in
+            let names: [UInt8] = xattrs.keys.sorted { $0.lexicographicallyPrecedes($1) }.flatMap { $0 + [0] }
+            guard let bytes = name == nil ? names : xattrs[Self.bytes(name)] else { return -ENODATA }
+            if count > 0 {
+                guard bytes.count <= count else { return -ERANGE }
+                UnsafeMutableRawBufferPointer(start: buffer, count: count).copyBytes(from: bytes)
+            }
+            return Int32(clamping: bytes.count)
+        }
+    }
+
+    /// Runs `work` and waits for it: these threads are the library's, not those of tasks.
+    private static func answer<Value: Sendable, Status: SignedInteger>(
+        _ work: @escaping @Sendable () async throws(Errno) -> Value, taking: (Value) -> Status
+    ) -> Status {
         let done = DispatchSemaphore(value: 0)
         let result = Mutex<Result<Value, Errno>?>(nil)
         Task {
@@ -135,8 +164,8 @@ private final class TreeBox: Sendable {
         done.wait()
         switch result.withLock({ $0 }) {
         case .success(let value): return taking(value)
-        case .failure(let error): return -error.code
-        case nil: return -EIO
+        case .failure(let error): return Status(-error.code)
+        case nil: return Status(-EIO)
         }
     }
 

@@ -44,7 +44,9 @@ struct ManifestWork {
         ] {
             try await measure("find: \(name)") {
                 guard let pattern = SearchPattern(Array(pattern.utf8)) else { throw WrongAnswer("a pattern") }
-                return try await ManifestSearch(context).run(all) { pattern.matches($0) }.count
+                var count = 0
+                try await ManifestSearch(context).run(all, where: pattern.matches, take: { _ in count += 1 })
+                return count
             }
         }
         try await measure("prune: what is wanted") {

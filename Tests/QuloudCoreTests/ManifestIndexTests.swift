@@ -35,7 +35,11 @@ import Testing
             parts.append(Array(rest.prefix(count)))
             rest = rest.dropFirst(count)
         }
-        let index = ManifestIndex(parts: parts.count) { [parts] in parts[$0] }
+        let index = ManifestIndex(parts: parts.count) { [parts] number in
+            var writer = WireWriter()
+            for record in parts[number] { record.write(to: &writer) }
+            return try ManifestPart(writer.bytes)
+        }
         let paths = records.compactMap(\.path)
         for path in paths {
             let found = try await index.record(at: try await index.first { $0 >= path })

@@ -1,4 +1,5 @@
 #pragma once
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/stat.h>
@@ -13,7 +14,15 @@ struct quloud_tree {
     int (*target)(void *context, const char *path, char *buffer, size_t count);
     /// Returns how many bytes there were.
     int (*read)(void *context, const char *path, char *buffer, size_t count, int64_t offset);
+    /// Returns the next position in a hole, or the next one with data.
+    int64_t (*seek)(void *context, const char *path, int64_t offset, bool to_hole);
+    /// The value of an extended attribute or, without a name, all names, each ended by 0. Returns the size; a `count` of 0
+    /// asks for nothing else.
+    int (*xattr)(void *context, const char *path, const char *name, char *buffer, size_t count);
 };
+
+/// makedev(3), which is a macro.
+dev_t quloud_mount_device(uint32_t major_number, uint32_t minor_number);
 
 struct quloud_mount;
 

@@ -50,6 +50,10 @@ struct ControlClient: OperationRunner {
         guard ControlSocket.write(request, to: socket) else { throw lost }
         var reader = LineReader(socket, sizeMax: 64 << 20)
         while let line = reader.next() {
+            if let count = ControlSocket.blockSize(in: line) {
+                guard let bytes = reader.next(count: count) else { throw lost }
+                if let report = ByteBlock(bytes) as? Report { return report }
+            }
             guard let answer = try? JSONDecoder().decode(OperationAnswer<Report>.self, from: Data(line)) else {
                 throw Failure(
                     .failed, "the running node answered something else than it was asked",

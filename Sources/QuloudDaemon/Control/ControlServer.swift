@@ -85,8 +85,12 @@ final class ControlServer: Sendable {
                         .failed, "the running daemon does not understand this command",
                         hint: "the daemon and the command are of different versions: restart the daemon")))
         }
-        await perform(envelope.operation, for: connection)
-        await connection.flush()
+        await withTaskCancellationHandler {
+            await perform(envelope.operation, for: connection)
+            await connection.flush()
+        } onCancel: {
+            connection.abandonSlowReader()
+        }
     }
 
     private struct Nothing: Codable, Sendable, Equatable {}
@@ -94,16 +98,20 @@ final class ControlServer: Sendable {
     private func perform<Wanted: Operation>(_ operation: Wanted, for connection: ControlConnection) async {
         typealias Answer = OperationAnswer<Wanted.Report>
         let work = Task { [service] in
-            try await service.perform(operation) { event in
-                // A slow reader is not told all of it.
-                if case .progress = event, connection.isBehind { return }
-                connection.send(Answer.event(event))
+            try await Backpressure.wait.withValue({ await connection.waitForReader() }) {
+                try await service.perform(operation) { event in
+                    // A slow reader is not told all of it.
+                    if case .progress = event, connection.isBehind { return }
+                    connection.send(Answer.event(event))
+                }
             }
         }
         connection.onDisconnect { work.cancel() }
         await withTaskCancellationHandler {
             do {
-                connection.send(Answer.done(try await work.value))
+                let report = try await work.value
+                if let block = report as? ByteBlock { return connection.send(block: block.bytes) }
+                connection.send(Answer.done(report))
             } catch {
                 connection.send(Answer.failed(Failure(explaining: error)))
             }
@@ -120,6 +128,8 @@ private final class ControlConnection: Sendable {
     private let reading = DispatchQueue(label: "quloud.control.read")
     private let waiting = Atomic(0)
     private let broken = Atomic(false)
+    /// Writes wait for the reader without a timeout.
+    private let isPatient = Atomic(false)
 
     init(_ socket: Int32) {
         self.socket = socket
@@ -157,13 +167,34 @@ private final class ControlConnection: Sendable {
     /// More is under way than somebody reads.
     var isBehind: Bool { waiting.load(ordering: .relaxed) > 8 }
 
+    /// Returns when the reader is no longer behind. An operation that calls this sends no more than is read, so its reader
+    /// may pause for any time, as a pager does.
+    func waitForReader() async {
+        if !Task.isCancelled, !isPatient.exchange(true, ordering: .sequentiallyConsistent) {
+            ControlSocket.setTimeout(socket, SO_SNDTIMEO, seconds: 0)
+        }
+        if Task.isCancelled { abandonSlowReader() }
+        if isBehind { await flush() }
+    }
+
+    /// A reader that has paused must not keep the node from stopping.
+    func abandonSlowReader() {
+        if isPatient.load(ordering: .sequentiallyConsistent) { shutdown(socket, Int32(SHUT_RDWR)) }
+    }
+
     func send(_ answer: some Encodable) {
         guard let data = try? JSONEncoder().encode(answer) else { return }
+        write([Array(data) + [UInt8(ascii: "\n")]])
+    }
+
+    func send(block: [UInt8]) { write([ControlSocket.header(ofBlock: block.count), block]) }
+
+    private func write(_ pieces: [[UInt8]]) {
         waiting.add(1, ordering: .relaxed)
         writing.async { [self] in
             defer { waiting.subtract(1, ordering: .relaxed) }
             guard !broken.load(ordering: .relaxed) else { return }
-            if !ControlSocket.write(Array(data) + [UInt8(ascii: "\n")], to: socket) {
+            if !pieces.allSatisfy({ ControlSocket.write($0, to: socket) }) {
                 broken.store(true, ordering: .relaxed)
                 shutdown(socket, Int32(SHUT_RDWR))
             }

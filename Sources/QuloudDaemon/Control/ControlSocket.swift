@@ -7,6 +7,15 @@ enum ControlSocket {
     /// A request is a line of at most this many bytes.
     static let requestSizeMax = 1 << 20
 
+    /// The line that announces a `ByteBlock`, whose bytes follow it. No JSON begins like it.
+    static func header(ofBlock count: Int) -> [UInt8] { Array("#\(count)\n".utf8) }
+
+    /// The size that a line announces; nil for any other line.
+    static func blockSize(in line: [UInt8]) -> Int? {
+        line.first == UInt8(ascii: "#")
+            ? UInt32(String(decoding: line.dropFirst(), as: UTF8.self)).map { Int($0) } : nil
+    }
+
     /// Addresses hold 107 bytes only: longer paths go through a descriptor of the folder.
     static func withAddress<Value>(
         _ path: String, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value
@@ -80,5 +89,23 @@ struct LineReader {
             guard count > 0 else { return nil }
             pending += buffer[..<count]
         }
+    }
+
+    /// The next `count` bytes, whatever they are; nil when the other side is gone before their end. Blocks.
+    mutating func next(count: Int) -> [UInt8]? {
+        var bytes = Array(pending.prefix(count))
+        pending.removeFirst(bytes.count)
+        searched = 0
+        var filled = bytes.count
+        bytes += repeatElement(0, count: count - filled)
+        while filled < count {
+            let received = bytes.withUnsafeMutableBytes {
+                recv(socket, $0.baseAddress?.advanced(by: filled), count - filled, 0)
+            }
+            if received < 0, errno == EINTR { continue }
+            guard received > 0 else { return nil }
+            filled += received
+        }
+        return bytes
     }
 }

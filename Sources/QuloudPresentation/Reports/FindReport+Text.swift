@@ -2,26 +2,23 @@ import QuloudCore
 import QuloudServices
 
 /// How `quloud find` shows what it found: one row for each version.
-package struct FoundTable {
+package struct FoundTable: Sendable {
+    package static let layout = TableLayout([
+        ("modified", .left), ("size", .right), ("snapshots", .right), ("first", .left), ("last", .left),
+        ("path", .left),
+    ])
+
     private let time: TimeText
 
     package init(time: TimeText) { self.time = time }
 
-    package func text(_ entries: [EntryReport]) -> String {
-        guard !entries.isEmpty else { return "" }
-        var table = Table([
-            ("modified", .left), ("size", .right), ("snapshots", .right), ("first", .left), ("last", .left),
-            ("path", .left),
-        ])
-        for entry in entries {
-            table.add([
-                entry.kind == .hardLink ? "" : time.date(entry.modified),
-                entry.kind == .file ? HumanText.bytes(Int(entry.size)) : "", HumanText.number(entry.snapshots ?? 0),
-                shortID(entry.firstSnapshot ?? ""), shortID(entry.lastSnapshot ?? ""),
-                entry.path.text + (entry.kind == .directory ? "/" : ""),
-            ])
-        }
-        return table.text
+    package func row(_ entry: EntryReport) -> [String] {
+        [
+            entry.kind == .hardLink ? "" : time.date(entry.modified),
+            entry.kind == .file ? HumanText.bytes(Int(entry.size)) : "",
+            HumanText.number(entry.snapshots ?? 0), shortID(entry.firstSnapshot ?? ""),
+            shortID(entry.lastSnapshot ?? ""), entry.path.text + (entry.kind == .directory ? "/" : ""),
+        ]
     }
 }
 

@@ -36,10 +36,9 @@ package struct IndexVaultRequest: Operation {
             while true {
                 let page = try await owner.browser.entries(
                     of: .base, in: snapshot, isDeep: true, after: last, limit: 1000)
-                for record in page {
-                    guard case .file(let path, let attributes, let size, _) = record, size <= TextParts.fileMax else {
-                        continue
-                    }
+                for entry in page where entry.kind == .file && entry.original == nil {
+                    let (path, attributes, size) = (entry.path, entry.attributes, entry.size)
+                    guard size <= TextParts.fileMax else { continue }
                     let name = RawText(bytes: snapshot.base + [UInt8(ascii: "/")] + path.bytes).text
                     guard TextParts.isText(name) else { continue }
                     let content = Self.content(size, attributes)

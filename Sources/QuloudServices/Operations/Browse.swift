@@ -33,14 +33,11 @@ package struct LookRequest: Operation {
             let entry = EntryReport(kind: .directory, path: top, mode: 0o755, user: 0, group: 0, size: 0, modified: 0)
             return LookReport(snapshot: snapshot.id.description, entry: entry)
         }
-        guard let place = found, let record = try await owner.browser.entry(at: place, in: snapshot),
-            let entry = EntryReport(record, base: snapshot.base)
-        else { throw Failure(.notFound, "\(path) is not in snapshot \(snapshot.id.short)") }
-        guard case .hardLink(_, let original) = record,
-            let first = try await owner.browser.entry(at: original, in: snapshot),
-            var shown = EntryReport(first, base: snapshot.base)
-        else { return LookReport(snapshot: snapshot.id.description, entry: entry) }
-        shown.path = entry.path
+        guard let place = found, let entry = try await owner.browser.entry(at: place, in: snapshot) else {
+            throw Failure(.notFound, "\(path) is not in snapshot \(snapshot.id.short)")
+        }
+        var shown = EntryReport(entry, base: snapshot.base)
+        if shown.kind == .hardLink { (shown.kind, shown.target) = (.file, nil) }
         return LookReport(snapshot: snapshot.id.description, entry: shown)
     }
 }
@@ -77,9 +74,9 @@ package struct FolderRequest: Operation {
         let owner = try node.owner()
         let snapshot = try await owner.snapshot(named: snapshot)
         guard let folder = path.inside(snapshot) else { return [] }
-        let records = try await owner.browser.entries(
+        let entries = try await owner.browser.entries(
             of: folder, in: snapshot, isDeep: isDeep, after: after?.inside(snapshot), limit: Self.pageSize)
-        return records.compactMap { EntryReport($0, base: snapshot.base) }
+        return entries.map { EntryReport($0, base: snapshot.base) }
     }
 }
 
@@ -117,14 +114,14 @@ package struct ReadRequest: Operation {
 }
 
 extension OwnerService {
-    fileprivate func snapshot(named id: String) async throws -> Snapshot {
+    func snapshot(named id: String) async throws -> Snapshot {
         try SnapshotChoice.named(id, among: try await context.catalog.snapshots())
     }
 }
 
 extension RawText {
     /// Nil when it is not below the snapshot's base.
-    fileprivate func inside(_ snapshot: Snapshot) -> TreePath? {
+    func inside(_ snapshot: Snapshot) -> TreePath? {
         let path = SystemPath.normalised(bytes)
         guard path.isAt(orBelow: snapshot.base) else { return nil }
         return TreePath(Array(path.dropFirst(snapshot.base.count + 1)))

@@ -18,19 +18,19 @@ package struct CompareRequest: Operation {
         let all = try await owner.context.catalog.snapshots()
         let (old, new) = (try SnapshotChoice.named(from, among: all), try SnapshotChoice.named(to, among: all))
         var report = CompareReport(from: SnapshotReport(old), to: SnapshotReport(new))
-        for found in try await ManifestComparison(owner.context.forNewWork()).run(from: old, to: new) {
-            let base = found.after == nil ? old.base : new.base
-            guard let record = found.after ?? found.before, var entry = EntryReport(record, base: base) else {
-                continue
-            }
+        var listing = EntryListing(emit)
+        try await ManifestComparison(owner.context).run(from: old, to: new) { found in
+            guard let shown = found.after ?? found.before else { return }
+            var entry = EntryReport(shown, base: found.after == nil ? old.base : new.base)
             switch found.change {
             case .added: (entry.change, report.added) = (.added, report.added + 1)
             case .removed: (entry.change, report.removed) = (.removed, report.removed + 1)
             case .content: (entry.change, report.changed) = (.content, report.changed + 1)
             case .attributes: (entry.change, report.touched) = (.attributes, report.touched + 1)
             }
-            emit(.entries([entry]))
+            try await listing.add(entry)
         }
+        try await listing.flush()
         return report
     }
 }

@@ -30,28 +30,23 @@ package struct FindRequest: Operation {
             return pattern
         }
         let snapshots = try await owner.context.catalog.snapshots().filter { set.isEmpty || $0.notes.set == set }
-        let found = try await ManifestSearch(owner.context.forNewWork()).run(snapshots) { path in
-            wanted.contains { $0.matches(path) }
-        } _: {
-            isWanted($0)
+        var listing = EntryListing(emit)
+        try await ManifestSearch(owner.context).run(
+            snapshots, where: { path in wanted.contains { $0.matches(path) } }, isWanted: isWanted
+        ) { found in
+            var entry = EntryReport(found.entry, base: snapshots[found.last].base)
+            entry.firstSnapshot = snapshots[found.first].id.description
+            entry.lastSnapshot = snapshots[found.last].id.description
+            entry.snapshots = found.count
+            try await listing.add(entry)
         }
-        for one in found {
-            guard let first = one.snapshots.first, let last = one.snapshots.last,
-                var entry = EntryReport(one.record, base: snapshots[last].base)
-            else { continue }
-            entry.firstSnapshot = snapshots[first].id.description
-            entry.lastSnapshot = snapshots[last].id.description
-            entry.snapshots = one.snapshots.count
-            emit(.entries([entry]))
-        }
-        return FindReport(entries: found.count, snapshots: snapshots.count)
+        try await listing.flush()
+        return FindReport(entries: listing.count, snapshots: snapshots.count)
     }
 
-    private func isWanted(_ record: ManifestRecord) -> Bool {
-        if sizeMin == nil, newerThan == nil { return true }
-        guard let entry = EntryReport(record, base: []) else { return false }
-        return entry.size >= sizeMin ?? 0 && entry.modified >= newerThan ?? .min
-            && (sizeMin == nil || entry.kind == .file)
+    private func isWanted(_ entry: SnapshotEntry) -> Bool {
+        if let sizeMin, entry.kind != .file || entry.size < sizeMin { return false }
+        return newerThan.map { entry.attributes.modifiedMilliseconds >= $0 } ?? true
     }
 }
 

@@ -29,33 +29,36 @@ package struct ListRequest: Operation {
         // Of one folder that was backed up, its content is worth more than its name.
         let only = chosen.snapshot.roots.count == 1 ? chosen.snapshot.roots.first : nil
         let (snapshot, selected) = (chosen.snapshot, chosen.paths.first ?? only ?? .base)
-        var report = ListReport(entries: 0)
-        func tell(_ records: [ManifestRecord]) {
-            let entries = records.compactMap { EntryReport($0, base: snapshot.base) }
-            report.entries += entries.count
-            if !entries.isEmpty { emit(.entries(entries)) }
+        var listing = EntryListing(emit)
+        try await list(selected, of: snapshot, in: owner.browser) {
+            try await listing.add(EntryReport($0, base: snapshot.base))
         }
+        try await listing.flush()
+        return ListReport(entries: listing.count)
+    }
+
+    private func list(
+        _ selected: TreePath, of snapshot: Snapshot, in browser: SnapshotBrowser,
+        _ take: (SnapshotEntry) async throws -> Void
+    ) async throws {
         if !isDeep, selected == .base {
             for root in snapshot.roots {
-                tell(try await owner.browser.entry(at: root, in: snapshot).map { [$0] } ?? [])
+                if let entry = try await browser.entry(at: root, in: snapshot) { try await take(entry) }
             }
-            return report
+            return
         }
         // A file shows itself.
-        if selected != .base, let record = try await owner.browser.entry(at: selected, in: snapshot) {
-            guard case .directory = record else {
-                tell([record])
-                return report
-            }
+        if selected != .base, let entry = try await browser.entry(at: selected, in: snapshot), entry.kind != .directory
+        {
+            return try await take(entry)
         }
         var last: TreePath?
         repeat {
-            let page = try await owner.browser.entries(
+            let page = try await browser.entries(
                 of: selected, in: snapshot, isDeep: isDeep, after: last, limit: Self.pageSize)
-            tell(page)
+            for entry in page { try await take(entry) }
             last = page.count == Self.pageSize ? page.last?.path : nil
         } while last != nil
-        return report
     }
     private static let pageSize = 1000
 }
@@ -92,34 +95,29 @@ package struct EntryReport: Codable, Sendable, Equatable {
 
 extension EntryReport {
     /// - Parameter base: the snapshot's.
-    init?(_ record: ManifestRecord, base: SystemPath) {
-        guard let tree = record.path else { return nil }
-        let path = RawText(bytes: base.appending(tree))
-        switch record {
-        case .directory(_, let attributes): self.init(.directory, path, attributes)
-        case .file(_, let attributes, let size, _): self.init(.file, path, attributes, size: size)
-        case .symlink(_, let attributes, let target):
-            self.init(.symlink, path, attributes, target: RawText(bytes: target))
-        case .hardLink(_, let original):
-            self.init(
-                kind: .hardLink, path: path, mode: 0, user: 0, group: 0, size: 0, modified: 0,
-                target: RawText(bytes: base.appending(original)))
-        case .special(_, let attributes, let special):
-            self.init(Kind(special), path, attributes)
+    init(_ entry: SnapshotEntry, base: SystemPath) {
+        let attributes = entry.attributes
+        self.init(
+            kind: .file, path: RawText(bytes: base.appending(entry.path)), mode: Int(attributes.mode),
+            user: Int(attributes.user), group: Int(attributes.group), size: entry.size,
+            modified: attributes.modifiedMilliseconds)
+        switch entry.kind {
+        case .file:
+            guard let original = entry.original else { break }
+            (kind, target) = (.hardLink, RawText(bytes: base.appending(original)))
+        case .directory: kind = .directory
+        case .symlink(let text): (kind, target) = (.symlink, RawText(bytes: text))
+        case .special(let special):
+            kind = Kind(special)
             device = special.number.map { "\($0.major):\($0.minor)" }
-        case .more: return nil
         }
     }
+}
 
-    private init(
-        _ kind: Kind, _ path: RawText, _ attributes: EntryAttributes, size: Int64 = 0, target: RawText? = nil
-    ) {
-        let seconds = Timestamp(seconds: attributes.modifiedSeconds)
-        self.init(
-            kind: kind, path: path, mode: Int(attributes.mode), user: Int(attributes.user),
-            group: Int(attributes.group), size: size,
-            modified: seconds.advanced(by: .nanoseconds(Int64(attributes.modifiedNanoseconds))).milliseconds,
-            target: target)
+extension EntryAttributes {
+    /// Milliseconds since 1970-01-01 UTC.
+    var modifiedMilliseconds: Int64 {
+        Timestamp(seconds: modifiedSeconds).advanced(by: .nanoseconds(Int64(modifiedNanoseconds))).milliseconds
     }
 }
 

@@ -12,14 +12,20 @@ final class SnapshotFiles: MountedTree {
     private enum Meaning {
         /// A folder of the mount's own, with these names in it.
         case folder([String], modified: Int64)
-        case latest(String)
+        case latest(String, modified: Int64)
         case inside(SnapshotReport, RawText)
+    }
+    private struct Key: Hashable {
+        let snapshot: String
+        let path: [UInt8]
     }
     private struct State {
         /// What was listed lately: whoever lists a folder asks for each of its entries next.
-        var entries: [RawText: EntryReport] = [:]
-        var snapshots: [SnapshotReport] = []
+        var entries: [Key: MountedEntry] = [:]
+        var names = MountNames()
         var readAt: ContinuousClock.Instant?
+        /// Snapshots whose hard links could not be counted.
+        var uncounted: Set<String> = []
     }
 
     private let node: any OperationRunner
@@ -28,6 +34,7 @@ final class SnapshotFiles: MountedTree {
     private let state = Mutex(State())
 
     private static let keptMax = 20_000
+    private static let slash = UInt8(ascii: "/")
 
     init(_ node: any OperationRunner, complain: @escaping @Sendable (Failure) -> Void) {
         self.node = node
@@ -36,15 +43,19 @@ final class SnapshotFiles: MountedTree {
 
     func entry(at path: [UInt8]) async throws(Errno) -> MountedEntry {
         switch try await meaning(of: path) {
-        case .folder(_, let modified):
-            var entry = MountedEntry(mode: S_IFDIR | 0o555)
-            (entry.user, entry.group, entry.modified) = (getuid(), getgid(), modified)
-            return entry
-        case .latest(let name):
-            var entry = MountedEntry(mode: S_IFLNK | 0o777)
+        case .folder(_, let modified): return MountedEntry(own: path, mode: S_IFDIR | 0o555, modified: modified)
+        case .latest(let name, let modified):
+            var entry = MountedEntry(own: path, mode: S_IFLNK | 0o777, modified: modified)
             (entry.target, entry.size) = (Array(name.utf8), Int64(name.utf8.count))
             return entry
-        case .inside(let snapshot, let path): return MountedEntry(try await report(of: path, in: snapshot))
+        case .inside(let snapshot, let inside):
+            if inside == "/" { return MountedEntry(own: path, mode: S_IFDIR | 0o555, modified: snapshot.createdAt) }
+            let key = Key(snapshot: snapshot.id, path: Array(inside.bytes.dropFirst()))
+            if let known = state.withLock({ $0.entries[key] }) { return known }
+            guard let status = try await statuses(.entry, at: inside, in: snapshot).first else {
+                throw Errno(ENOENT, "look")
+            }
+            return MountedEntry(status, in: snapshot.id)
         }
     }
 
@@ -55,108 +66,96 @@ final class SnapshotFiles: MountedTree {
         case .inside(let snapshot, let folder):
             var last: RawText?
             repeat {
-                let page = try await ask(FolderRequest(snapshot: snapshot.id, path: folder, after: last))
-                keep(page, of: snapshot)
-                take(page.map { Array($0.path.bytes.split(separator: UInt8(ascii: "/")).last ?? []) })
-                last = page.count == FolderRequest.pageSize ? page.last?.path : nil
+                let names = try await statuses(.children(after: last), at: folder, in: snapshot)
+                    .map { Array($0.entry.path.name) }
+                take(names)
+                last = names.count == EntryStatusRequest.pageSize ? names.last.map { RawText(bytes: $0) } : nil
             } while last != nil
         }
     }
 
     func read(_ path: [UInt8], at offset: Int64, count: Int) async throws(Errno) -> [UInt8] {
-        guard case .inside(let snapshot, let file) = try await meaning(of: path) else { throw Errno(EISDIR, "read") }
-        return Array(try await ask(ReadRequest(snapshot: snapshot.id, path: file, offset: offset, count: count)))
+        do throws(Errno) {
+            guard case .inside(let snapshot, let file) = try await meaning(of: path) else {
+                throw Errno(EISDIR, "read")
+            }
+            return Array(try await ask(ReadRequest(snapshot: snapshot.id, path: file, offset: offset, count: count)))
+        } catch {
+            // The file was there when it was opened, so its snapshot has been forgotten since.
+            throw error.code == ENOENT ? Errno(ESTALE, "read") : error
+        }
     }
 
     // MARK: Paths
 
     private func meaning(of path: [UInt8]) async throws(Errno) -> Meaning {
-        let names = path.split(separator: UInt8(ascii: "/"), maxSplits: 2).map { String(decoding: $0, as: UTF8.self) }
-        let all = try await snapshots()
+        let parts = path.split(separator: Self.slash, maxSplits: 2)
+        let names = parts.prefix(2).map { String(decoding: $0, as: UTF8.self) }
+        let folders = try await folders()
         guard let set = names.first else {
-            let sets = Set(all.map(MountNames.set)).sorted()
-            return .folder(sets, modified: all.last?.createdAt ?? 0)
+            return .folder(folders.keys.sorted(), modified: folders.values.map(\.modified).max() ?? 0)
         }
-        let own = all.filter { MountNames.set(of: $0) == set }
-        guard let newest = own.last else { throw Errno(ENOENT, "look") }
-        let known = MountNames.names(of: own)
+        guard let folder = folders[set] else { throw Errno(ENOENT, "look") }
         guard names.count > 1 else {
-            return .folder(known.keys.sorted() + [MountNames.latest], modified: newest.createdAt)
+            return .folder(folder.snapshots.keys.sorted() + [MountNames.latest], modified: folder.modified)
         }
-        if names.count == 2, names[1] == MountNames.latest {
-            return .latest(known.first { $0.value.id == newest.id }?.key ?? "")
-        }
-        guard let snapshot = known[names[1]] else { throw Errno(ENOENT, "look") }
-        let rest = path.split(separator: UInt8(ascii: "/"), maxSplits: 2).dropFirst(2).joined()
-        return .inside(snapshot, RawText(bytes: [UInt8(ascii: "/")] + rest))
+        if parts.count == 2, names[1] == MountNames.latest { return .latest(folder.newest, modified: folder.modified) }
+        guard let snapshot = folder.snapshots[names[1]] else { throw Errno(ENOENT, "look") }
+        return .inside(snapshot, RawText(bytes: [Self.slash] + parts.dropFirst(2).joined()))
     }
 
     /// Asked for again after a few seconds: backups go on.
-    private func snapshots() async throws(Errno) -> [SnapshotReport] {
+    private func folders() async throws(Errno) -> [String: MountNames.Folder] {
         let known = state.withLock { state in
-            state.readAt.map { $0.duration(to: .now) < .seconds(5) } == true ? state.snapshots : nil
+            state.readAt.map { $0.duration(to: .now) < .seconds(5) } == true ? state.names.folders : nil
         }
         if let known { return known }
+        let askedAt = ContinuousClock.now
         let all = try await ask(SnapshotsRequest())
-        state.withLock { ($0.snapshots, $0.readAt) = (all, .now) }
-        return all
+        return state.withLock { state in
+            // An answer that was overtaken by another must not move `latest` back.
+            if state.readAt.map({ $0 < askedAt }) ?? true {
+                state.names.show(all)
+                state.readAt = .now
+            }
+            return state.names.folders
+        }
     }
 
     // MARK: Entries
 
-    /// Nil for the folder of the snapshot itself.
-    private func report(of path: RawText, in snapshot: SnapshotReport) async throws(Errno) -> EntryReport? {
-        guard path != "/" else { return nil }
-        let known = state.withLock { $0.entries[Self.key(path, snapshot)] }
-        if let known { return known }
-        return try await ask(LookRequest(snapshot: snapshot.id, path: path)).entry
-    }
-
-    private func keep(_ page: [EntryReport], of snapshot: SnapshotReport) {
-        state.withLock { state in
+    private func statuses(
+        _ scope: EntryStatusRequest.Scope, at path: RawText, in snapshot: SnapshotReport
+    ) async throws(Errno) -> [EntryStatus] {
+        let block = try await ask(EntryStatusRequest(snapshot: snapshot.id, path: path, scope: scope))
+        let page: [EntryStatus]
+        do { page = try EntryStatus.decode(block.bytes) } catch { throw explained(error) }
+        let isUncounted = state.withLock { state in
             if state.entries.count + page.count > Self.keptMax { state.entries = [:] }
-            for entry in page where entry.kind != .hardLink { state.entries[Self.key(entry.path, snapshot)] = entry }
+            for status in page {
+                let key = Key(snapshot: snapshot.id, path: status.entry.path.bytes)
+                state.entries[key] = MountedEntry(status, in: snapshot.id)
+            }
+            return page.contains { $0.links == 0 } && state.uncounted.insert(snapshot.id).inserted
         }
-    }
-
-    private static func key(_ path: RawText, _ snapshot: SnapshotReport) -> RawText {
-        RawText(bytes: Array(snapshot.id.utf8) + path.bytes)
+        if isUncounted {
+            complain(
+                Failure(
+                    .partly,
+                    "cannot count the hard links in snapshot \(snapshot.id.prefix(8)): part of its manifest is unreadable",
+                    hint: "its files show a link count of 1; start the holders, and run quloud audit"))
+        }
+        return page
     }
 
     private func ask<Wanted: Operation>(_ operation: Wanted) async throws(Errno) -> Wanted.Report {
-        do {
-            return try await node.perform(operation) { _ in }
-        } catch {
-            let failure = Failure(explaining: error)
-            if failure.kind == .notFound { throw Errno(ENOENT, "look") }
-            complain(failure)
-            throw Errno(EIO, "ask the node")
-        }
+        do { return try await node.perform(operation) { _ in } } catch { throw explained(error) }
     }
-}
 
-extension MountedEntry {
-    /// - Parameter report: nil for the folder of the snapshot itself.
-    fileprivate init(_ report: EntryReport?) {
-        guard let report else {
-            self.init(mode: S_IFDIR | 0o555)
-            (user, group) = (getuid(), getgid())
-            return
-        }
-        let kind: UInt32 =
-            switch report.kind {
-            case .file, .hardLink: S_IFREG
-            case .directory: S_IFDIR
-            case .symlink: S_IFLNK
-            case .fifo: S_IFIFO
-            case .socket: S_IFSOCK
-            case .characterDevice: S_IFCHR
-            case .blockDevice: S_IFBLK
-            }
-        self.init(mode: kind | UInt32(truncatingIfNeeded: report.mode) & 0o7777)
-        (user, group) = (UInt32(truncatingIfNeeded: report.user), UInt32(truncatingIfNeeded: report.group))
-        (size, modified) = (report.size, report.modified)
-        target = report.target?.bytes ?? []
-        if report.kind == .symlink { size = Int64(target.count) }
+    private func explained(_ error: any Error) -> Errno {
+        let failure = Failure(explaining: error)
+        if failure.kind == .notFound { return Errno(ENOENT, "look") }
+        complain(failure)
+        return Errno(EIO, "ask the node")
     }
 }

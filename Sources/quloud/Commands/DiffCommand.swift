@@ -29,7 +29,7 @@ struct DiffCommand: Command {
 extension DiffCommand {
     func run(_ session: Session) async throws {
         let output = session.output
-        let report = try await session.perform(CompareRequest(from: from, to: to)) { entries in
+        let report = try await session.list(CompareRequest(from: from, to: to)) { entries in
             for entry in entries { output.result(entry, text: entry.changeText) }
         }
         output.note(report.text)

@@ -16,8 +16,9 @@ struct DumpCommand: Command {
         help: """
             Usage: quloud dump SNAPSHOT PATH [options]
 
-            Writes a file of a snapshot to standard output, and a folder as a tar archive. Extended
-            attributes are left out: quloud restore brings them back.
+            Writes a file of a snapshot to standard output, and a folder as a tar archive with
+            hard links, holes and extended attributes. To extract all of them with GNU tar, use
+            tar -xp --xattrs --xattrs-include='*'.
 
             Examples:
               quloud dump latest ~/notes.txt | less
@@ -34,18 +35,19 @@ extension DumpCommand {
         let request = LookRequest(snapshot: snapshot, path: path, directory: session.workingDirectory)
         let output = session.output
         try await session.asking { node in
-            let dump = try await SnapshotDump(request, of: node)
+            let dump = try await SnapshotDump(request, of: PatientNode(node: node))
             guard !dump.isArchive || !StandardStream.output.isTerminal else {
                 throw Failure(
                     .usage, "\(dump.top.path) is a folder, and a tar archive is nothing to look at",
                     hint: "write it to a file: quloud dump SNAPSHOT PATH > folder.tar")
             }
-            try await dump.write { bytes in
+            let sockets = try await dump.write { bytes in
                 do throws(Errno) { try StandardStream.output.write(bytes) } catch {
                     throw Failure(
                         .failed, "cannot write: \(error.message)", hint: "what was written is not complete")
                 }
             }
+            if sockets > 0 { output.note("left out \(HumanText.count(sockets, "socket")): tar cannot store sockets") }
             if dump.isArchive { output.detail("the archive is complete") }
         }
     }

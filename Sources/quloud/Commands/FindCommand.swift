@@ -3,6 +3,7 @@ import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 import QuloudSystem
+import Synchronization
 
 /// `quloud find`: in which snapshots something is.
 struct FindCommand: Command {
@@ -55,18 +56,20 @@ struct FindCommand: Command {
 extension FindCommand {
     func run(_ session: Session) async throws {
         let output = session.output
-        let found = FoundEntries()
+        let rows = FoundTable(time: .current)
+        let folder = session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
+        let table = Mutex(SpooledTable(FoundTable.layout, in: folder))
         let since = newerThan.map { TimeText.current.now - Int64($0.inSeconds * 1000) }
         let request = FindRequest(
             patterns: patterns, set: set ?? "", sizeMin: sizeMin.map(Int64.init), newerThan: since)
-        let report = try await session.perform(request) { entries in
+        let report = try await session.list(request) { entries in
             if session.options.json {
                 for entry in entries { output.result(entry, text: "") }
             } else {
-                found.add(entries)
+                table.withLock { table in for entry in entries { table.add(rows.row(entry)) } }
             }
         }
-        output.text(FoundTable(time: .current).text(found.all))
+        try table.withLock { $0 }.write { output.text($0) }
         guard report.entries == 0 else { return }
         throw Failure(
             .notFound, "nothing like it is in \(HumanText.count(report.snapshots, "snapshot"))",

@@ -43,7 +43,7 @@ extension ListCommand {
         let found = FoundEntries()
         let request = ListRequest(
             snapshot: snapshot.text, path: path, directory: session.workingDirectory, isDeep: isDeep)
-        _ = try await session.perform(request) { entries in
+        _ = try await session.list(request) { entries in
             if session.options.json {
                 for entry in entries { output.result(entry, text: "") }
             } else {
@@ -60,5 +60,5 @@ final class FoundEntries: Sendable {
     private let entries = Mutex<[EntryReport]>([])
 
     var all: [EntryReport] { entries.withLock { $0 } }
-    func add(_ more: [EntryReport]) { entries.withLock { $0 += more } }
+    func add(_ more: ArraySlice<EntryReport>) { entries.withLock { $0 += more } }
 }

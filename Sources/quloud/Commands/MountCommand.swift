@@ -18,8 +18,11 @@ struct MountCommand: Command {
 
             Shows every snapshot below an empty folder, read-only and to you alone: a folder for each
             backup set, in it one for each snapshot by its time, and "latest". Content comes from
-            holders when somebody reads it. Snapshots without a set are in "other". Owners, modes,
-            times and links are shown, extended attributes are not: quloud restore brings them back.
+            holders when somebody reads it. Snapshots without a set are in "other". Entries look as
+            they would after a restore, with their links, holes and extended attributes.
+
+            A snapshot keeps its name while the folder is mounted. "latest" is a symbolic link that
+            moves on after a backup: to copy many files of one snapshot, use the name it points to.
 
             Ends with Ctrl-C, or when somebody unmounts the folder.
 

@@ -40,7 +40,7 @@ extension SystemTests {
                     let folder = path.isEmpty ? TreePath.base : try #require(TreePath(Array(path.utf8)))
                     let last = try after.map { try #require(TreePath(Array($0.utf8))) }
                     return try await browser.entries(of: folder, in: snapshot, isDeep: isDeep, after: last)
-                        .compactMap { $0.path?.description }
+                        .map(\.path.description)
                 }
                 #expect(try await names("") == ["home"])
                 #expect(try await names("home") == ["home/a", "home/a-b", "home/b"])

@@ -7,31 +7,32 @@ package actor SnapshotBrowser {
     }
 
     private let context: OwnerContext
-    private let roots = Shelf<ChunkID, ManifestRoot>(capacity: 8)
-    private let parts = Shelf<ChunkID, [ManifestRecord]>(capacity: 24 << 20)
+    private let manifests: ManifestCache
+    private let links: LinkCounter
     private let chunks = Shelf<ChunkID, OpenedChunk>(capacity: 48 << 20)
     private var files: [OpenFile: FileMap] = [:]
     private var idle: Task<Void, Never>?
 
     /// What is fetched ahead of whoever reads a file from one end to the other.
     private static let ahead: Int64 = 8 << 20
-    /// Bytes of records in memory for each byte of them in chunks, about.
-    private static let spread = 3
+    /// Chunks that one `ContentsPage` needs at most, and chunks that are fetched ahead for the next page.
+    private static let pageChunks = (now: 12, ahead: 8)
     private static let filesMax = 64
 
-    package init(_ context: OwnerContext) { self.context = context }
+    package init(_ context: OwnerContext) {
+        self.context = context
+        (manifests, links) = (ManifestCache(lasting: context), LinkCounter(context))
+    }
 
     /// `nil` when nothing is there. A further name of a file shows that file.
-    package func entry(at path: TreePath, in snapshot: Snapshot) async throws -> ManifestRecord? {
-        let manifest = try await manifest(of: snapshot)
-        guard let record = try await manifest.record(at: try await manifest.first { $0 >= path }), record.path == path
-        else { return nil }
-        return record
+    package func entry(at path: TreePath, in snapshot: Snapshot) async throws -> SnapshotEntry? {
+        try await manifest(of: snapshot).entry(at: path)?.entry
     }
 
     /// The databases that are in the snapshot as they were at one moment.
     package func databases(in snapshot: Snapshot) async throws -> [SavedDatabase] {
-        try await root(of: snapshot).databases
+        forgetLater()
+        return try await manifests.root(of: snapshot).databases
     }
 
     /// What each path means in the snapshot: the first of its readings that is there; nil where none is.
@@ -57,26 +58,87 @@ package actor SnapshotBrowser {
     package func entries(
         of folder: TreePath, in snapshot: Snapshot, isDeep: Bool = false, after previous: TreePath? = nil,
         limit: Int = .max
-    ) async throws -> [ManifestRecord] {
+    ) async throws -> [SnapshotEntry] {
+        try await entries(of: folder, in: try await manifest(of: snapshot), isDeep, after: previous, limit: limit)
+            .map(\.entry)
+    }
+
+    /// The status of one entry; nil when nothing is there.
+    package func status(at path: TreePath, in snapshot: Snapshot) async throws -> EntryStatus? {
         let manifest = try await manifest(of: snapshot)
-        var place = try await manifest.first { path in
+        guard let found = try await manifest.entry(at: path) else { return nil }
+        return try await statuses(of: [found], in: manifest, of: snapshot).first
+    }
+
+    /// The status of each entry that is directly in a folder, `limit` at most.
+    package func statuses(
+        in folder: TreePath, of snapshot: Snapshot, after previous: TreePath?, limit: Int
+    ) async throws -> [EntryStatus] {
+        let manifest = try await manifest(of: snapshot)
+        let found = try await entries(of: folder, in: manifest, false, after: previous, limit: limit)
+        return try await statuses(of: found, in: manifest, of: snapshot)
+    }
+
+    /// One page of a file, or of a folder with everything in it.
+    package func contents(
+        of top: TreePath, in snapshot: Snapshot, from start: ContentsPage.Position?
+    ) async throws -> ContentsPage {
+        var walk = try await ContentsWalk(top, in: try await manifest(of: snapshot), from: start)
+        let steps = try await walk.plan(chunksMax: Self.pageChunks.now)
+        var page = ContentsPage(top: top, next: walk.position)
+        // An error further on is reported by the page that it belongs to.
+        let ahead = page.next == nil ? [] : (try? await walk.plan(chunksMax: Self.pageChunks.ahead)) ?? []
+        var wanted: Set<ChunkID> = []
+        for case .segment(let segment) in steps + ahead where wanted.insert(segment.chunk.id).inserted {
+            await want(segment.chunk)
+        }
+        var opened: [ChunkID: OpenedChunk] = [:]
+        for step in steps {
+            switch step {
+            case .entry(let status): page.items.append(.entry(status))
+            case .segment(let segment):
+                if opened[segment.chunk.id] == nil { opened[segment.chunk.id] = try await chunk(segment.chunk) }
+                guard let chunk = opened[segment.chunk.id],
+                    let range = chunk.range(of: segment.length, at: segment.chunkOffset)
+                else { throw ManifestError.damaged }
+                page.items.append(.data(offset: segment.fileOffset, chunk.payload[range]))
+            }
+        }
+        return page
+    }
+
+    private func statuses(
+        of entries: [IndexedEntry], in manifest: ManifestIndex, of snapshot: Snapshot
+    ) async throws -> [EntryStatus] {
+        let hasFiles = entries.contains { $0.entry.kind == .file }
+        let further = hasFiles ? try await links.furtherNames(in: snapshot) : nil
+        var all: [EntryStatus] = []
+        for found in entries {
+            var status = try await EntryStatus(found, in: manifest)
+            if found.entry.kind != .file {
+                status.links = 1
+            } else if let further {
+                status.links = 1 + further[found.entry.original ?? found.entry.path, default: 0]
+            }
+            all.append(status)
+        }
+        return all
+    }
+
+    private func entries(
+        of folder: TreePath, in manifest: ManifestIndex, _ isDeep: Bool, after previous: TreePath?, limit: Int
+    ) async throws -> [IndexedEntry] {
+        let start = try await manifest.first { path in
             guard let previous else { return path > folder }
             return isDeep ? path > previous : path.isBehind(previous)
         }
-        var found: [ManifestRecord] = []
-        while found.count < limit, let record = try await manifest.record(at: place) {
+        var cursor = ManifestCursor(manifest, at: start)
+        var found: [IndexedEntry] = []
+        while found.count < limit, let next = try await cursor.nextEntry(), folder.contains(next.entry.path) {
             try Task.checkCancellation()
-            guard let path = record.path else {
-                place = try await manifest.next(place)
-                continue
-            }
-            guard folder.contains(path) else { break }
-            found.append(record)
-            if !isDeep, case .directory = record {
-                place = try await manifest.first { $0.isBehind(path) }
-            } else {
-                place = try await manifest.next(place)
-            }
+            found.append(next)
+            guard !isDeep, next.entry.kind == .directory else { continue }
+            cursor = ManifestCursor(manifest, at: try await manifest.first { $0.isBehind(next.entry.path) })
         }
         return found
     }
@@ -112,34 +174,18 @@ package actor SnapshotBrowser {
     }
 
     private func map(of path: TreePath, in manifest: ManifestIndex) async throws -> FileMap {
-        let place = try await manifest.first { $0 >= path }
-        guard let record = try await manifest.record(at: place), record.path == path else {
+        guard let found = try await manifest.entry(at: path) else {
             throw TreeError(.vanished, "it is not in the snapshot")
         }
-        switch record {
-        case .file(_, _, let size, _): return FileMap(size: size, at: place)
-        case .hardLink(_, let original): return try await map(of: original, in: manifest)
-        default: throw TreeError(.failed, "not a file")
-        }
+        guard found.entry.kind == .file else { throw TreeError(.failed, "not a file") }
+        return FileMap(size: found.entry.size, at: found.place)
     }
 
     // MARK: What is kept for a while
 
-    private func root(of snapshot: Snapshot) async throws -> ManifestRoot {
-        forgetLater()
-        let reader = ManifestReader(context.forNewWork())
-        return try await roots.value(snapshot.manifest.id, size: 1) { try await reader.root(of: snapshot) }
-    }
-
     private func manifest(of snapshot: Snapshot) async throws -> ManifestIndex {
-        let root = try await root(of: snapshot)
-        let reader = ManifestReader(context.forNewWork())
-        return ManifestIndex(parts: root.parts.count) { [parts] number in
-            let part = root.parts[number]
-            guard let first = part.first else { return [] }
-            let size = part.reduce(0) { $0 + $1.plainSize } * Self.spread
-            return try await parts.value(first.id, size: size) { try await reader.records(in: part) }
-        }
+        forgetLater()
+        return try await manifests.index(of: snapshot)
     }
 
     private func chunk(_ ref: ChunkRef) async throws -> OpenedChunk {
@@ -158,8 +204,8 @@ package actor SnapshotBrowser {
         idle = Task { [time = context.time] in
             guard (try? await time.sleep(for: .seconds(60))) != nil else { return }
             files = [:]
-            await roots.clear()
-            await parts.clear()
+            await manifests.clear()
+            await links.clear()
             await chunks.clear()
         }
     }

@@ -27,11 +27,11 @@ package struct ManifestReader: Sendable {
         of snapshot: Snapshot, around paths: [TreePath], _ body: ([ManifestRecord]) async throws -> Void
     ) async throws {
         let parts = try await root(of: snapshot).parts
-        let read = Shelf<Int, [ManifestRecord]>(capacity: 16)
+        let read = Shelf<Int, ManifestPart>(capacity: 16)
         let index = ManifestIndex(parts: parts.count) { number in
-            try await read.value(number, size: 1) { try await records(in: parts[number]) }
+            try await read.value(number, size: 1) { try await part(parts[number]) }
         }
-        for number in try await index.parts(around: paths) { try await body(try await index.records(number)) }
+        for number in try await index.parts(around: paths) { try await body(try await index.part(number).records()) }
     }
 
     /// The records of one part.
@@ -47,12 +47,25 @@ package struct ManifestReader: Sendable {
         } catch is WireError {
             throw ManifestError.damaged
         }
-        if context.isReader { await context.vaults.take(parser.keys) }
-        if !parser.pieces.isEmpty {
-            let known = try await context.catalog.chunks(parser.pieces.map(\.chunk))
-            context.told.note(parser.pieces.filter { known[$0.chunk] == nil })
-        }
+        try await note(parser.keys, parser.pieces)
         return (records, parser.pieces)
+    }
+
+    /// One part, with its records not yet decoded.
+    func part(_ chunks: [ChunkRef]) async throws -> ManifestPart {
+        var bytes: [UInt8] = []
+        for ref in chunks { bytes += try await fetcher.open(ref).bytes }
+        guard let part = try? ManifestPart(bytes) else { throw ManifestError.damaged }
+        try await note(part.keys, part.pieces)
+        return part
+    }
+
+    /// Remembers what it takes to fetch the chunks that a part refers to.
+    private func note(_ keys: [ReadKey], _ pieces: [PieceList]) async throws {
+        if context.isReader { await context.vaults.take(keys) }
+        guard !pieces.isEmpty else { return }
+        let known = try await context.catalog.chunks(pieces.map(\.chunk))
+        context.told.note(pieces.filter { known[$0.chunk] == nil })
     }
 }
 

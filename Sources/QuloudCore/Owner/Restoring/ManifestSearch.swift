@@ -22,63 +22,123 @@ package struct SearchPattern: Sendable {
     }
 }
 
-/// Looks for entries in many snapshots. What did not change from one to the next is in the same parts of their manifests, and of these
-/// only those are read that have a path that is wanted, each once.
+/// Searches many snapshots for entries. A part that several manifests share is read once, and only if it has a matching
+/// path. Parts are read in the order of their paths, so that results are handed over early instead of piling up.
 package struct ManifestSearch: Sendable {
-    /// An entry as it was in some snapshots.
+    /// One version of an entry, and the snapshots that have it, by their places among those that were searched.
     package struct Found: Sendable, Equatable {
-        package let record: ManifestRecord
-        /// By their places among those that were searched, in order.
-        package fileprivate(set) var snapshots: [Int]
+        package let entry: SnapshotEntry
+        package fileprivate(set) var first: Int
+        package fileprivate(set) var last: Int
+        package fileprivate(set) var count: Int
+    }
+
+    private struct Part {
+        let chunks: [ChunkRef]
+        let firstMatch: TreePath
+        /// The snapshots that have it, in order.
+        var snapshots: [Int] = []
+    }
+
+    /// Versions that parts yet to be read may add to.
+    private struct Pending {
+        private var versions: [TreePath: [Found]] = [:]
+
+        mutating func add(_ entry: SnapshotEntry, in snapshots: [Int]) {
+            guard let first = snapshots.first, let last = snapshots.last else { return }
+            var found = Found(entry: entry, first: first, last: last, count: snapshots.count)
+            var known = versions.removeValue(forKey: entry.path) ?? []
+            if let place = known.lastIndex(where: { $0.entry == entry }) {
+                let same = known.remove(at: place)
+                (found.first, found.last) = (min(first, same.first), max(last, same.last))
+                found.count += same.count
+            }
+            known.append(found)
+            versions[entry.path] = known
+        }
+
+        /// Removes the versions of all paths before `limit`, or of all paths, and returns them in order.
+        mutating func remove(before limit: TreePath?) -> [Found] {
+            let paths = versions.keys.filter { path in limit.map { path < $0 } ?? true }.sorted()
+            return paths.flatMap { versions.removeValue(forKey: $0)?.sorted { $0.first < $1.first } ?? [] }
+        }
     }
 
     private let catalog: any ChunkCatalog
-    private let reader: ManifestReader
+    private let manifests: ManifestCache
 
     package init(_ context: OwnerContext) {
         catalog = context.catalog
-        reader = ManifestReader(context)
+        manifests = ManifestCache(context)
     }
 
     /// - Parameters:
-    ///   - hasPath: asked for the paths of each part, until it holds for one.
-    ///   - isWanted: the same for whole records, where that is so.
-    /// - Returns: in order of their paths, then of the snapshots that have them first.
+    ///   - hasPath: whether a path matches.
+    ///   - isWanted: whether an entry with a matching path is a result.
+    ///   - take: gets the results in the order of their paths, then of the snapshots that have them first.
     package func run(
         _ snapshots: [Snapshot], where hasPath: (ArraySlice<UInt8>) -> Bool,
-        _ isWanted: (ManifestRecord) -> Bool = { _ in true }
-    ) async throws -> [Found] {
-        var parts: [[ChunkID]: [ManifestRecord]] = [:]
-        var found: [TreePath: [Found]] = [:]
-        for (place, snapshot) in snapshots.enumerated() {
-            for part in try await reader.root(of: snapshot).parts {
-                try Task.checkCancellation()
-                let name = part.map(\.id)
-                if parts[name] == nil {
-                    parts[name] = try await records(in: part, where: hasPath).filter(isWanted)
+        isWanted: (SnapshotEntry) -> Bool = { _ in true }, take: (Found) async throws -> Void
+    ) async throws {
+        var pending = Pending()
+        for part in try await parts(of: snapshots, where: hasPath) {
+            try Task.checkCancellation()
+            for found in pending.remove(before: part.firstMatch) { try await take(found) }
+            var links: [TreePath] = []
+            for record in try await manifests.part(part.chunks).records() {
+                guard let path = record.path, hasPath(path.bytes[...]) else { continue }
+                guard let entry = SnapshotEntry(record) else {
+                    links.append(path)
+                    continue
                 }
-                for record in parts[name, default: []] {
-                    guard let path = record.path else { continue }
-                    if let last = found[path, default: []].lastIndex(where: { $0.record == record }) {
-                        found[path]?[last].snapshots.append(place)
-                    } else {
-                        found[path, default: []].append(Found(record: record, snapshots: [place]))
-                    }
+                if isWanted(entry) { pending.add(entry, in: part.snapshots) }
+            }
+            // The same link record may lead to another version of its file in each snapshot.
+            for place in part.snapshots where !links.isEmpty {
+                try Task.checkCancellation()
+                let index = try await manifests.index(of: snapshots[place])
+                for path in links {
+                    guard let entry = try await index.entry(at: path)?.entry, isWanted(entry) else { continue }
+                    pending.add(entry, in: [place])
                 }
             }
         }
-        return found.sorted { $0.key < $1.key }.flatMap(\.value)
+        for found in pending.remove(before: nil) { try await take(found) }
     }
 
-    private func records(
-        in part: [ChunkRef], where hasPath: (ArraySlice<UInt8>) -> Bool
-    ) async throws -> [ManifestRecord] {
-        guard let first = part.first?.id else { return [] }
-        let list = try await catalog.paths(in: first)
-        if let list, PathList.contains(list, where: hasPath) == false { return [] }
-        let records = try await reader.records(in: part)
+    /// The parts that have a matching path, each once, in the order of their first matches.
+    private func parts(of snapshots: [Snapshot], where hasPath: (ArraySlice<UInt8>) -> Bool) async throws -> [Part] {
+        var seen: Set<ChunkID> = []
+        var matching: [ChunkID: Part] = [:]
+        for (place, snapshot) in snapshots.enumerated() {
+            for chunks in try await manifests.root(of: snapshot).parts {
+                try Task.checkCancellation()
+                guard let id = chunks.first?.id else { continue }
+                if seen.insert(id).inserted, let path = try await firstPath(in: chunks, named: id, where: hasPath) {
+                    matching[id] = Part(chunks: chunks, firstMatch: path)
+                }
+                matching[id]?.snapshots.append(place)
+            }
+        }
+        return matching.values.sorted { $0.firstMatch < $1.firstMatch }
+    }
+
+    private func firstPath(
+        in chunks: [ChunkRef], named id: ChunkID, where hasPath: (ArraySlice<UInt8>) -> Bool
+    ) async throws -> TreePath? {
+        let list = try await catalog.paths(in: id)
+        if let list {
+            var last: TreePath?
+            let isFound = PathList.contains(list) { path in
+                guard hasPath(path) else { return false }
+                last = TreePath(Array(path))
+                return true
+            }
+            if isFound == false || last != nil { return last }
+        }
+        let paths = try await manifests.part(chunks).records().compactMap(\.path)
         // After a recovery there is none.
-        if list == nil { try await catalog.keepPaths([first: PathList.encode(records.lazy.compactMap(\.path))]) }
-        return records.filter { $0.path.map { hasPath($0.bytes[...]) } ?? false }
+        if list == nil { try await catalog.keepPaths([id: PathList.encode(paths)]) }
+        return paths.first { hasPath($0.bytes[...]) }
     }
 }
