@@ -16,14 +16,15 @@ import logs
 import proofs
 import rounds
 import tables
+import views
 from machine import Failure, Sandbox
 from rows import ROWS
 
 # What they forget was never durable.
 UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
-GROWTH, DATABASES, LOGS, PROOFS = "growth", "databases", "logs", "proofs"
+GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
-ALONE = {LOGS: logs, PROOFS: proofs}
+ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views}
 
 
 def size(text):
@@ -66,6 +67,7 @@ def show_names():
     print(f"  {GROWTH:14} cost per item with more and more chunks in catalog and index")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
+    print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():
