@@ -45,9 +45,9 @@ extension SystemTests {
                 owner.tree.write("/home/a", testBytes(2_000_000, seed: 1))
                 owner.tree.write("/home/b", testBytes(2_000_000, seed: 2))
                 let snapshot = try await owner.backup().snapshot
-                let record = try await SnapshotBrowser(owner.context).entry(
+                let entry = try await SnapshotBrowser(owner.context).entry(
                     at: try #require(TreePath(Array("home/a".utf8))), in: snapshot)
-                let chunks = Set(record?.segments.map(\.chunk.id) ?? [])
+                let chunks = Set(entry?.record.segments.map(\.chunk.id) ?? [])
                 for holder in holders {
                     let lost = try await holder.holdings().filter { chunks.contains($0.chunk) }
                     try await holder.blobs.remove(lost.map(\.key))
