@@ -172,7 +172,7 @@ package struct Heal: Sendable {
             let here = try await Discovery(context).holders().filter(\.takesChunks).map(\.node)
             try await group.waitForAll()
             // Whose clock is off takes nothing.
-            return Set(here).subtracting(context.clock.off.keys)
+            return Set(here).subtracting(context.clock.off.keys).filter(context.mayUpload)
         }
         let (summary, found) = try await withThrowingTaskGroup(of: Part.self) { group in
             group.addTask { .placed(try await context.releaseLock.uploading(placer.run)) }
