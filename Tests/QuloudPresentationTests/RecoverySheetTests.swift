@@ -21,7 +21,9 @@ import Testing
 
     @Test func theSheetHasAllThatARecoveryNeeds() throws {
         let sheet = RecoverySheet(
-            words: words, options: "--broker tls://hub.example:4222", host: "<attic>", date: "2026-01-31")
+            words: words,
+            instructions: RecoveryInstructions(.broker(options: "--broker tls://hub.example:4222", files: [])),
+            host: "<attic>", date: "2026-01-31")
         let html = try #require(sheet.html)
         for text in [
             "<li>art</li>", "quloud recover --broker tls://hub.example:4222", "&lt;attic&gt;", "<svg", "2026-01-31",

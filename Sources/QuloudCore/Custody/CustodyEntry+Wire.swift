@@ -82,6 +82,10 @@ extension WireWriter {
             put(id.value)
             put(node)
             put(moment)
+        case .settingsSaved(let part):
+            put(part.index)
+            put(part.count)
+            put(long: part.bytes)
         }
     }
 
@@ -181,6 +185,9 @@ extension WireReader {
         case .deedSigned: .deedSigned(vault: try name(), try bytes32())
         case .vaultListed: .vaultListed(vault: try name(), try ref())
         case .keyGiven: .keyGiven(EntitlementID(try integer()), by: try id(), at: try timestamp())
+        case .settingsSaved:
+            .settingsSaved(
+                SettingsPart(index: try integer(), count: try integer(), bytes: try long(limit: SettingsPart.sizeMax)))
         }
     }
 

@@ -61,6 +61,8 @@ package enum CustodyFact: Hashable, Sendable {
     case keyGiven(EntitlementID, by: NodeID, at: Timestamp)
     /// The owner said no to a request for a key.
     case keyVetoed(EntitlementID)
+    /// A part of the settings that a recovery brings back.
+    case settingsSaved(SettingsPart)
 }
 
 /// What the log says of a snapshot.

@@ -29,6 +29,7 @@ package enum CustodyKind: UInt8, Sendable, CaseIterable {
     case strayFound = 25
     case strayAdopted = 26
     case keyVetoed = 27
+    case settingsSaved = 28
 
     /// For programs: it stays.
     package var name: String {
@@ -60,6 +61,7 @@ package enum CustodyKind: UInt8, Sendable, CaseIterable {
         case .keyVetoed: "key.vetoed"
         case .strayFound: "stray.found"
         case .strayAdopted: "stray.adopted"
+        case .settingsSaved: "settings.saved"
         }
     }
 }
@@ -94,6 +96,7 @@ extension CustodyFact {
         case .keyVetoed: .keyVetoed
         case .strayFound: .strayFound
         case .strayAdopted: .strayAdopted
+        case .settingsSaved: .settingsSaved
         }
     }
 
@@ -117,6 +120,7 @@ extension CustodyFact {
         case .entitled(_, let entitlement): entitlement.id.hex
         case .entitlementEnded(let id), .keyVetoed(let id), .keyGiven(let id, _, _): id.hex
         case .deedSigned(let vault, _), .vaultListed(let vault, _): vault
+        case .settingsSaved: SettingsPart.subject
         }
     }
 }

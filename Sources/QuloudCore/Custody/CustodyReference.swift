@@ -44,7 +44,7 @@ extension CustodyFact {
             nil
         case .epochBegun, .rootChanged, .drillDone, .memberAdmitted, .memberChanged, .memberExpelled, .grantChanged,
             .auditCardGiven, .logTrimmed, .strayAdopted, .shareEnded, .trustMade, .entitled, .entitlementEnded,
-            .deedSigned, .keyGiven, .keyVetoed:
+            .deedSigned, .keyGiven, .keyVetoed, .settingsSaved:
             nil
         }
     }

@@ -7,9 +7,11 @@ package struct Invitation: Sendable, Equatable {
     /// What whoever comes with it will be called.
     package let name: String
     package let expires: Timestamp
+    /// The member whose place the guest takes.
+    package let replaces: NodeID?
 
-    package init(code: InviteCode, name: String, expires: Timestamp) {
-        (self.code, self.name, self.expires) = (code, name, expires)
+    package init(code: InviteCode, name: String, expires: Timestamp, replaces: NodeID? = nil) {
+        (self.code, self.name, self.expires, self.replaces) = (code, name, expires, replaces)
     }
 }
 

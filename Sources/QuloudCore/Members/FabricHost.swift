@@ -23,7 +23,7 @@ package struct FabricHost: Sendable {
         try Roster.verified(roster, by: signing.publicKey)
     }
 
-    package func welcome(_ member: Member) -> Welcome {
+    package func welcome(_ member: Member, as name: String) -> Welcome {
         Welcome(name: member.name, host: node, hostName: name, fabricKey: signing.publicKey)
     }
 }

@@ -45,6 +45,18 @@ package struct MemberList: Sendable, Equatable {
         number += 1
     }
 
+    /// Keeps nodes out for as long as the list is gathered. The number rises only if a member goes: a list that has not
+    /// learnt a roster yet must not look newer than those that members bring.
+    package mutating func exclude(_ nodes: Set<NodeID>) {
+        for member in members where nodes.contains(member.node) { remove(member.node) }
+        gathering?.removed.formUnion(nodes)
+    }
+
+    /// Whether a node that is no member has gone, and is not just yet to come back after a recovery.
+    package func hasLost(_ node: NodeID, at now: Timestamp) -> Bool {
+        !members.contains { $0.node == node } && (!isGathering(at: now) || gathering?.removed.contains(node) == true)
+    }
+
     package mutating func rename(_ node: NodeID, to name: String) {
         for index in members.indices where members[index].node == node { members[index].name = name }
         number += 1

@@ -14,6 +14,10 @@ package struct OwnerKeys: Sendable {
     private let mailboxes: SecretBytes
     private let headSealing: SecretBytes
     private let ringSealing: SecretBytes
+    /// The secret of a fabric that is founded under these keys.
+    let fabric: SecretBytes
+    /// Seals the secret of a fabric that was founded under earlier ones.
+    let fabricEscrow: SecretBytes
     /// Signs catalog heads.
     package let head: Ed25519.KeyPair
     /// What others share with this owner.
@@ -31,6 +35,8 @@ package struct OwnerKeys: Sendable {
         mailboxes = KDF.derive(from: root, purpose: "mailbox")
         headSealing = KDF.derive(from: root, purpose: "head-sealing")
         ringSealing = KDF.derive(from: root, purpose: "ring-sealing")
+        fabric = Self.fabricSecret(root: root)
+        fabricEscrow = KDF.derive(from: root, purpose: "fabric-escrow")
         head = try Ed25519.KeyPair(seed: KDF.derive(from: root, purpose: "head"))
         contact = try ContactKeys(
             signing: KDF.derive(from: root, purpose: "contact-signing"),

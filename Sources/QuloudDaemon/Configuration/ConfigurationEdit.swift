@@ -14,6 +14,19 @@ enum ConfigurationEdit {
         try write(lines.joined(separator: "\n"), to: file)
     }
 
+    /// Sets values, and adds tables behind everything else.
+    /// - Throws: what is wrong with the configuration as it would be then; nothing is written.
+    static func set(
+        _ values: [(key: ConfigurationKey, value: ConfigurationValue)], appending tables: String, in file: String,
+        paths: ConfigurationPaths
+    ) throws {
+        guard !values.isEmpty || !tables.isEmpty else { return }
+        var lines = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
+            .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+        for (key, value) in values { set("\(key.name) = \(key.text(value))", of: key, in: &lines) }
+        try write(lines.joined(separator: "\n") + tables, to: file, ifValidWith: paths)
+    }
+
     /// Adds a `[[backup]]` behind everything else.
     /// - Throws: what is wrong with the configuration as it would be then; nothing is written.
     static func add(
@@ -26,6 +39,10 @@ enum ConfigurationEdit {
             guard let key = ConfigurationKey.backupKeys.first(where: { $0.name == name }) else { continue }
             text += "\(name) = \(key.text(value))\n"
         }
+        try write(text, to: file, ifValidWith: paths)
+    }
+
+    private static func write(_ text: String, to file: String, ifValidWith paths: ConfigurationPaths) throws {
         let folder = String(file[..<(file.lastIndex(of: "/") ?? file.startIndex)])
         _ = try Configuration.resolve(
             file: ConfigurationFile(name: file, directory: folder.isEmpty ? "/" : folder, bytes: Array(text.utf8)),

@@ -57,8 +57,8 @@ struct BrokerWait: Sendable {
             return nil
         } catch {
             guard !isRequired else { throw error }
-            if error.kind == .denied, await provider.returns() { return error }
-            guard error.isOfBroker else { throw error }
+            let readmission = await provider.returns(after: error)
+            guard error.isOfBroker || error.kind == .denied && readmission != .refused else { throw error }
             return error
         }
     }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudFiles
 import QuloudNATS
 import QuloudServices
 import QuloudSystem
@@ -26,7 +27,7 @@ struct BrokerFacts: Sendable {
 /// Reaches a fabric over NATS: the broker that the configuration names, or one that this node runs. With the file that examines it
 /// the only place of the daemon that knows of NATS.
 struct NATSProvider: Sendable {
-    private let settings: NATSSettings
+    let settings: NATSSettings
     private let identity: Ed25519.KeyPair
     private let fabric: FabricSettings
     private let broker: EmbeddedBroker?
@@ -68,7 +69,10 @@ struct NATSProvider: Sendable {
             let hub = configuration.broker.isShared ? try BrokerIdentity(directory) : nil
             if let hub {
                 try hub.writeCertificates()
-                config.members = logins(try MemberFile(directory).read().list.members, host: identity.publicKey)
+                let list = try MemberFile(directory).read().list
+                config.members = logins(list.members, host: identity.publicKey)
+                // A member that finds the door shut takes itself for removed.
+                config.isDoorOpen = list.isGathering(at: SystemTime().now)
             }
             let broker = EmbeddedBroker(config, log: log)
             try await broker.start()
@@ -137,7 +141,8 @@ struct NATSProvider: Sendable {
     var port: UInt16 { get async { await broker?.listeningPort ?? 0 } }
 
     /// Hears guests and members of the node's own broker until cancelled.
-    func serveDoor(_ answer: @escaping @Sendable ([UInt8], NodeID?) async -> [UInt8]?) async throws(FabricError) {
+    func serveDoor(_ answer: @escaping @Sendable (HostMessage, NodeID?) async -> HostMessage?) async throws(FabricError)
+    {
         try await BrokerDoor.serve(at: settings, answer: answer)
     }
 
@@ -150,23 +155,8 @@ struct NATSProvider: Sendable {
         }
     }
 
-    /// Goes to the door of a broker that has forgotten this node's login, with what the fabric told it last. True when it is known
-    /// again.
-    func returns() async -> Bool {
-        guard case .nkeySeedFile = settings.credentials, let known = try? roster?.read()?.bytes, !known.isEmpty else {
-            return false
-        }
-        do throws(FabricError) {
-            try await BrokerDoor.tryLogin(settings, attempts: 1)
-            return true
-        } catch {
-            guard error.kind == .denied else { return false }
-        }
-        do throws(FabricError) {
-            _ = try await BrokerDoor.visit(settings).ask(known)
-            try await BrokerDoor.tryLogin(settings, attempts: 8)
-            return true
-        } catch { return false }
+    func askHost(_ message: HostMessage) async throws(FabricError) -> HostMessage {
+        try await BrokerDoor.ask(message, as: identity, at: settings)
     }
 
     /// How a second machine joins a broker of this node's that others can reach; none otherwise.

@@ -73,7 +73,7 @@ package enum QuloudNode {
                 )
             }
             try ConfigurationEdit.set(Joining.none, in: configurationFile)
-            for path in [directory.roster, directory.authority, directory.login] { unlink(path) }
+            for path in [directory.roster, directory.authority, directory.login, directory.escrow] { unlink(path) }
         }
     }
 
@@ -246,6 +246,7 @@ package enum QuloudNode {
         if assembly.provider?.roster?.isThere == true, let askHost = assembly.askHost {
             services.sayFarewell = { _ = try await askHost(Farewell.encoded) }
         }
+        await RecoveryUpkeep(assembly)?.proposeSettings(logger)
         stage.serves(services)
         do {
             try await NodeDaemon(
@@ -304,9 +305,7 @@ package enum QuloudNode {
             func here<Value: Sendable>(
                 withFabric: Bool, _ body: @escaping @Sendable (NodeServices) async throws -> Value
             ) async throws -> Value {
-                try await NodeAssembly.with(configuration, for: .command(needsFabric: withFabric), logger: logger) {
-                    try await body($0.services(isDaemon: false))
-                }
+                try await NodeAssembly.withCommand(configuration, withFabric: withFabric, logger: logger, body)
             }
             do {
                 return try await here(withFabric: Wanted.fabricNeed == .always) {
@@ -360,8 +359,8 @@ package enum QuloudNode {
             try directory.requireNode()
             let daemon = RunningNode(socket: directory.controlSocket)
             if daemon.isThere { return try await work(daemon) }
-            return try await NodeAssembly.with(configuration, for: .command(needsFabric: withFabric), logger: logger) {
-                try await work($0.services(isDaemon: false))
+            return try await NodeAssembly.withCommand(configuration, withFabric: withFabric, logger: logger) {
+                try await work($0)
             }
         }
     }
@@ -377,15 +376,17 @@ package enum QuloudNode {
     /// Brings an owner back from the recovery words. Writes keys and catalog into a data directory without an owner, and
     /// the configuration if there is none at `configurationFile`.
     ///
+    /// - Parameter oldWords: those under which the lost machine founded its fabric, if they were replaced since.
     /// - Throws: `Failure`.
     package static func recover(
-        words: [String], _ request: RecoverRequest = RecoverRequest(), configuration: Configuration,
+        words: [String], oldWords: [String]? = nil, _ request: RecoverRequest = RecoverRequest(),
+        configuration: Configuration,
         overriding: [ConfigurationOverride],
         configurationFile: String, logger: Logger, emit: @escaping Emit
     ) async throws -> RecoverReport {
         try await explained {
             let setup = NodeSetup(configuration: configuration, overriding: overriding, file: configurationFile)
-            return try await setup.recover(words: words, request, logger: logger, emit: emit)
+            return try await setup.recover(words: words, oldWords: oldWords, request, logger: logger, emit: emit)
         }
     }
 

@@ -11,16 +11,19 @@ struct HubRole: Sendable {
     private let identity: BrokerIdentity
     private let provider: NATSProvider
     private let logger: Logger
-    /// Tells who the members are by now, whenever that is saved.
-    private let changes: AsyncStream<[Member]>
-    /// Has the owner's custody log say so.
-    private let tellOwner: @Sendable ([Member]) async throws -> Void
+    /// Yields whenever the list of members is saved.
+    private let changes: AsyncStream<Void>
+    /// nil without an owner.
+    private let desk: EscrowDesk?
     private static let renewEvery: Duration = .seconds(30 * 86_400)
 
     /// nil where the broker is somebody else's, or for this machine alone.
+    /// - Parameters:
+    ///   - keys: of the owner.
+    ///   - recorder: the owner whose custody log follows the members; nil while it may not be written.
     static func open(
         _ configuration: Configuration, directory: DataDirectory, node: NodeID, provider: NATSProvider, logger: Logger,
-        tellOwner: @escaping @Sendable ([Member]) async throws -> Void
+        keys: OwnerKeys?, retirement: @escaping @Sendable () throws -> NodeRetirement, recorder: OwnerService?
     ) async throws -> HubRole? {
         guard let identity = provider.hub else { return nil }
         let file = MemberFile(directory)
@@ -28,53 +31,86 @@ struct HubRole: Sendable {
             node: node, name: QuloudNode.hostName, signing: identity.keys.signing,
             address: address(configuration.broker, port: await provider.port), channel: try identity.channel)
         let beacons = InvitationBeacons(port: await provider.port)
-        let (changes, changed) = AsyncStream.makeStream(of: [Member].self, bufferingPolicy: .bufferingNewest(1))
+        let (changes, changed) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         let book = try file.read()
-        changed.yield(book.list.members)
+        changed.yield()
         let service = HubService(host, book: book, time: SystemTime()) { book in
             try file.write(book)
-            changed.yield(book.list.members)
+            changed.yield()
             Task { await beacons.show(book.invitations) }
         } admit: {
             try await provider.admit($0, isDoorOpen: $1)
+        } retire: {
+            try await retirement().retire($0)
+        } record: {
+            await record($0, in: recorder, logger)
         }
         return HubRole(
             service: service, identity: identity, provider: provider, logger: logger, changes: changes,
-            tellOwner: tellOwner)
+            desk: try keys.map { try EscrowDesk(directory, keys: $0) })
     }
 
     /// Runs until cancelled.
-    func run() async {
+    /// - Parameter found: gets the secret of the fabric when a member brings one that the broker does not run with.
+    func run(found: @escaping @Sendable (SecretBytes) -> Void = { _ in }) async {
         // An invitation that was open before is still.
         do { try await service.reload() } catch {
             logger.tell(.rosterFailed, "cannot tell the broker who its members are", [.error: .string("\(error)")])
         }
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await hear() }
+            group.addTask { await hear(found) }
             group.addTask { await renew() }
             group.addTask { await provider.keepRoom() }
-            group.addTask { await tellOfMembers() }
+            group.addTask { for await _ in changes { await service.recordMembers() } }
         }
+    }
+
+    /// Serves members until all of them keep the escrow, or those that are online have had time to fetch it.
+    func handOutEscrow() async {
+        let members = Set(await service.members.map(\.node))
+        guard let desk, !members.isEmpty else { return }
+        let serving = Task { await run() }
+        var end = ContinuousClock.now + .seconds(20)
+        while ContinuousClock.now < end, (try? await Task.sleep(for: .milliseconds(200))) != nil {
+            let keepers = await desk.keepers(at: service)
+            if keepers == members { break }
+            if !keepers.isEmpty { end = min(end, .now + .seconds(5)) }
+        }
+        serving.cancel()
+        await serving.value
     }
 
     /// What was missed is made up for with the next change, or when the node starts.
-    private func tellOfMembers() async {
-        for await members in changes {
-            do { try await tellOwner(members) } catch {
-                logger.tell(
-                    .workFailed, "the custody log does not tell of a member yet",
-                    [.work: .string("custody log"), .error: .string(Failure(explaining: error).message)])
-            }
+    private static func record(_ list: MemberList, in owner: OwnerService?, _ logger: Logger) async {
+        do {
+            if try await owner?.note(list) == true { try await owner?.saveForRecovery() }
+        } catch {
+            logger.tell(
+                .workFailed, "the custody log does not tell of a member yet",
+                [.work: .string("custody log"), .error: .string(Failure(explaining: error).message)])
         }
     }
 
-    private func hear() async {
+    private func answer(
+        _ message: HostMessage, from member: NodeID?, _ found: @Sendable (SecretBytes) -> Void
+    ) async throws -> HostMessage? {
+        if let member {
+            let roster = try await service.answer(message.content, from: member)
+            return HostMessage(roster, escrow: try await desk?.exchange(message.escrow, with: member, at: service))
+        }
+        guard FabricKeyEscrow.isEscrow(message.content) else {
+            return try await service.answer(message.content).map { HostMessage($0) }
+        }
+        if let secret = desk?.otherSecret(in: message.content) { found(secret) }
+        return HostMessage([])
+    }
+
+    private func hear(_ found: @escaping @Sendable (SecretBytes) -> Void) async {
         while !Task.isCancelled {
             do {
                 try await provider.serveDoor { message, member in
                     do {
-                        guard let member else { return try await service.answer(message) }
-                        return try await service.answer(message, from: member)
+                        return try await answer(message, from: member, found)
                     } catch let error as MessageError where member == nil {
                         // Strangers can send as much of it as they like.
                         logger.tell(.guestGarbled, "a guest was not understood", [.reason: .string(error.rawValue)])

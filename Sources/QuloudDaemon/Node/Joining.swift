@@ -60,7 +60,9 @@ final class Joining: Sendable {
         broker.inbox = FabricPermissions.inbox(of: keys.id)
         try await BrokerDoor.tryLogin(broker)
         try AtomicFile.write(shown, to: Array(directory.authority.utf8), permissions: 0o644, replacing: true)
-        try RosterFile(directory).write(of: welcome.fabricKey)
+        // With a roster the node can return to a recovered host even if it has not run in between. It asks again later.
+        let told = try? await BrokerDoor.ask(HostMessage([]), as: keys.identity, at: broker).content
+        try RosterFile(directory).write(told ?? [], of: welcome.fabricKey)
         result.withLock { $0 = welcome }
     }
 }

@@ -28,6 +28,11 @@ struct MemberFile: Sendable {
             let name: String
             let code: String
             let expiresAt: Int64
+            let replaces: String?
+        }
+        struct Escrow: Codable {
+            let headKey: String
+            let keepers: [String]
         }
         let members: [Friend]
         let invitations: [Invited]
@@ -35,6 +40,8 @@ struct MemberFile: Sendable {
         let number: UInt64
         let gathering: Gathering?
         let nextAddress: String?
+        let hostName: String?
+        let escrow: Escrow?
     }
 
     var isThere: Bool { access(path, F_OK) == 0 }
@@ -53,16 +60,21 @@ struct MemberFile: Sendable {
         let invitations = try content.invitations.map { invited in
             guard let code = try? InviteCode(typed: invited.code) else { throw damaged }
             return Invitation(
-                code: code, name: invited.name, expires: Timestamp(milliseconds: invited.expiresAt))
+                code: code, name: invited.name, expires: Timestamp(milliseconds: invited.expiresAt),
+                replaces: invited.replaces.flatMap { NodeID(hex: $0) })
         }
         let gathering = content.gathering.map {
             MemberList.Gathering(
                 since: Timestamp(milliseconds: $0.since), number: $0.number,
                 removed: Set($0.removed.compactMap { NodeID(hex: $0) }))
         }
-        return HubService.Book(
+        var book = HubService.Book(
             MemberList(members, number: content.number, gathering: gathering), invitations: invitations,
             nextAddress: content.nextAddress)
+        book.hostName = content.hostName
+        book.escrow.words = content.escrow.flatMap { HeadKey(hex: $0.headKey) }
+        book.escrow.keepers = Set(content.escrow?.keepers.compactMap { NodeID(hex: $0) } ?? [])
+        return book
     }
 
     func write(_ book: HubService.Book) throws {
@@ -73,12 +85,17 @@ struct MemberFile: Sendable {
                     roles: MemberRole.allCases.filter($0.roles.contains))
             },
             invitations: book.invitations.map {
-                .init(name: $0.name, code: $0.code.description, expiresAt: $0.expires.milliseconds)
+                .init(
+                    name: $0.name, code: $0.code.description, expiresAt: $0.expires.milliseconds,
+                    replaces: $0.replaces?.description)
             }, number: book.list.number,
             gathering: book.list.gathering.map {
                 .init(
                     since: $0.since.milliseconds, number: $0.number, removed: $0.removed.sorted().map(\.description))
-            }, nextAddress: book.nextAddress)
+            }, nextAddress: book.nextAddress, hostName: book.hostName,
+            escrow: book.escrow.words.map {
+                .init(headKey: $0.description, keepers: book.escrow.keepers.sorted().map(\.description))
+            })
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
         let bytes = Array(try encoder.encode(content)) + [UInt8(ascii: "\n")]

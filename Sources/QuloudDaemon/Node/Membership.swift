@@ -7,24 +7,22 @@ struct Membership: Sendable {
     private let file: RosterFile
     private let friends: FriendBook
     private let provider: NATSProvider
-    private let askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8]
     private let isAway: @Sendable () -> Bool
     private let logger: Logger
     /// The broker has other addresses from now on.
     private let moved: @Sendable () -> Void
-    private let owner: OwnerService?
+    private let retirement: @Sendable () throws -> NodeRetirement
 
     private static let usualPause: Duration = .seconds(300)
-    private static let pauseWhileAway: Duration = .seconds(5)
+    private static let pauseWhileAway: Duration = .seconds(3)
+    private static let tick: Duration = .seconds(1)
 
     /// nil for whoever runs the broker, and for a node without a role.
     init?(_ assembly: NodeAssembly, logger: Logger, moved: @escaping @Sendable () -> Void) {
-        guard let provider = assembly.provider, let file = provider.roster, let askHost = assembly.askHost else {
-            return nil
-        }
-        (self.file, self.provider, self.askHost) = (file, provider, askHost)
+        guard let provider = assembly.provider, let file = provider.roster, assembly.broker != nil else { return nil }
+        (self.file, self.provider) = (file, provider)
         (friends, self.logger, self.moved) = (assembly.friends, logger, moved)
-        owner = assembly.owner?.service
+        retirement = { try NodeRetirement(assembly.directory, owner: assembly.owner, holder: assembly.holder) }
         isAway = { assembly.broker?().isAway ?? false }
     }
 
@@ -32,45 +30,61 @@ struct Membership: Sendable {
     func run() async {
         var next = ContinuousClock.now
         while !Task.isCancelled {
-            if isAway() || next <= .now { next = await ask() ? .now + Self.usualPause : .now }
-            do { try await Task.sleep(for: Self.pauseWhileAway) } catch { return }
+            // The host may be another one when the broker is back, or have other words.
+            if isAway() { next = min(next, .now + Self.pauseWhileAway) }
+            if next <= .now {
+                let isAnswered = await ask()
+                next = .now + (isAnswered ? Self.usualPause : Self.pauseWhileAway)
+            }
+            do { try await Task.sleep(for: Self.tick) } catch { return }
         }
     }
 
-    /// False while the broker is away, or does not know this node.
+    /// False when it has to be repeated: the host did not answer, or does not know this node.
     @discardableResult
-    func ask() async -> Bool {
+    func ask(mayReturn: Bool = true) async -> Bool {
         guard let known = try? file.read() else { return true }
-        do throws(FabricError) {
-            await keep(try await askHost(known.bytes), instead: known)
+        do {
+            let answer = try await provider.askHost(HostMessage(known.bytes, escrow: try? file.escrow()))
+            try await keep(answer.content, instead: known)
+            if let escrow = answer.escrow, FabricKeyEscrow.isEscrow(escrow), let now = try file.read() {
+                try file.write(escrow: escrow)
+                // The host counts on an escrow only once it was shown.
+                _ = try await provider.askHost(HostMessage(now.bytes, escrow: escrow))
+            }
+            return true
+        } catch let error as FabricError {
+            guard mayReturn, await provider.returns(after: error) == .admitted else { return false }
+            logger.tell(.brokerLetsIn, "the broker lets this node in")
+            return await ask(mayReturn: false)
         } catch {
-            // Somebody else's broker, and nobody there who knows more.
-            if error.kind == .nobody { return true }
-            guard error.isOfBroker || error.kind == .denied else { return false }
-            if await provider.returns() { logger.tell(.brokerLetsIn, "the broker lets this node in") }
+            logger.tell(.rosterFailed, "cannot note who is in the fabric", [.error: .string("\(error)")])
             return false
         }
-        return true
     }
 
-    private func keep(_ told: [UInt8], instead known: RosterFile.Content) async {
+    private func keep(_ told: [UInt8], instead known: RosterFile.Content) async throws {
         guard let roster = try? Roster.verified(told, by: known.fabricKey), told != known.bytes,
             roster.number >= known.roster?.number ?? 0
         else { return }
-        do { try file.write(told, of: known.fabricKey) } catch {
-            return logger.tell(
-                .rosterFailed, "cannot note who is in the fabric", [.error: .string("\(error)")])
-        }
+        // First, because only the old roster tells who is gone.
+        for node in known.roster.map(roster.retired) ?? [] { try await retirement().retire(node) }
+        try file.write(told, of: known.fabricKey)
         friends.learn(roster)
-        // A host that was made anew does not know everybody yet.
-        if let old = known.roster, old.host == roster.host {
-            let gone = Set(old.members.map(\.node)).subtracting(roster.members.map(\.node))
-            if !gone.isEmpty { _ = try? await owner?.giveUp(gone) }
-        }
         guard let old = known.roster, !Set(roster.addresses).isSubset(of: old.addresses) else { return }
         logger.tell(
             .brokerMoved, "the broker has another address",
             [.address: .string(roster.addresses.joined(separator: ", "))])
         moved()
+    }
+}
+
+extension NodeRetirement {
+    /// A command of its own runs no holder, but still keeps the holder's quotas right.
+    init(_ directory: DataDirectory, owner: OwnerRole?, holder: HolderRole?) throws {
+        let context = holder?.service.context
+        self.init(
+            owner: owner?.service, grants: try context?.grants ?? GrantFile(directory).grants(),
+            absences: context?.absences)
     }
 }

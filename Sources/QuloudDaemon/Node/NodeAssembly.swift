@@ -66,8 +66,10 @@ struct NodeAssembly: Sendable {
             var hub: HubRole?
             if !purpose.isOfCommand, let provider {
                 hub = try await HubRole.open(
-                    configuration, directory: directory, node: keys.id, provider: provider, logger: logger
-                ) { [service = owner?.service] in try await service?.note(members: $0) }
+                    configuration, directory: directory, node: keys.id, provider: provider, logger: logger,
+                    keys: owner?.service.context.keys,
+                    retirement: { [owner, holder] in try NodeRetirement(directory, owner: owner, holder: holder) },
+                    recorder: purpose.isRecovery ? nil : owner?.service)
             }
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, owner: owner,
@@ -126,8 +128,10 @@ struct NodeAssembly: Sendable {
             if let holder { return try await holder.status() }
             guard configuration.holder.enabled else { return nil }
             return try await HolderRole.offlineStatus(configuration, directory: directory)
-        } machineStatus: { [configuration, directory, broker] in
-            Surroundings(configuration: configuration, directory: directory).status(broker?())
+        } machineStatus: { [configuration, directory, broker, upkeep = RecoveryUpkeep(self)] in
+            var status = Surroundings(configuration: configuration, directory: directory).status(broker?())
+            status.recoveryGaps = await upkeep?.gaps()
+            return status
         }
         (services.journal, services.hooks) = (hold.journal, hold.hooks)
         services.notifying = configuration.notifies.map(Hook.init)
@@ -173,11 +177,12 @@ extension FriendBook {
         self.init()
         if let roster = try? RosterFile(directory).read()?.roster {
             learn(roster)
-        } else if let list = try? MemberFile(directory).read().list, !list.members.isEmpty {
+        } else if let book = try? MemberFile(directory).read(), !book.list.members.isEmpty {
             learn(
                 Roster(
-                    number: list.number, issued: SystemTime().now, host: node, hostName: QuloudNode.hostName,
-                    addresses: [], members: list.members))
+                    number: book.list.number, issued: SystemTime().now, host: node,
+                    hostName: book.hostName ?? QuloudNode.hostName,
+                    addresses: [], members: book.list.members))
         }
     }
 }

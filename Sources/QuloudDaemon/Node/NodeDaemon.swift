@@ -24,9 +24,15 @@ struct NodeDaemon: Sendable {
                 ])
             ready(await assembly.provider?.joinLines() ?? [])
             if let owner = assembly.owner {
-                let schedule = OwnerSchedule(owner.service)
+                let schedule = OwnerSchedule(owner.service) { try RestoreHold(assembly.directory).heldSets(among: $0) }
                 group.addTask {
                     await schedule.run()
+                    return nil
+                }
+            }
+            if let upkeep = RecoveryUpkeep(assembly) {
+                group.addTask {
+                    await upkeep.run(logger)
                     return nil
                 }
             }

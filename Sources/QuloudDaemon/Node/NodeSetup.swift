@@ -13,7 +13,7 @@ struct NodeSetup: Sendable {
     /// The owner comes back from its words afterwards.
     var isForRecovery = false
 
-    private var directory: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
+    var directory: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
 
     /// The recovery words of the new owner, or nil without one. All of it or nothing: what fails is undone, and what a crash
     /// leaves counts for nothing until it was begun anew.
@@ -115,29 +115,32 @@ struct NodeSetup: Sendable {
     }
 
     func recover(
-        words: [String], _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
+        words: [String], oldWords: [String]? = nil, _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
     ) async throws -> RecoverReport {
         let root = try TypedWords.root(words)
+        let founding = try oldWords.map { try TypedWords.root($0) } ?? root
         try directory.create()
         try await RootKeys(directory).settle(logger.noting)
         let aside = try begin(root)
         let madeNode = !directory.hasNode
         let madeFabric = access(directory.fabricKey, F_OK) != 0
         // Its list of friends was lost with the machine that ran their broker. They bring it back.
-        let gathersFriends = runsSharedBroker && !MemberFile(directory).isThere
+        let gathersFriends = configuration.runsSharedBroker && !MemberFile(directory).isThere
         do {
             if madeNode {
                 try SecretFile.node.write(SecretBytes(random: NodeKeys.secretCount), to: directory.nodeKey)
             }
             // Friends know the broker of whoever has these words again.
-            if madeFabric {
-                try SecretFile.fabric.write(OwnerKeys.fabricSecret(root: root), to: directory.fabricKey)
+            if madeFabric || oldWords != nil && isGathering {
+                try SecretFile.fabric.write(
+                    OwnerKeys.fabricSecret(root: founding), to: directory.fabricKey, replacing: true)
             }
             if gathersFriends {
                 try MemberFile(directory).write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
-            let report = try await rebuild(request, logger: logger, emit: emit)
+            var (report, estate) = try await rebuild(request, logger: logger, emit: emit)
             if access(file, F_OK) != 0 { try writeConfiguration() }
+            if !configuration.owner.readOnly { try inherit(estate, isNewMachine: aside == nil, &report, emit: emit) }
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {
                 if (try? aside.key.isLocked) == true {
@@ -157,7 +160,7 @@ struct NodeSetup: Sendable {
             if gathersFriends { unlink(directory.members) }
             try aside?.putBack()
             unlink(directory.recoveryMark)
-            throw error
+            throw await explaining(error)
         }
     }
 
@@ -200,23 +203,7 @@ struct NodeSetup: Sendable {
         for path in [directory.ownerKey] + ["", "-wal", "-shm"].map({ directory.catalog + $0 }) { unlink(path) }
     }
 
-    private var runsSharedBroker: Bool { configuration.fabric.broker == .embedded && configuration.broker.isShared }
-    /// Seconds. They come back one after the other, once the broker is there again.
-    private static let patienceWithFriends = 600.0
-
-    private func rebuild(
-        _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
-    ) async throws -> RecoverReport {
-        var configuration = configuration
-        configuration.owner.enabled = true
-        var request = request
-        if runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
-        return try await NodeAssembly.with(configuration, for: .recovery, logger: logger) { assembly in
-            let hub = Task { await assembly.hub?.run() }
-            defer { hub.cancel() }
-            return try await assembly.services(isDaemon: false).perform(request, emit: emit)
-        }
-    }
+    private var isGathering: Bool { (try? MemberFile(directory).read().list.gathering) != nil }
 
     private func writeConfiguration() throws {
         let paths = ConfigurationPaths.current(environment: Environment.all())

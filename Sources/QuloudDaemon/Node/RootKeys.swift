@@ -61,12 +61,27 @@ struct RootKeys: Sendable {
             do {
                 let copies = try await owner.service.changeRoot(to: keys, observer: OperationEvent.observer(emit))
                 try moveIntoPlace()
+                await handOutEscrow(under: keys, assembly, logger)
                 return copies.kept.count
             } catch {
                 // What a catalog says that just failed may not be what it says when it is opened again.
                 if !(error is CatalogError) { try await settle(by: owner.service.context.catalog, logger.noting) }
                 throw error
             }
+        }
+    }
+
+    /// The words have changed whatever comes of it: status tells whether a member has it, and the node goes on trying.
+    private func handOutEscrow(under keys: OwnerKeys, _ assembly: NodeAssembly, _ logger: Logger) async {
+        guard let provider = assembly.provider else { return }
+        do {
+            try await HubRole.open(
+                assembly.configuration, directory: directory, node: assembly.node, provider: provider, logger: logger,
+                keys: keys, retirement: { try NodeRetirement(directory, owner: assembly.owner, holder: nil) },
+                recorder: nil
+            )?.handOutEscrow()
+        } catch {
+            logger.tell(.guestsUnheard, "cannot hear members", [.error: .string(Failure(explaining: error).message)])
         }
     }
 

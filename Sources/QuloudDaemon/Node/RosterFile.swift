@@ -13,8 +13,11 @@ struct RosterFile: Sendable {
     }
 
     private let path: [UInt8]
+    private let escrowPath: [UInt8]
 
-    init(_ directory: DataDirectory) { path = Array(directory.roster.utf8) }
+    init(_ directory: DataDirectory) {
+        (path, escrowPath) = (Array(directory.roster.utf8), Array(directory.escrow.utf8))
+    }
 
     var isThere: Bool { access(String(decoding: path, as: UTF8.self), F_OK) == 0 }
 
@@ -25,6 +28,13 @@ struct RosterFile: Sendable {
         else { return nil }
         let told = Array(bytes.dropFirst(Bytes32.count))
         return Content(fabricKey: key, bytes: told, roster: try? Roster.verified(told, by: key))
+    }
+
+    /// The `FabricKeyEscrow` that the host left here, if any.
+    func escrow() throws -> [UInt8]? { try AtomicFile.read(escrowPath, sizeMax: 4096) }
+
+    func write(escrow: [UInt8]) throws {
+        try AtomicFile.write(escrow, to: escrowPath, permissions: 0o600, replacing: true)
     }
 
     func write(_ roster: [UInt8] = [], of fabricKey: Bytes32) throws {

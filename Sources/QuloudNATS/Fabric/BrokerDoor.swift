@@ -5,11 +5,12 @@ import QuloudCrypto
 /// Where whoever runs a broker hears guests, who come without a login, and what members ask about the fabric.
 package enum BrokerDoor {
     private static let patience: Duration = .seconds(20)
+    private static let escrowHeader = "Quloud-Escrow"
 
     /// Hands on what is said, one after the other, and sends the answers back. Runs until cancelled or the connection is closed.
     /// - Parameter answer: gets the message, and the member who signed it; nil for a guest.
     package static func serve(
-        at broker: NATSSettings, answer: @escaping @Sendable ([UInt8], NodeID?) async -> [UInt8]?
+        at broker: NATSSettings, answer: @escaping @Sendable (HostMessage, NodeID?) async -> HostMessage?
     ) async throws(FabricError) {
         let connection: NATSConnection
         do throws(NATSError) { connection = try await .connect(broker) } catch { throw FabricError(error) }
@@ -31,7 +32,8 @@ package enum BrokerDoor {
     }
 
     private static func hear(
-        _ subject: String, on connection: NATSConnection, _ answer: @Sendable ([UInt8], NodeID?) async -> [UInt8]?
+        _ subject: String, on connection: NATSConnection,
+        _ answer: @Sendable (HostMessage, NodeID?) async -> HostMessage?
     ) async throws(NATSError) {
         let questions = try await connection.subscribe(subject, pendingCountMax: 64, pendingBytesMax: 4 << 20)
         while let message = try await questions.next(until: nil) {
@@ -39,9 +41,19 @@ package enum BrokerDoor {
             guard let address = message.reply, ReplyRule.allows(address), message.payloadCount <= Limits.messageSizeMax
             else { continue }
             let (content, sender) = isGuest ? (message.payload, nil) : MemberSignature.open(message)
-            guard isGuest || sender != nil, let reply = await answer(content, sender) else { continue }
-            try? await connection.publish(address, payload: reply)
+            guard isGuest || sender != nil,
+                let reply = await answer(HostMessage(content, escrow: escrow(in: message)), sender)
+            else { continue }
+            try? await connection.publish(address, payload: reply.content, headers: headers(of: reply))
         }
+    }
+
+    private static func escrow(in message: NATSMessage) -> [UInt8]? {
+        message.header(escrowHeader).flatMap { Hex.decode($0) }
+    }
+
+    private static func headers(of message: HostMessage) -> [(String, String)] {
+        message.escrow.map { [(escrowHeader, Hex.encode($0))] } ?? []
     }
 
     /// The authority that the broker at an address shows, in PEM. Whoever joins finds out whether it is the right one.
@@ -89,11 +101,34 @@ package enum BrokerDoor {
     package static func ask(
         _ message: [UInt8], as member: Ed25519.KeyPair, over connection: NATSConnection
     ) async throws(FabricError) -> [UInt8] {
+        try await exchange(HostMessage(message), as: member, over: connection).content
+    }
+
+    /// The same over a connection of its own.
+    package static func ask(
+        _ message: HostMessage, as member: Ed25519.KeyPair, at broker: NATSSettings
+    ) async throws(FabricError) -> HostMessage {
+        let connection: NATSConnection
+        do throws(NATSError) { connection = try await .connect(broker) } catch { throw FabricError(error) }
+        do {
+            let answer = try await exchange(message, as: member, over: connection)
+            await connection.close()
+            return answer
+        } catch {
+            await connection.close()
+            throw error
+        }
+    }
+
+    private static func exchange(
+        _ message: HostMessage, as member: Ed25519.KeyPair, over connection: NATSConnection
+    ) async throws(FabricError) -> HostMessage {
         let subject = FabricSubjects.host(from: NodeID(member.publicKey))
         do throws(NATSError) {
-            return try await connection.request(
-                subject, payload: MemberSignature.sign(message, for: subject, by: member), timeout: patience
-            ).payload
+            let answer = try await connection.request(
+                subject, payload: MemberSignature.sign(message.content, for: subject, by: member),
+                headers: headers(of: message), timeout: patience)
+            return HostMessage(answer.payload, escrow: escrow(in: answer))
         } catch {
             throw error.kind == .noResponders ? FabricError(.nobody, "nobody runs this broker") : FabricError(error)
         }

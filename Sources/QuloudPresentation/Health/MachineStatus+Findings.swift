@@ -5,6 +5,7 @@ extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
         certificates.compactMap { finding(of: $0, time) } + [link, disk, holes, twoHubs].compactMap(\.self)
+            + (recoveryGaps ?? []).map { $0.finding(time) }
     }
 
     private func finding(of certificate: Certificate, _ time: TimeText) -> Finding? {

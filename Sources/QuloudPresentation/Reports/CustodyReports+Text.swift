@@ -61,6 +61,7 @@ extension CustodyEntryReport {
         case .vaultListed: "readers of vault \(about) find its newest state"
         case .keyGiven: "node \(shortID(node ?? "")) gave its part of a key for entitlement \(shortID(about))"
         case .keyVetoed: "the owner said no to a request for a key by entitlement \(shortID(about))"
+        case .settingsSaved: "the settings were saved for a recovery"
         case nil: kind
         }
     }

@@ -22,7 +22,8 @@ package struct NewNode: Encodable, Sendable {
     /// - Parameters:
     ///   - flag: What the next commands need to find the configuration, or "".
     ///   - start: What starts the node.
-    package func text(flag: String, start: String) -> String {
+    ///   - recovery: What to do with the words.
+    package func text(flag: String, start: String, recovery: RecoveryInstructions = .init(.undecided)) -> String {
         var facts = Facts()
         facts.add("configuration", configuration)
         facts.add("data directory", dataDirectory)
@@ -30,7 +31,8 @@ package struct NewNode: Encodable, Sendable {
         next.add("  \(start)", "run the node")
         if words != nil { next.add("  quloud backup FOLDER\(flag)", "make the first backup") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
-        return welcome + facts.text + (words == nil ? "" : "\n" + advice) + "\nNext:\n" + next.text
+        return welcome + facts.text + (words == nil ? "" : "\n" + advice + "\n" + recovery.text) + "\nNext:\n"
+            + next.text
     }
 
     private var advice: String {
@@ -38,9 +40,9 @@ package struct NewNode: Encodable, Sendable {
         Your 24 recovery words:
 
         \(grid)
-        Write them down on paper, in this order, and keep them away from this machine. With them and
-        the address of the broker, "quloud recover" brings back every backup after this machine is
-        lost; without them nobody can. Whoever has them can read everything you back up.
+        Write them down on paper, in this order, with the steps below, and keep them away from this
+        machine. With them you can bring back every backup; without them nobody can. Anyone who has
+        them can read everything you back up.
         On this machine, "quloud key show" shows them again.
 
         """

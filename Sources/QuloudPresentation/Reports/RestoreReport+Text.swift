@@ -11,9 +11,20 @@ extension RestoreReport {
             missed > 0
             ? "\n\(HumanText.count(missed, "file or folder", "files or folders")) could not be read, or changed meanwhile, when "
                 + "this snapshot was made: an older one may have more (quloud snapshots)" : ""
-        return "restored \(HumanText.count(files, "file"))\(there), \(HumanText.bytes(Int(bytes))), from snapshot "
-            + "\(shortID(snapshot)) of \(time.date(takenAt)) into \(target) in "
-            + "\(HumanText.duration(took)) (\(HumanText.rate(bytes: Int(bytes), in: took)))\(older)\(missed)"
+        let source =
+            parts.map { HumanText.count($0.count, "snapshot") }
+            ?? "snapshot \(shortID(snapshot)) of \(time.date(takenAt))"
+        let each = (parts ?? []).map { part in
+            "\n  \(SafeText.line(part.name)): \(HumanText.count(part.files, "file")), \(HumanText.bytes(Int(part.bytes))), "
+                + "from snapshot \(shortID(part.snapshot)) of \(time.date(part.takenAt))"
+                + (part.problems > 0 ? "; \(HumanText.number(part.problems)) not restored" : "")
+        }
+        let others = leftOut.map {
+            "\nnot in this snapshot: \(SafeText.line($0.joined(separator: ", "))); \"quloud restore --all\" restores those too"
+        }
+        return "restored \(HumanText.count(files, "file"))\(there), \(HumanText.bytes(Int(bytes))), from \(source) "
+            + "into \(target) in \(HumanText.duration(took)) (\(HumanText.rate(bytes: Int(bytes), in: took)))"
+            + "\(each.joined())\(older)\(missed)\(others ?? "")"
     }
 
     /// The same for what somebody else shares.
@@ -36,7 +47,6 @@ extension RestoreReport {
         guard !parts.isEmpty else { return nil }
         return Failure(
             .partly, parts.joined(separator: "; "),
-            hint: "the warnings name them; what was not named is as it was. Run it again for what was missing, with "
-                + "--overwrite to replace files that differ")
+            hint: "the warnings name them and say what to do; everything else is as it was saved")
     }
 }

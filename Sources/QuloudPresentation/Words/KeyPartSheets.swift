@@ -4,9 +4,11 @@ package struct KeyPartSheets: Sendable {
     private let needed: Int
     private let host: String
     private let date: String
+    private let instructions: RecoveryInstructions
 
     /// - Parameter needed: how many parts bring the words back.
-    package init(parts: [[String]], needed: Int, host: String, date: String) {
+    package init(parts: [[String]], needed: Int, host: String, date: String, instructions: RecoveryInstructions) {
+        self.instructions = instructions
         (self.parts, self.needed, self.host, self.date) = (parts, needed, host, date)
     }
 
@@ -29,7 +31,8 @@ package struct KeyPartSheets: Sendable {
         \(Paper.list(words))
         <h2>When the backups are needed</h2>
         <p>Bring \(needed) of these pages together at a machine with quloud, and run<br><code>quloud key join</code><br>It asks for the words of each
-        page, and shows the 24 recovery words. <code>quloud recover</code> takes those.</p></section>
+        page, and shows the 24 recovery words.</p>
+        \(instructions.html)</section>
 
         """
     }

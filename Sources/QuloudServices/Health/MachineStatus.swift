@@ -21,6 +21,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var certificates: [Certificate] = []
     /// Another machine runs a broker with the same words, called so and reached there.
     package var rival: Rival?
+    /// nil without an owner that backs up.
+    package var recoveryGaps: [RecoveryGap]?
 
     package struct Rival: Codable, Sendable, Equatable {
         package var name: String

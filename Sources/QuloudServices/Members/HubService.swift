@@ -8,6 +8,20 @@ package actor HubService {
         package var invitations: [Invitation]
         /// Where the broker will be reached, once it has moved.
         package var nextAddress: String?
+        /// What members call this node, where that is not the name of its machine: it took it over in a recovery.
+        package var hostName: String?
+        /// The members that keep a `FabricKeyEscrow`, and for which recovery words.
+        package var escrow = Escrow()
+
+        package struct Escrow: Sendable, Equatable {
+            package var words: HeadKey?
+            package var keepers: Set<NodeID> = []
+        }
+
+        package func escrowKeepers(for words: HeadKey) -> Set<NodeID> {
+            escrow.words == words ? escrow.keepers.intersection(list.members.map(\.node)) : []
+        }
+
         package init(_ list: MemberList = MemberList(), invitations: [Invitation] = [], nextAddress: String? = nil) {
             (self.list, self.invitations, self.nextAddress) = (list, invitations, nextAddress)
         }
@@ -30,6 +44,9 @@ package actor HubService {
     private let time: any TimeSource
     private let save: @Sendable (Book) throws -> Void
     private let admit: @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void
+    private let retire: @Sendable (RetiredNode) async throws -> Void
+    private let record: @Sendable (MemberList) async -> Void
+    private let recording = ByteGate(capacity: 1)
     /// What another machine tells members, that was brought back from the same words and runs a broker, too.
     package private(set) var rival: Roster?
     private var lastNumber = UInt16.random(in: 0..<99)
@@ -40,10 +57,15 @@ package actor HubService {
     /// - Parameters:
     ///   - save: makes the book durable.
     ///   - admit: has the broker know its members by now, and let guests speak or not.
+    ///   - retire: stops counting on a member that left or was replaced.
+    ///   - record: has the custody log say who the members are.
     package init(
         _ host: FabricHost, book: Book, time: any TimeSource, save: @escaping @Sendable (Book) throws -> Void,
-        admit: @escaping @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void
+        admit: @escaping @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void,
+        retire: @escaping @Sendable (RetiredNode) async throws -> Void = { _ in },
+        record: @escaping @Sendable (MemberList) async -> Void = { _ in }
     ) {
+        (self.retire, self.record) = (retire, record)
         self.host = host
         self.book = book
         self.time = time
@@ -54,6 +76,7 @@ package actor HubService {
     }
 
     package var members: [Member] { book.list.members.sorted { $0.name < $1.name } }
+    private var hostName: String { book.hostName ?? host.name }
     /// Where the broker will be reached, and which members know.
     package var move: (address: String, informed: Set<NodeID>)? {
         guard let address = book.nextAddress, address != host.address else { return nil }
@@ -66,20 +89,25 @@ package actor HubService {
         var addresses = [host.address]
         if let next = book.nextAddress, next != host.address { addresses.insert(next, at: 0) }
         let roster = Roster(
-            number: book.list.number, issued: now, host: host.node, hostName: host.name, addresses: addresses,
+            number: book.list.number, issued: now, host: host.node, hostName: book.hostName ?? host.name,
+            addresses: addresses,
             members: book.list.members)
         friends.learn(roster)
         return roster.signed(by: host.signing)
     }
 
-    package func invite(_ name: String, isTicket: Bool, within span: Duration) async throws -> Invitation {
+    /// - Parameter replacing: the guest takes the place of the member with that name, if there is one.
+    package func invite(_ name: String, isTicket: Bool, within span: Duration, replacing: Bool = false) async throws
+        -> Invitation
+    {
         if let complaint = SnapshotNotes.complaint(aboutName: name) {
             throw Failure(.usage, "the name \"\(name)\" \(complaint)")
         }
-        guard !isTaken(name) else {
+        let replaced = replacing ? book.list.members.first { $0.name == name }?.node : nil
+        guard !isTaken(name, besides: replaced) else {
             throw Failure(
                 .usage, "somebody is called \(name) already",
-                hint: "choose another name; quloud friends lists them, quloud friends remove NAME lets one go")
+                hint: "choose another name; or add --replace if that machine was lost and the new one takes its place")
         }
         // Who is invited again has lost the code.
         for old in door.invitations where old.name == name { void(old, .ended) }
@@ -91,7 +119,8 @@ package actor HubService {
         }
         lastNumber = number
         let invitation = Invitation(
-            code: .random(number: number, isTicket: isTicket), name: name, expires: time.now.advanced(by: span))
+            code: .random(number: number, isTicket: isTicket), name: name, expires: time.now.advanced(by: span),
+            replaces: replaced)
         door.open(invitation)
         outcomes[number] = Promise()
         try await settle()
@@ -111,7 +140,7 @@ package actor HubService {
     /// The answer to a member who says what it was told of the fabric, or nothing: what there is to know now. To one who goes, too.
     package func answer(_ message: [UInt8], from member: NodeID) async throws -> [UInt8] {
         if message == Farewell.encoded {
-            try letGo(member)
+            try await letGo(member)
         } else {
             if !message.isEmpty { _ = try await learn(from: message) }
             informed.insert(member.token)
@@ -120,7 +149,8 @@ package actor HubService {
     }
 
     /// Its login ends a little later, so that it hears the answer.
-    private func letGo(_ member: NodeID) throws {
+    private func letGo(_ member: NodeID) async throws {
+        try await retire(RetiredNode(member, name: friends.name(of: member) ?? ""))
         book.list.remove(member)
         try save(book)
         Task { [weak self, time] in
@@ -139,6 +169,9 @@ package actor HubService {
             rival = nil
         }
         guard book.list.learn(from: theirs, at: time.now) else { return false }
+        if theirs.host != host.node, book.list.isGathering(at: time.now), book.hostName == nil {
+            book.hostName = theirs.hostName
+        }
         try await settle()
         return true
     }
@@ -161,10 +194,14 @@ package actor HubService {
             return JoinRefusal.notInvited.encoded
         case .guest(let card, let invitation, let visit):
             let member = Member(name: invitation.name, node: card.node, login: card.login, joined: time.now)
+            if let old = invitation.replaces, old != member.node {
+                try await retire(RetiredNode(old, name: member.name, successor: member.node))
+                book.list.remove(old)
+            }
             book.list.admit(member)
             try await settle(afterwards: true)
             void(invitation, .joined(member))
-            return try door.reply(host.welcome(member), to: visit)
+            return try door.reply(host.welcome(member, as: hostName), to: visit)
         }
     }
 
@@ -189,6 +226,32 @@ package actor HubService {
         return member
     }
 
+    /// Returns once the custody log knows the members as they are now, and holders know of removals if any is online.
+    package func recordMembers() async {
+        guard (try? await recording.enter(1)) != nil else { return }
+        defer { recording.leave(1) }
+        await record(book.list)
+    }
+
+    /// While the list is being gathered: keeps out nodes that the lost host had removed, whatever rosters say.
+    package func exclude(_ removed: Set<NodeID>) async throws {
+        guard book.list.isGathering(at: time.now), !removed.isEmpty else { return }
+        let returned = book.list.members.filter { removed.contains($0.node) }
+        book.list.exclude(removed)
+        try await settle()
+        for member in returned { try await retire(RetiredNode(member.node, name: member.name)) }
+    }
+
+    package func escrowKeepers(for words: HeadKey) -> Set<NodeID> { book.escrowKeepers(for: words) }
+
+    package func note(_ member: NodeID, keepsEscrow: Bool, for words: HeadKey) throws {
+        var keepers = book.escrowKeepers(for: words)
+        guard keepers.contains(member) != keepsEscrow else { return }
+        keepers.formSymmetricDifference([member])
+        (book.escrow.words, book.escrow.keepers) = (words, keepers)
+        try save(book)
+    }
+
     package func rename(_ name: String, to new: String) async throws {
         let member = try member(name)
         if let complaint = SnapshotNotes.complaint(aboutName: new) {
@@ -210,7 +273,7 @@ package actor HubService {
 
     /// People hardly hear the difference between "garden" and "Garden".
     private func isTaken(_ name: String, besides node: NodeID? = nil) -> Bool {
-        ([(host.node, host.name)] + book.list.members.map { ($0.node, $0.name) }).contains {
+        ([(host.node, hostName)] + book.list.members.map { ($0.node, $0.name) }).contains {
             $0.0 != node && $0.1.lowercased() == name.lowercased()
         }
     }

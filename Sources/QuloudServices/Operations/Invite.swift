@@ -9,6 +9,8 @@ package struct InviteRequest: Operation {
     /// A code that may be written down and sent, instead of one that is told.
     package var isTicket: Bool
     package var withinSeconds: Double?
+    /// The guest takes the place of the member with that name.
+    package var replaces: Bool?
 
     package init(_ friend: String, isTicket: Bool = false, within span: Duration? = nil) {
         self.friend = friend
@@ -22,7 +24,8 @@ package struct InviteRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
         let hub = try node.requiredHub()
         let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
-        let invitation = try await hub.invite(friend, isTicket: isTicket, within: .seconds(span))
+        let invitation = try await hub.invite(
+            friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)
         return InviteReport(
             name: friend, number: invitation.code.number, code: invitation.code.description, isTicket: isTicket,
             address: hub.host.address, expiresAt: invitation.expires.milliseconds)

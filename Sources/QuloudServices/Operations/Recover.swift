@@ -42,7 +42,10 @@ package struct RecoverRequest: Operation {
                 }
                 let isWhole = result.missingChunks == 0 && result.unlearnt == 0 && !result.isListLost
                 if !isWhole, try await wait.untilAnotherCame() { continue }
-                return RecoverReport(result, first: early.withLock { $0 }, took: owner.context.time.uptime - start)
+                var report = RecoverReport(
+                    result, first: early.withLock { $0 }, took: owner.context.time.uptime - start)
+                report.keptUntil = try await owner.context.firstLeaseEnd()?.milliseconds
+                return report
             } catch let error as RecoverError where error != .replaced {
                 guard try await wait.untilAnotherCame() else { throw error }
             }
@@ -134,6 +137,34 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var first: RestoreReport?
     /// Why that was not restored.
     package var firstProblem: String?
+    /// When the first lease ends, unless the node renews it.
+    package var keptUntil: Int64?
+    /// nil when no settings were found, or the configuration has them already.
+    package var settings: RestoredSettings?
+}
+
+/// What a recovery did with the settings of the lost machine.
+package struct RestoredSettings: Codable, Sendable, Equatable {
+    /// The configuration file.
+    package var file: String
+    package var sets: [String] = []
+    package var notifications: [String] = []
+    /// Other keys that were written, each with its value.
+    package var keys: [String] = []
+    /// Shell commands of the sets and notifications.
+    package var commands: [String] = []
+    /// Files that they name and this machine lacks.
+    package var missingFiles: [String] = []
+    /// Sets whose schedules wait until they are restored.
+    package var heldSets: [String] = []
+    /// Keys for which this machine's own values were kept.
+    package var kept: [String] = []
+    /// A file with all of the settings, where not all were written into the configuration.
+    package var copy: String?
+    /// Why none were.
+    package var problem: String?
+
+    package init(file: String) { self.file = file }
 }
 
 extension RecoverReport {

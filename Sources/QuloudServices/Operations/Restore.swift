@@ -13,6 +13,8 @@ package struct RestoreRequest: Operation {
     /// Absolute.
     package var target: RawText
     package var overwrite: Bool
+    /// The newest snapshot of every set and folder, instead of `snapshot`.
+    package var all: Bool?
 
     package init(snapshot: String, paths: [RawText], directory: RawText = "/", target: RawText, overwrite: Bool) {
         self.snapshot = snapshot
@@ -24,12 +26,15 @@ package struct RestoreRequest: Operation {
 
     /// A snapshot that is not there would not be there with a broker either.
     package func check(in node: NodeServices) async throws {
-        _ = try SnapshotChoice.named(snapshot, among: await node.owner().context.catalog.snapshots())
+        _ = try SnapshotChoice.named(
+            all == true ? "latest" : snapshot, among: await node.owner().context.catalog.snapshots())
     }
 
     /// In a catalog that fell back, the latest snapshot is not the latest, and one that is missing may well exist. What is
     /// known is restored all the same, and meanwhile it is found out whether that has to be said.
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        if node.friends.roster != nil { try await awaitHolders(of: node.owner(), emit: emit) }
+        if all == true { return try await restoreAll(in: node, emit: emit) }
         let owner = try node.owner()
         guard let known = try? await choose(of: owner) else {
             try await owner.compareHistory()
@@ -38,10 +43,60 @@ package struct RestoreRequest: Operation {
         guard snapshot == "latest" else { return try await restore(known, in: node, emit: emit) }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await warnOfNewer(than: known.snapshot, of: owner, emit: emit) }
-            let report = try await restore(known, in: node, emit: emit)
+            var report = try await restore(known, in: node, emit: emit)
+            if paths.isEmpty {
+                let others = RestorePlan.leftOut(by: known.snapshot, of: try await owner.context.catalog.snapshots())
+                report.leftOut = others.isEmpty ? nil : others
+            }
             try await group.waitForAll()
             return report
         }
+    }
+
+    /// Members take some seconds to reconnect to a broker that has just started, as it has after a recovery.
+    private func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
+        let context = owner.context
+        let holders = Set(try await context.catalog.nextAudits().keys)
+        func online() async throws -> Set<NodeID> {
+            holders.intersection(try await Discovery(context).holders(expecting: holders).map(\.node))
+        }
+        guard !holders.isEmpty, try await online().isEmpty else { return }
+        emit(.note(NoteReport(isWarning: false, isNews: true, text: "no holder is online; waiting up to 30 s for one")))
+        var end = context.time.uptime + .seconds(30)
+        while context.time.uptime < end {
+            let found = try await online()
+            if found == holders { return }
+            if !found.isEmpty { end = min(end, context.time.uptime + .seconds(5)) }
+            try await context.time.sleep(for: .milliseconds(500))
+        }
+    }
+
+    /// One snapshot that cannot be read does not keep the others from being restored.
+    private func restoreAll(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        let owner = try node.owner()
+        let snapshots = try await owner.context.catalog.snapshots()
+        let latest = try SnapshotChoice.named("latest", among: snapshots)
+        try await warnOfNewer(than: latest, of: owner, emit: emit)
+        var total = RestoreReport(
+            snapshot: latest.id.description, takenAt: latest.createdAt.milliseconds, newer: 0, target: target, files: 0,
+            unchanged: 0, bytes: 0, problems: 0, incomplete: 0, missed: 0, seconds: 0)
+        // Where snapshots overlap, the newest file has to win: it comes last if it replaces, and first if it does not.
+        let steps = RestorePlan.everything(in: snapshots)
+        for step in overwrite ? steps.reversed() : steps {
+            let name = RestorePlan.names(of: step).joined(separator: ", ")
+            do {
+                let choice = SnapshotChoice(snapshot: step.snapshot, paths: step.paths, newer: 0)
+                total.add(try await restore(choice, in: node, emit: emit), called: name)
+            } catch let error as ChunkUnavailable {
+                emit(.note(NoteReport(isWarning: true, subject: name, text: Failure(explaining: error).message)))
+                let nothing = RestoreReport(
+                    snapshot: step.snapshot.id.description, takenAt: step.snapshot.createdAt.milliseconds, newer: 0,
+                    target: target, files: 0, unchanged: 0, bytes: 0, problems: max(step.snapshot.files, 1),
+                    incomplete: 0, missed: 0, seconds: 0)
+                total.add(nothing, called: name)
+            }
+        }
+        return total
     }
 
     /// The same from snapshots that the catalog does not know yet.
@@ -78,11 +133,12 @@ package struct RestoreRequest: Operation {
                     hint: "make room on the disk of \(target) and run it again: it goes on from where it was")
             }
         }
+        let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && done.problems == 0)
         return RestoreReport(
             snapshot: chosen.snapshot.id.description, takenAt: chosen.snapshot.createdAt.milliseconds,
             newer: chosen.newer, target: target, files: done.files, unchanged: done.unchangedFiles, bytes: done.bytes,
             problems: done.problems, incomplete: done.incomplete, missed: chosen.snapshot.problems,
-            seconds: took.inSeconds)
+            seconds: took.inSeconds, wholeSets: isWhole && !set.isEmpty ? [set] : nil)
     }
 
     static func openTarget(
@@ -115,4 +171,33 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     /// What the backup could not read, or not as it was at one moment.
     package var missed: Int
     package var seconds: Double
+    /// Backup sets that were restored completely.
+    package var wholeSets: [String]?
+    /// For "latest": the other sets and folders, which that snapshot does not have.
+    package var leftOut: [String]?
+    /// With `all`: each snapshot that was restored. The counts above are their sums.
+    package var parts: [Part]?
+
+    package struct Part: Codable, Sendable, Equatable {
+        /// The set, or else the folders.
+        package var name: String
+        package var snapshot: String
+        package var takenAt: Int64
+        package var files: Int
+        package var bytes: Int64
+        package var problems: Int
+    }
+}
+
+extension RestoreReport {
+    fileprivate mutating func add(_ one: RestoreReport, called name: String) {
+        (files, unchanged, bytes) = (files + one.files, unchanged + one.unchanged, bytes + one.bytes)
+        (problems, incomplete, missed) = (problems + one.problems, incomplete + one.incomplete, missed + one.missed)
+        seconds += one.seconds
+        wholeSets = (wholeSets ?? []) + (one.wholeSets ?? [])
+        let part = Part(
+            name: name, snapshot: one.snapshot, takenAt: one.takenAt, files: one.files, bytes: one.bytes,
+            problems: one.problems)
+        parts = (parts ?? []) + [part]
+    }
 }

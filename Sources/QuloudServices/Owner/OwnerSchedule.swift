@@ -26,7 +26,13 @@ package actor OwnerSchedule {
     private static let tick: Duration = .seconds(5)
     private static let hour: Duration = .seconds(3600)
 
-    package init(_ owner: OwnerService) {
+    /// The sets whose schedules wait, given all snapshots.
+    private let heldSets: @Sendable ([Snapshot]) throws -> Set<String>
+
+    package init(
+        _ owner: OwnerService, heldSets: @escaping @Sendable ([Snapshot]) throws -> Set<String> = { _ in [] }
+    ) {
+        self.heldSets = heldSets
         self.owner = owner
         nextSample = owner.context.time.uptime + Self.hour * owner.context.entropy.unit()
         delay = .seconds(120) * owner.context.entropy.unit()
@@ -176,7 +182,8 @@ package actor OwnerSchedule {
     /// One after the other: what was missed while the machine slept is made up for once.
     private func backUpDue() async throws {
         var snapshots = try await context.catalog.snapshots()
-        for set in owner.sets.all {
+        let held = try heldSets(snapshots)
+        for set in owner.sets.all where !held.contains(set.name) {
             let now = context.time.now
             let isFirst = !snapshots.contains { $0.notes.set == set.name }
             guard let next = owner.sets.next(set, among: snapshots, now: now),

@@ -20,14 +20,16 @@ extension OwnerService {
     }
 
     /// Has the log say who is in the fabric of this node, as far as it does not yet. One call after the other.
-    package func note(members: [Member]) async throws {
+    /// - Returns: whether it had anything to add.
+    package func note(_ list: MemberList) async throws -> Bool {
         let told = try await context.catalog.toldMembers()
-        let here = Dictionary(members.map { ($0.node, MemberRecord($0)) }, uniquingKeysWith: { $1 })
+        let here = Dictionary(list.members.map { ($0.node, MemberRecord($0)) }, uniquingKeysWith: { $1 })
         let came = here.values.filter { told[$0.node] != $0 }.sorted { $0.node < $1.node }.map { member in
             told[member.node] == nil ? CustodyFact.memberAdmitted(member) : .memberChanged(member)
         }
-        let gone = told.values.filter { here[$0.node] == nil }.sorted { $0.node < $1.node }
+        let gone = told.values.filter { list.hasLost($0.node, at: context.time.now) }.sorted { $0.node < $1.node }
         try await propose(gone.map { .memberExpelled($0) } + came)
+        return !gone.isEmpty || !came.isEmpty
     }
 
     /// Writes a head for entries that no backup has taken along for some time. Before the first backup there is nobody to keep it, unless what

@@ -92,6 +92,8 @@ extension InitCommand {
             made,
             text: session.options.quiet
                 ? made.grid
-                : made.text(flag: session.flag(for: node.file), start: session.startCommand(for: node.file)))
+                : made.text(
+                    flag: session.flag(for: node.file), start: session.startCommand(for: node.file),
+                    recovery: session.recoveryInstructions(node.configuration, in: node.file)))
     }
 }

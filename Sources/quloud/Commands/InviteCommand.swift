@@ -10,10 +10,11 @@ struct InviteCommand: Command {
     var isTicket = false
     var showsCode = false
     var span: Duration?
+    var replaces = false
 
     static let definition = CommandDefinition(
         name: "invite", summary: "let a friend's machine in, with a code",
-        options: [Option("ticket"), Option("qr"), Option("for", value: "DURATION")],
+        options: [Option("ticket"), Option("qr"), Option("for", value: "DURATION"), Option("replace")],
         help: """
             Usage: quloud invite NAME [options]
 
@@ -26,14 +27,18 @@ struct InviteCommand: Command {
                                   Whoever has it can join: send it the way you would send a password
               --qr                show the code as a picture, too
               --for DURATION      how long it is good
+              --replace           the machine called NAME was lost: when the new one joins, it gets the
+                                  name and the quota, and the copies on the old one stop counting
 
             Examples:
               quloud invite garden
               quloud invite garden --ticket
+              quloud invite garden --replace
             """
     ) { arguments throws(UsageError) in
         var command = InviteCommand(
             friend: try arguments.next("NAME"), isTicket: arguments.flag("ticket"), showsCode: arguments.flag("qr"))
+        command.replaces = arguments.flag("replace")
         if let text = arguments.value("for") {
             guard let span = DurationText.parse(text), span >= .seconds(10), span <= .seconds(90 * 86_400) else {
                 throw UsageError("--for: \"\(text)\" is not a duration from 10s to 90d", hint: arguments.helpHint)
@@ -44,7 +49,9 @@ struct InviteCommand: Command {
     }
 
     func run(_ session: Session) async throws {
-        let invitation = try await session.perform(InviteRequest(friend, isTicket: isTicket, within: span))
+        var request = InviteRequest(friend, isTicket: isTicket, within: span)
+        request.replaces = replaces
+        let invitation = try await session.perform(request)
         session.output.result(invitation, text: invitation.text(.current, withCode: showsCode))
         // A ticket may be used days later.
         guard !isTicket else { return }

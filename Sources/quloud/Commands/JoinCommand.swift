@@ -33,7 +33,8 @@ struct JoinCommand: Command {
               --quorum N          how many distinct holders keep each chunk, 1 to 8 (default 3)
               --no-owner          do not back up folders of this machine
               --no-holder         do not keep sealed chunks for others
-              --recover           for a machine that was lost: brings its owner back from the 24 words
+              --recover           for a machine that was lost: brings its owner back from the 24 words.
+                                  With a code from "quloud invite NAME --replace" it keeps its name
               --words-file FILE   reads them from FILE, or from standard input with "-"
 
             Examples:
@@ -86,11 +87,13 @@ struct JoinCommand: Command {
         let made = NewNode(
             configuration: found.file, dataDirectory: found.configuration.node.dataDirectory, words: joined.words,
             host: joined.welcome.hostName)
+        let steps = session.recoveryInstructions(try session.nodeToBe(overriding: []).configuration, in: found.file)
         session.output.result(
             made,
             text: session.options.quiet
                 ? made.grid
-                : made.text(flag: session.flag(for: found.file), start: session.startCommand(for: found.file)))
+                : made.text(
+                    flag: session.flag(for: found.file), start: session.startCommand(for: found.file), recovery: steps))
         // A node that runs goes over to the new broker.
         do {
             _ = try await session.perform(ReloadRequest())

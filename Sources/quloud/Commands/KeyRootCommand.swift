@@ -25,8 +25,21 @@ struct KeyRootCommand: Command {
             }
         }
         let vaults = try await session.perform(VaultsRequest()).map(\.name)
-        session.output.text(Self.outcome(copies: copies, quorum: configuration.owner.quorum, vaults: vaults))
+        let gaps = try await session.perform(StatusRequest()).machine.recoveryGaps ?? []
+        let needsOldWords = gaps.contains { $0.kind == .brokerKey }
+        session.output.text(
+            needsOldWords
+                ? Self.brokerKeyWarning
+                : Self.outcome(copies: copies, quorum: configuration.owner.quorum, vaults: vaults))
     }
+
+    private static let brokerKeyWarning = """
+        The new words are in force, but they would not find your friends yet: the key of this machine's broker comes from
+        its first words, and no friend has taken an encrypted copy of it. They are offline, or run an older quloud.
+        Do NOT destroy the old words until "quloud status" no longer mentions recovery. Start the node. If this machine is
+        lost before then, recover with the new words and add --old-words-file FILE.
+
+        """
 
     static func outcome(copies: Int, quorum: Int, vaults: [String]) -> String {
         guard copies >= quorum else {

@@ -22,22 +22,29 @@ extension KeyShowCommand {
         }
         let configuration = try session.existingNode().configuration
         let words = try await QuloudNode.recoveryWords(configuration)
+        let steps = session.recoveryInstructions(configuration, in: try session.existingFile())
         try await WordsTerminal.pool.run {
             try WordsTerminal.explaining {
                 try Self.confirm { try Terminal.ask($0) }
                 if let paper {
-                    try QuloudNode.writeSecret(try sheet(words, configuration), to: session.absolute(paper))
+                    try QuloudNode.writeSecret(try sheet(words, configuration, steps), to: session.absolute(paper))
                     try Terminal.show("\(paper) is as secret as the words: print it, then delete it.\n")
                 }
-                if paper == nil || showsCode { try Self.show(words, withCode: showsCode) { try Terminal.show($0) } }
+                if paper == nil || showsCode {
+                    try Self.show(words, withCode: showsCode) { try Terminal.show($0) }
+                    try Terminal.show("\n" + steps.text)
+                }
             }
         }
     }
 
-    private func sheet(_ words: [String], _ configuration: Configuration) throws -> String {
+    private func sheet(_ words: [String], _ configuration: Configuration, _ steps: RecoveryInstructions) throws
+        -> String
+    {
         let sheet = RecoverySheet(
-            words: words, options: Self.options(configuration), host: Self.host(configuration),
+            words: words, instructions: steps, host: Self.host(configuration),
             date: TimeText.current.date(TimeText.current.now))
+        if paper?.text.lowercased().hasSuffix(".txt") == true { return sheet.text }
         guard let html = sheet.html else { throw Failure(.failed, "the words cannot be shown as a code") }
         return html
     }
@@ -46,20 +53,6 @@ extension KeyShowCommand {
     static func host(_ configuration: Configuration) -> String {
         let label = configuration.node.label
         return label.isEmpty ? QuloudNode.hostName : "\(label) (\(QuloudNode.hostName))"
-    }
-
-    /// As another machine needs them. What only this one reaches is left to be filled in.
-    static func options(_ configuration: Configuration) -> String {
-        guard case .urls(let urls) = configuration.fabric.broker, let url = urls.first,
-            HostAndPort(String(url.drop { $0 != "/" }.drop { $0 == "/" }), allowingPortZero: false)?.isLoopback != true
-        else { return "" }
-        let fabric = configuration.fabric
-        let given = [
-            ("--broker", url), ("--quorum", "\(configuration.owner.quorum)"), ("--user", fabric.user),
-            ("--password-file", fabric.passwordFile.isEmpty ? "" : "FILE"),
-            ("--ca-file", fabric.caFile.isEmpty ? "" : "FILE"),
-        ]
-        return given.filter { !$0.1.isEmpty }.map { "\($0.0) \($0.1)" }.joined(separator: " ")
     }
 
     static func confirm(_ ask: (String) throws -> String) throws {

@@ -18,6 +18,7 @@ struct KeySplitCommand: Command {
         let configuration = try session.existingNode().configuration
         let parts = try KeyParts.split(
             try await QuloudNode.recoveryWords(configuration), needed: needed, total: total)
+        let steps = session.recoveryInstructions(configuration, in: try session.existingFile())
         try await WordsTerminal.pool.run {
             try WordsTerminal.explaining {
                 try KeyShowCommand.confirm { try Terminal.ask($0) }
@@ -26,7 +27,7 @@ struct KeySplitCommand: Command {
                 }
                 let sheets = KeyPartSheets(
                     parts: parts, needed: needed, host: KeyShowCommand.host(configuration),
-                    date: TimeText.current.date(TimeText.current.now))
+                    date: TimeText.current.date(TimeText.current.now), instructions: steps)
                 guard let html = sheets.html else { throw Failure(.failed, "the words cannot be shown as codes") }
                 try QuloudNode.writeSecret(html, to: session.absolute(paper))
                 try Terminal.show(

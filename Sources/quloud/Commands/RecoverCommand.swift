@@ -35,6 +35,7 @@ struct RecoverCommand: Command {
     var first: RawText?
     var target: RawText?
     var login = BrokerLogin()
+    var oldWordsFile: String?
 
     /// What was given, for the configuration.
     var overrides: [ConfigurationOverride] {
@@ -56,14 +57,16 @@ struct RecoverCommand: Command {
             Option("listen", value: "ADDRESS"), Option("quorum", value: "N"), Option("without-list"),
             Option("with-forgotten"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
-            Option("to", value: "DIR", isRaw: true),
+            Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
         ] + BrokerLogin.options,
         help: """
             Usage: quloud recover [options]
 
-            Rebuilds keys and catalog from what the holders keep. Afterwards snapshots, ls and restore
-            work as before. The data directory is empty, or has an older catalog of the same owner,
-            which the command moves aside.
+            Rebuilds keys and catalog from what the holders keep, and writes the backup sets,
+            notifications and other settings back into the configuration. Afterwards snapshots, ls and
+            restore work as before. The data directory is empty, or has an older catalog of the same
+            owner, which the command moves aside. For a machine that had joined a friend, use
+            "quloud join ADDRESS CODE --recover" instead.
 
             Options:
               --words-file FILE   read the 24 words from FILE, or from standard input with "-"
@@ -72,9 +75,11 @@ struct RecoverCommand: Command {
                                   (default: as configured)
               --listen ADDRESS    for the machine that ran the broker of your friends: where its new one
                                   listens, as in 0.0.0.0:4222. They come back to it by themselves
+              --old-words-file FILE
+                                  with --listen, if the words were changed and "quloud key rotate --root"
+                                  told you to keep the first ones: read those from FILE
               --data-dir DIR      where to put keys and catalog (default: as configured)
-              --quorum N          how many distinct holders keep each chunk, as before (default: as
-                                  configured)
+              --quorum N          how many distinct holders keep each chunk (default: as before)
               --first PATH        restore this before the rest of the catalog is there
               --to DIR            where --first puts it
               --wait DURATION     if holders are missing, wait for them for so long: 10m
@@ -111,6 +116,7 @@ struct RecoverCommand: Command {
             login: try BrokerLogin(arguments))
         command.listen = try arguments.setting("listen", for: "broker.listen")
         (command.isReadOnly, command.wait) = (arguments.flag("read-only"), wait)
+        command.oldWordsFile = arguments.value("old-words-file")
         (command.first, command.target) = (first, arguments.values("to").first)
         return command
     }
@@ -144,18 +150,22 @@ extension RecoverCommand {
                         target: session.absolute($0), overwrite: false)
                 }
             }, wait: wait)
+        let oldWords = try await BlockingPool(label: "quloud.words", width: 1).run {
+            try oldWordsFile.map { try WordsInput.read(Words(file: $0), session) }
+        }
         let report = try await session.watching { reporter in
             try await QuloudNode.recover(
-                words: words, request, configuration: node.configuration, overriding: overrides,
+                words: words, oldWords: oldWords, request, configuration: node.configuration, overriding: overrides,
                 configurationFile: node.file, logger: reporter.logger()
             ) { reporter.show($0) }
         }
         session.output.result(report, text: report.text(.current))
         session.output.note(
-            "now \"quloud snapshots\(session.flag(for: node.file))\" lists what can be restored")
-        if !isReadOnly, node.configuration.backups.isEmpty {
+            "now \"quloud snapshots\(session.flag(for: node.file))\" lists what can be restored, and \"quloud restore --all --to /\(session.flag(for: node.file))\" puts everything back"
+        )
+        if !isReadOnly, node.configuration.backups.isEmpty, report.settings?.sets.isEmpty != false {
             session.output.note(
-                "\(node.file) has no [[backup]]: write there again what to back up from now on, and whom to tell")
+                "\(node.file) has no [[backup]]: nothing is backed up by schedule until you add one")
         }
         try session.conclude(report.shortfall)
     }

@@ -45,6 +45,13 @@ final class HeadSurvey: Sendable {
         }
     }
 
+    /// Why finding no head does not mean that there is none; nil when holders answered, all of `expected` among them.
+    func silence(of expected: Set<NodeID>) -> HoldersSilent? {
+        let silent = missing(of: expected)
+        guard !silent.isEmpty || state.withLock({ $0.heard.isEmpty }) else { return nil }
+        return HoldersSilent(present: silent.count, clock: context.clock.difference)
+    }
+
     static func rank(_ found: Found) -> (UInt64, Timestamp, Bytes32) {
         (found.head.sequence, found.head.issued, found.record.mark.hash)
     }
@@ -119,7 +126,7 @@ final class HeadSurvey: Sendable {
 
     private func request(for node: NodeID?, at address: ReturnAddress, _ sent: Captured) -> [UInt8] {
         let head = RequestContext.fresh(
-            for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+            for: node, returnAddress: address, time: context.clock.reading(from: node), entropy: context.entropy)
         let body = key.value.bytes + (wantsEarlier ? [1] : [])
         return sent.keep { OpenRequest(.headGet, context: head, body: body).encoded }
     }

@@ -16,6 +16,8 @@ package struct RecoverResult: Sendable {
 package enum RecoverError: Error, Sendable, Equatable {
     /// No holder that answered keeps a head of this owner.
     case noHead
+    /// No head was found, but not every holder said that it has none.
+    case unanswered(HoldersSilent)
     /// No holder gives back the list of snapshots that the newest head leads to, or another branch's.
     /// - Parameter readable: the newest head whose list can be read.
     case unreadable(head: UInt64, readable: UInt64?)
@@ -79,6 +81,9 @@ package struct Recover: Sendable {
         let survey = HeadSurvey(context, wantsEarlier: withForgotten)
         try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
         var heads = survey.found
+        if heads.isEmpty, survey.earlier.isEmpty, let silence = survey.silence(of: here) {
+            throw RecoverError.unanswered(silence)
+        }
         if let own = try await context.catalog.head(), !heads.contains(where: { $0.record == own }),
             let head = try? CatalogHead.verified(own.bytes), !heads.isEmpty
         {
@@ -244,6 +249,12 @@ extension RecoverError: ExplainedError {
             return Failure(
                 .notFound, "no holder that answered keeps a catalog of this owner",
                 hint: "check the words, whether there are newer ones, the broker's address, and that the holders run")
+        case .unanswered(let silence):
+            return Failure(
+                .failed, "cannot look for the catalog: \(silence.message)",
+                hint:
+                    "start the holders, or add --wait 10m. If the lost machine ran the broker, use --listen; if it had joined "
+                    + "a friend, use \"quloud join ADDRESS CODE --recover\"")
         case .replaced:
             return Failure(
                 .wrongKey, "these words were replaced by new ones",

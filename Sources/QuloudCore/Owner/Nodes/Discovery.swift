@@ -51,6 +51,7 @@ package struct Discovery: Sendable {
     /// The words of those count that proved to hold chunks of this owner: other ids cost nothing, and receipts little. Where there are
     /// none yet, the broker has to agree before this machine's clock is held to be wrong.
     private func compare(_ leads: [NodeID: Duration]) async throws {
+        context.clock.noteForReading(leads)
         let nodes = try await context.catalog.summary().byNode
         let proved = Set(nodes.filter { $0.replicas.valid > 0 }.map(\.node.id))
         var words = leads.filter { proved.contains($0.key) }

@@ -88,8 +88,9 @@ package struct NodeRequests: Sendable {
         let context = context
         return try await sent.checked { () throws(FabricError) in
             try await context.fabric.ask(node, kind, timeout: timeout) { address in
+                let time: any TimeSource = kind == .retrieve ? context.clock.reading(from: node) : context.clock
                 let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+                    for: node, returnAddress: address, time: time, entropy: context.entropy)
                 return sent.keep {
                     try OwnershipRequest(terms, context: head, chunks: chunks).signed(
                         with: keys, entropy: context.entropy)

@@ -55,7 +55,7 @@ package struct Locator: Sendable {
                 .locate, patience: patience, limit: limit
             ) { address in
                 let head = RequestContext.fresh(
-                    for: nil, returnAddress: address, time: context.clock, entropy: context.entropy)
+                    for: nil, returnAddress: address, time: context.clock.reading(from: nil), entropy: context.entropy)
                 return sent.keep {
                     try OwnershipRequest(terms, context: head, chunks: ids).signed(
                         with: right.keys, entropy: context.entropy)

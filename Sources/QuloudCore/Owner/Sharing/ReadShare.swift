@@ -12,9 +12,11 @@ package struct ReadShare: Sendable {
         (self.code, reader) = (code, context.reading(with: try code.keys(), over: scratch))
     }
 
-    /// - Throws: `ShareError.unknown`; `ChunkUnavailable`, `SealError`, `WireError`.
+    /// - Throws: `ShareError.unknown`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.
     package func find() async throws -> Snapshot {
-        guard let content = try await content() else { throw ShareError.unknown }
+        var found = try await content()
+        if found == nil { found = try await contentByName() }
+        guard let content = found else { throw ShareError.unknown }
         await reader.vaults.take(VaultKeys(content.epoch, secret: content.secret))
         do { return try await ChunkFetcher(reader).sharedSnapshot(at: content.start) } catch is ChunkUnavailable {
             // Its head outlives it where nobody told the holder.
@@ -46,6 +48,16 @@ package struct ReadShare: Sendable {
             defer { group.cancelAll() }
             return try await group.next() ?? nil
         }
+    }
+
+    /// Asks each holder by its own clock, so that silence is not taken for a wrong code.
+    private func contentByName() async throws -> ShareContent? {
+        let here = Set(try await Discovery(reader).holders().map(\.node))
+        let survey = HeadSurvey(reader, wantsEarlier: true)
+        try await survey.askAll(expecting: here, others: reader.settings.placement.discovery)
+        if let content = fitting(survey) { return content }
+        if let silence = survey.silence(of: here) { throw silence }
+        return nil
     }
 
     /// Others who have the code may have signed heads that lead elsewhere.

@@ -1,0 +1,65 @@
+import Glibc
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudNATS
+
+/// How a member finds its way back to a broker whose host was lost and recovered.
+extension NATSProvider {
+    enum Readmission: Sendable {
+        case admitted
+        /// The broker works and does not want this node; or this node did not join by an invitation.
+        case refused
+        case unanswered
+    }
+
+    /// Goes to the door of a broker that this node could not use: with the last roster if its login was refused, and
+    /// with the escrow if the broker shows another authority.
+    func returns(after failure: FabricError) async -> Readmission {
+        guard case .nkeySeedFile = settings.credentials, let known = try? roster?.read() else { return .refused }
+        guard failure.kind == .denied else {
+            if failure.kind == .unreachable { await offerEscrow() }
+            return .unanswered
+        }
+        do throws(FabricError) {
+            if !known.bytes.isEmpty { _ = try await BrokerDoor.visit(settings).ask(known.bytes) }
+        } catch {
+            // The door of a recovered host is open, though it may not be attended yet.
+            guard error.kind == .denied else { return .unanswered }
+        }
+        do throws(FabricError) {
+            try await BrokerDoor.tryLogin(settings, attempts: 8)
+            return .admitted
+        } catch {
+            return error.kind == .denied ? .refused : .unanswered
+        }
+    }
+
+    /// The broker is not authenticated, which does no harm: only the host's recovery words open the escrow.
+    private func offerEscrow() async {
+        guard let roster, let escrow = try? roster.escrow(), let file = settings.tls?.authorityFile,
+            let pinned = try? SmallFile.read(file, sizeMax: 4 << 20)
+        else { return }
+        for url in settings.urls {
+            guard let shown = try? await BrokerDoor.authority(at: url),
+                Certificates.fingerprint(pem: shown) != Certificates.fingerprint(pem: pinned)
+            else { continue }
+            _ = try? await Self.visit(url, trusting: shown, scratch: file + ".shown") { try await $0.ask(escrow) }
+        }
+    }
+
+    /// Whether the broker at an address is one that a node runs for the members it invited.
+    static func isByInvitation(_ url: String, directory: DataDirectory) async -> Bool {
+        guard let shown = try? await BrokerDoor.authority(at: url) else { return false }
+        return (try? await visit(url, trusting: shown, scratch: directory.authority + ".shown") { _ in true }) ?? false
+    }
+
+    private static func visit<Value>(
+        _ url: String, trusting authority: [UInt8], scratch: String, _ body: (any DoorLine) async throws -> Value
+    ) async throws -> Value {
+        defer { unlink(scratch) }
+        try AtomicFile.write(authority, to: Array(scratch.utf8), permissions: 0o644, replacing: true)
+        let broker = NATSSettings(urls: [url], tls: .init(authorityFile: scratch, serverName: FabricKeys.brokerName))
+        return try await body(try await BrokerDoor.visit(broker))
+    }
+}

@@ -1,0 +1,40 @@
+import QuloudCore
+import QuloudPresentation
+
+extension QuloudNode {
+    /// How a machine that replaces this one gets back to the broker.
+    package static func recoveryRoute(_ configuration: Configuration) -> RecoveryInstructions.Route {
+        let fabric = configuration.fabric
+        guard case .urls(let urls) = fabric.broker, let url = urls.first else {
+            guard let listen = HostAndPort(configuration.broker.listen, allowingPortZero: false),
+                configuration.broker.isShared
+            else { return .undecided }
+            // The next machine has other interfaces.
+            let host = listen.isLoopback ? listen.host : listen.host.contains(":") ? "::" : "0.0.0.0"
+            return .host(listen: "\(host.contains(":") ? "[\(host)]" : host):\(listen.port)")
+        }
+        let address = String(url.drop { $0 != "/" }.drop { $0 == "/" })
+        let directory = DataDirectory(path: configuration.node.dataDirectory)
+        if let known = try? RosterFile(directory).read() {
+            let node = try? NodeKeys(secret: SecretFile.node.read(directory.nodeKey)).id
+            // After a move the roster has the address that works.
+            let addresses = known.roster?.addresses ?? []
+            let moved = addresses.count > 1 ? addresses.first : nil
+            return .member(address: moved ?? address, name: node.flatMap { known.roster?.names[$0] })
+        }
+        let isLocal = HostAndPort(address, allowingPortZero: false)?.isLoopback == true
+        let given = [
+            ("--broker", isLocal ? "ADDRESS" : url), ("--user", fabric.user),
+            ("--password-file", fabric.passwordFile.isEmpty ? "" : "FILE"),
+            ("--ca-file", fabric.caFile.isEmpty ? "" : "FILE"),
+        ]
+        let files = [
+            ("password_file", fabric.passwordFile), ("token_file", fabric.tokenFile), ("ca_file", fabric.caFile),
+            ("credentials_file", fabric.credentialsFile), ("nkey_seed_file", fabric.nkeySeedFile),
+            ("tls_cert_file", fabric.tlsCertificateFile), ("tls_key_file", fabric.tlsKeyFile),
+        ]
+        return .broker(
+            options: given.filter { !$0.1.isEmpty }.map { "\($0.0) \($0.1)" }.joined(separator: " "),
+            files: files.filter { !$0.1.isEmpty }.map(\.0))
+    }
+}

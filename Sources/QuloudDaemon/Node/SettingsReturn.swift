@@ -1,0 +1,65 @@
+import QuloudCore
+import QuloudFiles
+import QuloudServices
+import QuloudSystem
+
+/// Puts the settings that a recovery found into the configuration file. What the user has set there already stays.
+struct SettingsReturn: Sendable {
+    let configuration: Configuration
+    /// Keys that were given on the command line.
+    let given: Set<String>
+    let file: String
+    let paths: ConfigurationPaths
+    let isBrokerHost: Bool
+
+    /// - Parameter merges: false where the machine was set up before, and only its catalog was rebuilt.
+    /// - Returns: nil when the configuration has these settings already; and the sets that it has now.
+    func run(_ stored: [UInt8], merges: Bool) throws -> (RestoredSettings?, sets: [Configuration.Backup]) {
+        guard stored != PortableSettings(configuration).stored else { return (nil, configuration.backups) }
+        var report = RestoredSettings(file: file)
+        var sets = configuration.backups
+        do {
+            if merges { sets = try merge(try PortableSettings(stored: stored, paths: paths), into: &report) }
+        } catch {
+            report = RestoredSettings(file: file)
+            report.problem = Failure(explaining: error).message
+        }
+        if !merges || report.problem != nil || !report.kept.isEmpty {
+            let copy = DataDirectory(path: configuration.node.dataDirectory).recoveredSettings
+            try AtomicFile.write(stored, to: Array(copy.utf8), permissions: 0o600, replacing: true)
+            report.copy = copy
+        }
+        return (report, sets)
+    }
+
+    private func merge(_ saved: PortableSettings, into report: inout RestoredSettings) throws -> [Configuration.Backup]
+    {
+        let written = try TOMLDocument.entries(of: try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax))
+        let set = given.union(written.map(\.path))
+        var values = saved.values.filter { isBrokerHost || $0.key.path != PortableSettings.publicHost }
+        report.kept = values.filter { set.contains($0.key.path) && $0.key.read(configuration) != $0.value }
+            .map(\.key.title)
+        values.removeAll { set.contains($0.key.path) }
+        report.keys = values.map { "\($0.key.title) = \($0.key.text($0.value))" }
+
+        let (backups, notifies) = (
+            configuration.backups.isEmpty ? saved.backups : [], configuration.notifies.isEmpty ? saved.notifies : []
+        )
+        if backups.isEmpty, !saved.backups.isEmpty, saved.backups != configuration.backups {
+            report.kept.append("[[backup]]")
+        }
+        if notifies.isEmpty, !saved.notifies.isEmpty, saved.notifies != configuration.notifies {
+            report.kept.append("[[notify]]")
+        }
+        let tables = (backups.isEmpty ? "" : saved.backupTables) + (notifies.isEmpty ? "" : saved.notifyTables)
+        try ConfigurationEdit.set(values, appending: tables, in: file, paths: paths)
+
+        (report.sets, report.notifications) = (backups.map(\.name), notifies.map(\.title))
+        report.commands = (backups.flatMap { [$0.before, $0.after] } + notifies.map(\.command)).filter { !$0.isEmpty }
+        let targets = notifies.flatMap { [$0.secretFile, $0.webhook, $0.ntfy, $0.gotify, $0.ping] }
+        report.missingFiles = (backups.map(\.excludeFile) + targets).filter {
+            $0.hasPrefix("/") && (try? SmallFile.exists($0)) != true
+        }
+        return configuration.backups + backups
+    }
+}

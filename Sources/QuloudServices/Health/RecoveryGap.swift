@@ -1,0 +1,25 @@
+/// Something that a recovery from the words would not bring back as it is now, or that a recovery has left to do.
+package struct RecoveryGap: Codable, Sendable, Equatable {
+    package enum Kind: String, Codable, Sendable {
+        /// Holders do not have the current settings.
+        case settings
+        /// Holders do not know yet that a member was removed.
+        case removal
+        /// The words have changed, and no member keeps the broker's key for the new ones.
+        case brokerKey
+        /// The schedule of a set waits until its files are restored.
+        case awaitingRestore
+        /// It could not be checked.
+        case unknown
+    }
+
+    package var kind: Kind
+    /// The member or the set; for `unknown`, the reason.
+    package var name: String?
+    /// Since when the node has been trying to close it.
+    package var since: Int64?
+
+    package init(_ kind: Kind, name: String? = nil, since: Int64? = nil) {
+        (self.kind, self.name, self.since) = (kind, name, since)
+    }
+}
