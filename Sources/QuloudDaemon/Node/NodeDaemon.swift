@@ -23,41 +23,9 @@ struct NodeDaemon: Sendable {
                     .holder: .bool(assembly.holder != nil), .dataDirectory: .string(assembly.directory.path),
                 ])
             ready(await assembly.provider?.joinLines() ?? [])
-            if let owner = assembly.owner {
-                let schedule = OwnerSchedule(owner.service) { try RestoreHold(assembly.directory).heldSets(among: $0) }
+            for work in backgroundWork {
                 group.addTask {
-                    await schedule.run()
-                    return nil
-                }
-            }
-            if let upkeep = RecoveryUpkeep(assembly) {
-                group.addTask {
-                    await upkeep.run(logger)
-                    return nil
-                }
-            }
-            if let watch = missedWatch {
-                group.addTask {
-                    await watch.run()
-                    return nil
-                }
-            }
-            if let hub = assembly.hub {
-                group.addTask {
-                    await hub.run()
-                    return nil
-                }
-            }
-            if let membership = Membership(assembly, logger: logger, moved: { followBroker() }) {
-                group.addTask {
-                    await membership.run()
-                    return nil
-                }
-            }
-            if let changes = assembly.linkChanges {
-                let watch = LinkWatch(changes: changes, time: SystemTime(), log: logger.noting)
-                group.addTask {
-                    await watch.run()
+                    await work()
                     return nil
                 }
             }
@@ -75,6 +43,26 @@ struct NodeDaemon: Sendable {
         await page.stop()
         logger.tell(.nodeStopped, "node stopped")
         if let twin { throw Self.runsTwice(twin) }
+    }
+
+    /// Each runs until cancelled.
+    private var backgroundWork: [@Sendable () async -> Void] {
+        var work: [@Sendable () async -> Void] = []
+        if let owner = assembly.owner {
+            let schedule = OwnerSchedule(owner.service) { try RestoreHold(assembly.directory).heldSets(among: $0) }
+            work.append { await schedule.run() }
+        }
+        if let upkeep = RecoveryUpkeep(assembly) { work.append { await upkeep.run(logger) } }
+        if let watch = missedWatch { work.append { await watch.run() } }
+        if let hub = assembly.hub { work.append { await hub.run() } }
+        if let membership = Membership(assembly, logger: logger, moved: { followBroker() }) {
+            work.append { await membership.run() }
+        }
+        if let changes = assembly.linkChanges {
+            let watch = LinkWatch(changes: changes, time: SystemTime(), log: logger.noting)
+            work.append { await watch.run() }
+        }
+        return work
     }
 
     private func followBroker() {
