@@ -240,6 +240,7 @@ package enum QuloudNode {
         guard let assembly = opened else { return await control.drain() }
         var services = assembly.services(isDaemon: true)
         services.reload = reload.begin
+        services.reportChanges(of: reload)
         services.askForFriends = {
             await Membership(assembly, logger: logger) { try? reload.begin() }?.ask()
         }

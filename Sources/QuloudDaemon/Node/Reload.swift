@@ -19,4 +19,24 @@ struct Reload: Sendable {
         }
         next.fulfil(.success(new))
     }
+
+    /// Compares settings, not bytes, so a new comment is no change.
+    var pendingChange: MachineStatus.ConfigurationChange? {
+        do {
+            return try load() == configuration ? nil : MachineStatus.ConfigurationChange(problem: nil)
+        } catch {
+            return MachineStatus.ConfigurationChange(problem: Failure(explaining: error).message)
+        }
+    }
+}
+
+extension NodeServices {
+    /// Has `status` report when the configuration file no longer says what the running node works by.
+    mutating func reportChanges(of reload: Reload) {
+        machineStatus = { [machineStatus] in
+            var status = await machineStatus()
+            status.configurationChange = reload.pendingChange
+            return status
+        }
+    }
 }

@@ -4,7 +4,8 @@ import QuloudServices
 extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
-        certificates.compactMap { finding(of: $0, time) } + [link, disk, holes, twoHubs].compactMap(\.self)
+        let single = [link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
+        return certificates.compactMap { finding(of: $0, time) } + single
             + (recoveryGaps ?? []).map { $0.finding(time) }
     }
 

@@ -18,6 +18,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var isBrokerRefusing: Bool?
     /// That the broker's version has known holes, in words.
     package var brokerHoles: String?
+    /// The configuration file differs from what the running node works by.
+    package var configurationChange: ConfigurationChange?
     package var certificates: [Certificate] = []
     /// Another machine runs a broker with the same words, called so and reached there.
     package var rival: Rival?
