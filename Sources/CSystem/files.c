@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/openat2.h>
 #include <malloc.h>
 #include <stdint.h>
@@ -31,24 +32,61 @@ int quloud_open_reading(int directory, const char *name, int flags) {
     return file;
 }
 
-int quloud_open_without_links(int directory, const char *path, int flags) {
-    const int is_path = (flags & O_PATH) != 0;
+static void close_keeping_errno(int file) {
+    const int code = errno;
+    close(file);
+    errno = code;
+}
+
+// Opens each directory relative to the one before it, so that no name can be swapped for a link after it was checked.
+static int open_name_by_name(int directory, const char *path, int flags) {
+    const int passing = O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+    if (*path == 0) {
+        errno = ENOENT;
+        return -1;
+    }
+    int folder = openat(directory, *path == '/' ? "/" : ".", passing);
+    while (folder >= 0) {
+        char name[PATH_MAX];
+        path += strspn(path, "/");
+        const size_t length = strcspn(path, "/");
+        const int is_last = path[length] == 0;
+        int next = -1;
+        if (length < sizeof name) {
+            memcpy(name, path, length);
+            name[length] = 0;
+            next = openat(folder, length == 0 ? "." : name, is_last ? flags | O_NOFOLLOW : passing);
+        } else {
+            errno = ENAMETOOLONG;
+        }
+        close_keeping_errno(folder);
+        if (is_last) return next;
+        folder = next;
+        path += length;
+    }
+    return -1;
+}
+
+int quloud_open_no_symlinks(int directory, const char *path, int flags) {
     struct open_how how;
     memset(&how, 0, sizeof how);
-    // The kernel refuses to combine O_PATH with what is about reading.
-    how.flags = (uint64_t)(is_path ? flags | O_NOFOLLOW | O_CLOEXEC : reading | flags | O_NOATIME);
+    how.flags = (uint64_t)flags;
     how.resolve = RESOLVE_NO_SYMLINKS;
-    long file = syscall(SYS_openat2, directory, path, &how, sizeof how);
-    if (file < 0 && errno == EPERM && !is_path) {
-        how.flags &= ~(uint64_t)O_NOATIME;
-        file = syscall(SYS_openat2, directory, path, &how, sizeof how);
-    }
-    // Old kernels lack the call, and sandboxes may refuse it: then only the last name is guarded.
-    if (file < 0 && (errno == ENOSYS || errno == EPERM)) {
-        return is_path ? openat(directory, path, (int)how.flags) : quloud_open_reading(directory, path, flags);
-    }
+    const long file = syscall(SYS_openat2, directory, path, &how, sizeof how);
+    // Kernels before 5.6 lack the call, and sandboxes refuse it: systemd does under RestrictSUIDSGID.
+    if (file < 0 && (errno == ENOSYS || errno == EPERM)) return open_name_by_name(directory, path, flags);
     return (int)file;
 }
+
+int quloud_open_without_links(int directory, const char *path, int flags) {
+    // The kernel refuses to combine O_PATH with what is about reading.
+    if (flags & O_PATH) return quloud_open_no_symlinks(directory, path, flags | O_NOFOLLOW | O_CLOEXEC);
+    int file = quloud_open_no_symlinks(directory, path, reading | flags | O_NOATIME);
+    if (file < 0 && errno == EPERM) file = quloud_open_no_symlinks(directory, path, reading | flags);
+    return file;
+}
+
+int quloud_replace_descriptor(int file, int replacement) { return dup3(replacement, file, O_CLOEXEC); }
 
 int quloud_open_directory_path(int directory, const char *name) {
     return openat(directory, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);

@@ -11,9 +11,13 @@ int quloud_open_unnamed(int directory, unsigned int mode);
 /// Opens for reading; does not follow a link at `name`, does not wait for a FIFO's writer, and leaves the access time
 /// alone where permitted. `flags` are added.
 int quloud_open_reading(int directory, const char *name, int flags);
-/// As above for a path from `directory` of which no part may be a symbolic link, where the kernel can tell (5.6). With
-/// O_PATH it is not opened for reading, but for the `…at` calls only.
+/// As above for a path from `directory` of which no part may be a symbolic link. With O_PATH it is not opened for
+/// reading, but for the `…at` calls only.
 int quloud_open_without_links(int directory, const char *path, int flags);
+/// `openat` without O_CREAT that fails with ELOOP or ENOTDIR if any part of the path is a symbolic link.
+int quloud_open_no_symlinks(int directory, const char *path, int flags);
+/// Makes the number `file` refer to what `replacement` does, close-on-exec.
+int quloud_replace_descriptor(int file, int replacement);
 /// Opens a directory for the `…at` calls only; does not follow a link.
 int quloud_open_directory_path(int directory, const char *name);
 /// Renames, and fails with EEXIST when the new name is taken.
