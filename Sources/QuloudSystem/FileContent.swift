@@ -24,6 +24,18 @@ extension FileDescriptor {
         return bytes
     }
 
+    /// Everything from the current position on. Throws `EFBIG` rather than cut it off at `sizeMax` bytes.
+    package func readToEnd(sizeMax: Int) throws(Errno) -> [UInt8] {
+        var bytes: [UInt8] = []
+        var buffer = [UInt8](repeating: 0, count: 64 << 10)
+        while true {
+            let count = try retrying("read") { Glibc.read(number, &buffer, buffer.count) }
+            guard count > 0 else { return bytes }
+            guard count <= sizeMax - bytes.count else { throw Errno(EFBIG, "read") }
+            bytes += buffer[..<count]
+        }
+    }
+
     /// Writes `count` bytes of `bytes` from index `start`, all of them, at `offset`.
     package func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) throws(Errno) {
         guard start >= 0, count >= 0, count <= bytes.count, start <= bytes.count - count, offset >= 0 else {

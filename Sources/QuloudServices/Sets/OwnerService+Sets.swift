@@ -70,21 +70,6 @@ extension OwnerService {
             hint: "run it by hand: \(command.command)")
     }
 
-    /// One in each line, as in a `.gitignore`.
-    private func patterns(in file: String) async throws -> [[UInt8]] {
-        guard !file.isEmpty else { return [] }
-        let bytes: [UInt8]
-        do {
-            let opened = try await tree.open(try await tree.resolve(Array(file.utf8)))
-            bytes = try await opened.read(at: 0, count: 1 << 20)
-        } catch {
-            throw Failure(.usage, "exclude_file \(file): \(error)", hint: "name a file that the node may read")
-        }
-        return bytes.split(separator: UInt8(ascii: "\n")).map(Array.init).filter { line in
-            line.first != UInt8(ascii: "#") && line.contains { $0 != UInt8(ascii: " ") }
-        }
-    }
-
     // MARK: Rules
 
     /// What the rule of a set says of its snapshots, and how many holders know what was forgotten.

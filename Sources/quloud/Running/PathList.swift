@@ -20,7 +20,7 @@ enum PathList {
 
     private static func standardInput() throws(Failure) -> [UInt8] {
         do throws(Errno) {
-            return try FileDescriptor(dup(STDIN_FILENO)).readNext(sizeMax)
+            return try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: sizeMax)
         } catch {
             throw Failure(.failed, "cannot read paths from standard input: \(error.message)")
         }

@@ -44,7 +44,7 @@ enum WordsInput {
 
     private static func standardInput() throws(Failure) -> String {
         do throws(Errno) {
-            return String(decoding: try FileDescriptor(dup(STDIN_FILENO)).readNext(sizeMax), as: UTF8.self)
+            return String(decoding: try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: sizeMax), as: UTF8.self)
         } catch {
             throw Failure(
                 .failed, "cannot read the recovery words from standard input: \(error.message)",
