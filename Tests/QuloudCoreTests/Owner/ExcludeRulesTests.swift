@@ -64,11 +64,12 @@ import Testing
             let paths = (all + [named]).map { Array($0.utf8) }
             return rules([pattern]).pattern(leavingOut: Array(named.utf8), isDirectory: isDirectory, all: paths) != nil
         }
-        #expect(found("ada", "/home/ada") && found("/home", "/home/ada") && found("/home/a*/", "/home/ada"))
+        #expect(found("ada", "/home/ada") && found("/home/ada", "/home/ada") && found("/home/a*/", "/home/ada"))
         #expect(found("*.o", "/home/a.o", isDirectory: false))
         #expect(
-            found("src", "/home/ada/src/keep", all: ["/home/ada"])
-                && found("/src/", "/home/ada/src/keep", all: ["/home/ada"]))
+            found("src/keep", "/home/ada/src/keep", all: ["/home/ada"])
+                && found("/src/*/", "/home/ada/src/keep", all: ["/home/ada"]))
+        #expect(!found("/home", "/home/ada") && !found("src", "/home/ada/src/keep", all: ["/home/ada"]))
         #expect(!found("home", "/home/ada") && !found("ada/", "/home/ada", isDirectory: false))
         #expect(!found("src", "/home/ada/src/keep") && !found("/x", "/home/ada"))
     }

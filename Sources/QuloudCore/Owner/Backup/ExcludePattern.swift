@@ -63,6 +63,11 @@ package struct ExcludePattern: Sendable, Equatable {
         return pattern
     }
 
+    /// Whether it is matched against the last name of a path.
+    var isForNames: Bool { name != nil }
+    /// A path that it matches is matched by one of these. The first absolute glob is the anchored one.
+    var globs: [Glob] { [name, anchored].compactMap(\.self) + absolute.dropFirst(anchored == nil ? 0 : 1) }
+
     /// - Parameters:
     ///   - path: absolute.
     ///   - start: where the path below the named folder begins in it; nil for the named folder itself and what is above it.

@@ -1,5 +1,5 @@
 /// Which paths a backup leaves out: of the patterns that match, the last one decides, and what is in a folder that is left
-/// out is not even looked at, so that nothing brings it back.
+/// out is not even looked at, so that no pattern brings it back.
 package struct ExcludeRules: Sendable {
     package enum Verdict: Sendable, Equatable {
         case keep
@@ -9,8 +9,12 @@ package struct ExcludeRules: Sendable {
     }
 
     private let patterns: [ExcludePattern]
+    private let index: PatternIndex
 
-    package init(_ patterns: [ExcludePattern]) { self.patterns = patterns }
+    package init(_ patterns: [ExcludePattern]) {
+        self.patterns = patterns
+        index = PatternIndex(patterns)
+    }
 
     var isEmpty: Bool { patterns.isEmpty }
     package var sources: [[UInt8]] { patterns.map(\.source) }
@@ -27,31 +31,23 @@ package struct ExcludeRules: Sendable {
 
     private func verdict(on path: SystemPath, from start: Int?, isDirectory: Bool?) -> (verdict: Verdict, pattern: Int?)
     {
-        for (index, pattern) in patterns.enumerated().reversed() where pattern.matches(path, from: start) {
+        for number in index.candidates(for: path, from: start) where patterns[number].matches(path, from: start) {
+            let pattern = patterns[number]
             if pattern.forDirectories {
                 guard let isDirectory else { return (.ifDirectory, nil) }
                 if !isDirectory { continue }
             }
-            return (pattern.isNegated ? .keep : .leaveOut, index)
+            return (pattern.isNegated ? .keep : .leaveOut, number)
         }
         return (.keep, nil)
     }
 
-    /// The pattern that would leave out a named folder or file: by itself, by a folder above it, or in another named folder.
+    /// The pattern that excludes a named path itself. One that excludes a folder above it is no contradiction: the path is
+    /// saved, and the rest of that folder is not.
+    /// - Parameter all: named folders, where patterns start.
     package func pattern(leavingOut named: SystemPath, isDirectory: Bool, all: [SystemPath]) -> [UInt8]? {
-        let slash = UInt8(ascii: "/")
-        // Names say nothing of folders that are not in a named one.
-        let above = ExcludeRules(patterns.filter { $0.absoluteFolder != nil })
-        for end in named.indices.dropFirst().filter({ named[$0] == slash }) + [named.count] {
-            let path = Array(named[..<end])
-            let isDirectory = end < named.count || isDirectory
-            var found = [(end < named.count ? above : self).source(leavingOut: path, from: nil, isDirectory)]
-            for other in all where other != path && path.isAt(orBelow: other) {
-                found.append(source(leavingOut: path, from: other.count + 1, isDirectory))
-            }
-            if let source = found.compactMap({ $0 }).first { return source }
-        }
-        return nil
+        let starts: [Int?] = [nil] + all.filter { $0 != named && named.isAt(orBelow: $0) }.map { $0.count + 1 }
+        return starts.lazy.compactMap { source(leavingOut: named, from: $0, isDirectory) }.first
     }
 
     private func source(leavingOut path: SystemPath, from start: Int?, _ isDirectory: Bool) -> [UInt8]? {

@@ -14,11 +14,28 @@ struct Glob: Sendable, Equatable {
         case rest
     }
 
+    /// Empty for a pattern without wildcards, which `literal` describes in far less memory.
     private let parts: [Part]
     /// What the text is, or ends with, when nothing else has to be looked at.
     private let literal: (bytes: [UInt8], isEnding: Bool)?
 
-    static func == (left: Glob, right: Glob) -> Bool { left.parts == right.parts }
+    private var allParts: [Part] { parts.isEmpty ? (literal?.bytes ?? []).map(Part.byte) : parts }
+
+    static func == (left: Glob, right: Glob) -> Bool { left.allParts == right.allParts }
+
+    /// The bytes that every matching text begins and ends with.
+    var literalEnds: (beginning: [UInt8], ending: [UInt8]) {
+        if let literal { return (literal.isEnding ? [] : literal.bytes, literal.bytes) }
+        func bytes(_ parts: some Sequence<Part>) -> [UInt8] {
+            var bytes: [UInt8] = []
+            for part in parts {
+                guard case .byte(let byte) = part else { break }
+                bytes.append(byte)
+            }
+            return bytes
+        }
+        return (bytes(parts), bytes(parts.reversed()).reversed())
+    }
 
     /// `nil` for a pattern that matches nothing, since it is empty, ends in `\` or leaves a bracket open.
     init?(_ pattern: some Sequence<UInt8>, isPath: Bool) {
@@ -28,17 +45,17 @@ struct Glob: Sendable, Equatable {
     }
 
     private init(parts: [Part], isPath: Bool) {
-        self.parts = parts
         let isEnding = !isPath && parts.first == .star
         let bytes = parts.dropFirst(isEnding ? 1 : 0).compactMap { part -> UInt8? in
             if case .byte(let byte) = part { byte } else { nil }
         }
         literal = bytes.count == parts.count - (isEnding ? 1 : 0) ? (bytes, isEnding) : nil
+        self.parts = bytes.count == parts.count ? [] : parts
     }
 
     /// The same pattern below a folder whose path is taken as it is.
     func below(_ folder: some Sequence<UInt8>) -> Glob {
-        Glob(parts: folder.map(Part.byte) + parts, isPath: true)
+        Glob(parts: folder.map(Part.byte) + allParts, isPath: true)
     }
 
     func matches(_ text: ArraySlice<UInt8>) -> Bool {
