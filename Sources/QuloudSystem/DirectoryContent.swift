@@ -18,7 +18,8 @@ extension FileDescriptor {
     }
 
     /// The same with what the directory itself says of their kinds, and why there may be more of them.
-    package func listedNames() throws(Errno) -> (names: [ListedName], failure: Errno?) {
+    /// - Parameter progress: called for each name.
+    package func listedNames(progress: () -> Void = {}) throws(Errno) -> (names: [ListedName], failure: Errno?) {
         let copy = Int32(try retrying("read the directory") { Int(quloud_open_reading(number, ".", O_DIRECTORY)) })
         guard let stream = fdopendir(copy) else {
             let code = errno
@@ -32,6 +33,7 @@ extension FileDescriptor {
             guard let entry = readdir(stream) else {
                 return (names, errno == 0 ? nil : Errno(errno, "read the directory"))
             }
+            progress()
             let name = Self.name(of: entry)
             let dot = UInt8(ascii: ".")
             guard name != [dot], name != [dot, dot] else { continue }

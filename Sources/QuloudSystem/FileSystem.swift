@@ -9,6 +9,20 @@ extension FileDescriptor {
         return magic
     }
 
+    /// The id that the file system gives itself, see `statvfs(3)`; 0 if it has none.
+    package func fileSystemID() throws(Errno) -> UInt64 {
+        var status = statvfs()
+        try retrying("look at the file system") { Int(fstatvfs(number, &status)) }
+        return UInt64(status.f_fsid)
+    }
+
+    /// Cuts this descriptor off from its file but keeps its number, which a blocked call may still use. Later reads fail.
+    package func disconnect() throws(Errno) {
+        let nothing = try FileDescriptor.open([UInt8(ascii: "/")], Self.pathOnly)
+        defer { withExtendedLifetime(nothing) {} }
+        try retrying("close") { Int(quloud_replace_descriptor(number, nothing.number)) }
+    }
+
     /// Bytes that this user may still write, and bytes in all.
     package func room() throws(Errno) -> (free: Int64, total: Int64) {
         var status = statvfs()
@@ -33,6 +47,13 @@ extension FileDescriptor {
     /// Makes everything durable that was written to this file system, by whomever.
     package func syncFileSystem() throws(Errno) {
         try retrying("sync the file system") { Int(quloud_sync_file_system(number)) }
+    }
+}
+
+extension FileStatus {
+    /// Of the device that holds the entry.
+    package var deviceNumbers: (major: UInt32, minor: UInt32) {
+        (quloud_device_major(device), quloud_device_minor(device))
     }
 }
 

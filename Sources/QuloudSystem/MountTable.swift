@@ -10,9 +10,42 @@ package enum MountTable {
     }
 
     /// Empty where nobody can tell.
-    package static func read() -> [Entry] {
-        guard let file = try? FileDescriptor.open(Array("/proc/self/mounts".utf8), O_RDONLY) else { return [] }
-        return parse((try? file.read(at: 0, count: 1 << 20)) ?? [])
+    package static func read() -> [Entry] { parse(content(of: "/proc/self/mounts")) }
+
+    /// One mount, as distinct from a later one in the same place.
+    package struct Mount: Sendable, Equatable {
+        package let id: Int
+        /// Absolute, without a trailing slash: empty for `/`.
+        package let folder: [UInt8]
+        /// "/dev/sda1", "nas:/photos".
+        package let source: String
+    }
+
+    /// The mount that an absolute path without links lies on. Touches no file system but /proc.
+    package static func mount(holding path: [UInt8]) -> Mount? {
+        mount(holding: path, in: content(of: "/proc/self/mountinfo"))
+    }
+
+    static func mount(holding path: [UInt8], in text: [UInt8]) -> Mount? {
+        let slash = UInt8(ascii: "/")
+        var found: Mount?
+        for line in text.split(separator: UInt8(ascii: "\n")) {
+            let fields = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
+            // Optional fields end at a dash; type and source follow.
+            guard let dash = fields.dropFirst(6).firstIndex(of: [UInt8(ascii: "-")]), dash + 2 < fields.count,
+                let id = Int(String(decoding: fields[0], as: UTF8.self))
+            else { continue }
+            let folder = fields[4] == [slash] ? [] : plain(fields[4])
+            guard (path + [slash]).starts(with: folder + [slash]), folder.count >= found?.folder.count ?? 0 else {
+                continue
+            }
+            found = Mount(id: id, folder: folder, source: String(decoding: plain(fields[dash + 2]), as: UTF8.self))
+        }
+        return found
+    }
+
+    private static func content(of path: String) -> [UInt8] {
+        (try? FileDescriptor.open(Array(path.utf8), O_RDONLY).readToEnd(sizeMax: .max)) ?? []
     }
 
     static func parse(_ text: [UInt8]) -> [Entry] {

@@ -42,6 +42,12 @@ package protocol SourceTree: Sendable {
     func read(_ files: [SourceEntry], in directory: SystemPath) async -> [Result<[UInt8], TreeError>]
     /// Opens a regular file for reading. Throws `.changed` when it is no longer a regular file.
     func open(_ path: SystemPath) async throws(TreeError) -> any AttributedSourceFile
+    /// The file system that holds `path`.
+    func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume
+}
+
+extension SourceTree {
+    package func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume { .unknown }
 }
 
 package struct DirectoryNames: Sendable, Equatable {

@@ -106,6 +106,7 @@ package struct Configuration: Sendable, Equatable {
         package var memoryMax = core.memoryMax
         package var excludes: [String] = []
         package var oneFileSystem = false
+        package var readTimeout = Duration.seconds(120)
         package var readOnly = false
     }
 

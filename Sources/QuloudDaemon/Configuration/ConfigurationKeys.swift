@@ -218,6 +218,12 @@ extension ConfigurationKey {
             """,
             check: ConfigurationCheck.pattern),
         .flag("owner", "one_file_system", \.owner.oneFileSystem, "Whether to skip what is mounted inside a folder."),
+        .duration(
+            "owner", "read_timeout", \.owner.readTimeout, in: .seconds(1)...(.seconds(86_400)),
+            """
+            How long a backup waits for a file system that does not respond, such as a dead network mount, before it \
+            reports the path and goes on: 1s to 24h. Allow for disks that have to spin up.
+            """),
         .flag(
             "owner", "read_only", \.owner.readOnly,
             """

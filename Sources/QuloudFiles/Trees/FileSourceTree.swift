@@ -5,47 +5,44 @@ import QuloudSystem
 /// The owner's folders on this machine's file systems.
 ///
 /// Paths must be free of symbolic links from the top, as `resolve` returns them and as `list` leads from there; a link
-/// anywhere in a path is `.changed`. On kernels before 5.6 only the last name is guarded.
+/// anywhere in a path is `.changed`. No call waits for ever: see `SourceCalls`.
 package final class FileSourceTree: SourceTree {
-    private let pool: BlockingPool
+    private let calls: SourceCalls
 
-    /// - Parameter width: calls to the file system at the same time.
-    package init(width: Int = 4) { pool = BlockingPool(label: "quloud.source", width: width) }
+    /// - Parameters:
+    ///   - width: calls to the file system at the same time.
+    ///   - timeout: how long one of them may go without progress.
+    package init(width: Int = 4, timeout: Duration = .seconds(120)) {
+        calls = SourceCalls(width: width, timeout: timeout)
+    }
 
     package func resolve(_ path: [UInt8]) async throws(TreeError) -> SystemPath {
         do {
-            return try await pool.tree { () throws(Errno) in try Self.realPath(path) }
+            return try await calls.run { call in try RealPath.resolve(path) { try call.touch($0) } }
         } catch {
             throw error.kind == .vanished ? TreeError(.vanished, "there is no such file or folder") : error
         }
     }
 
     package func resolvePresent(_ path: [UInt8]) async -> SystemPath {
-        await pool.run {
+        let resolved = try? await calls.run { call -> [UInt8] in
             let slash = UInt8(ascii: "/")
             var present = path[...]
             while true {
-                if let resolved = try? Self.realPath(Array(present)) {
-                    return .normalised(resolved + [slash] + path[present.endIndex...])
+                if let resolved = try? RealPath.resolve(Array(present), touch: { try call.touch($0) }) {
+                    return resolved + [slash] + path[present.endIndex...]
                 }
                 while present.last == slash { present.removeLast() }
-                guard let last = present.lastIndex(of: slash) else { return .normalised(path) }
+                guard let last = present.lastIndex(of: slash) else { return path }
                 present = present[...last]
             }
         }
-    }
-
-    private static func realPath(_ path: [UInt8]) throws(Errno) -> SystemPath {
-        guard !path.contains(0) else { throw Errno(EINVAL, "resolve the path") }
-        let terminated = path.map(CChar.init(bitPattern:)) + [0]
-        guard let resolved = realpath(terminated, nil) else { throw Errno(errno, "resolve the path") }
-        defer { free(resolved) }
-        let bytes = [UInt8](UnsafeRawBufferPointer(start: resolved, count: strlen(resolved)))
-        return bytes == [UInt8(ascii: "/")] ? [] : bytes
+        return .normalised(resolved ?? path)
     }
 
     package func entry(at path: SystemPath) async throws(TreeError) -> SourceEntry {
-        try await pool.tree { () throws(Errno) in
+        try await calls.run { call in
+            try call.touch(path)
             guard !path.isEmpty else {
                 return try SourceEntries.entry([UInt8(ascii: ".")], in: Self.openDirectory(path), as: [])
             }
@@ -56,8 +53,9 @@ package final class FileSourceTree: SourceTree {
     }
 
     package func names(in directory: SystemPath) async throws(TreeError) -> DirectoryNames {
-        try await pool.tree { () throws(Errno) in
-            let (names, failure) = try Self.openDirectory(directory).listedNames()
+        try await calls.run { call in
+            try call.touch(directory)
+            let (names, failure) = try Self.openDirectory(directory).listedNames(progress: call.noteProgress)
             return DirectoryNames(
                 names.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
                     .map { DirectoryNames.Name($0.bytes, isDirectory: $0.isDirectory) },
@@ -68,66 +66,63 @@ package final class FileSourceTree: SourceTree {
     package func entries(
         _ names: [[UInt8]], in directory: SystemPath
     ) async throws(TreeError) -> [Result<SourceEntry, TreeError>] {
-        try await pool.tree { () throws(Errno) in
-            let folder = try Self.openDirectory(directory)
-            return names.map { name in
-                Result { () throws(Errno) in try SourceEntries.entry(name, in: folder) }.mapError(TreeError.init)
-            }
+        try await calls.each(names, in: directory, name: { $0 }) { name, folder, _ in
+            try SourceEntries.entry(name, in: folder)
         }
     }
 
     package func read(_ files: [SourceEntry], in directory: SystemPath) async -> [Result<[UInt8], TreeError>] {
-        await pool.run {
-            do throws(Errno) {
-                let folder = try Self.openDirectory(directory)
-                return files.map { file in Result { () throws(TreeError) in try Self.content(of: file, in: folder) } }
-            } catch {
-                return files.map { _ in .failure(TreeError(error)) }
+        do {
+            return try await calls.each(files, in: directory, name: { $0.name }) { entry, folder, call in
+                let file = try folder.openForReading(entry.name)
+                return try call.using(file, of: file) { try Self.content(of: entry, in: file) }
             }
+        } catch {
+            return files.map { _ in .failure(error) }
         }
     }
 
     package func open(_ path: SystemPath) async throws(TreeError) -> any AttributedSourceFile {
-        try await pool.run { [pool] () throws(TreeError) in
-            do throws(Errno) {
+        try await calls.run { [calls] call -> FileSourceFile in
+            try call.touch(path)
+            do {
                 let file = try FileDescriptor.openForReading(withoutLinks: path.forSystem)
-                let status = try file.status()
+                let status = try call.using(file, of: file) { try file.status() }
                 guard status.kind == .file else { throw Errno(ENOTDIR, "open") }
                 file.adviseSequential()
-                return FileSourceFile(file, stamp: status.stamp, pool: pool)
-            } catch  where error.code == ENOTDIR {
+                return FileSourceFile(file, at: path, stamp: status.stamp, calls: calls)
+            } catch let error as Errno where error.code == ENOTDIR {
                 throw TreeError(.changed, "open: not a regular file any more")
-            } catch {
-                throw TreeError(error)
             }
         }
     }
 
-    private static func openDirectory(_ path: SystemPath, _ flags: Int32 = 0) throws(Errno) -> FileDescriptor {
+    package func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume {
+        try await calls.run { call in
+            try call.touch(path)
+            let file = try FileDescriptor.openForReading(withoutLinks: path.forSystem, FileDescriptor.pathOnly)
+            return try SourceVolume(of: file, at: path)
+        }
+    }
+
+    static func openDirectory(_ path: SystemPath, _ flags: Int32 = 0) throws(Errno) -> FileDescriptor {
         try FileDescriptor.openForReading(withoutLinks: path.forSystem, O_DIRECTORY | flags)
     }
 
     /// Bytes of a file without a size that are taken at once.
     private static let unsizedMax = 64 << 10
 
-    private static func content(of entry: SourceEntry, in folder: FileDescriptor) throws(TreeError) -> [UInt8] {
-        do throws(Errno) {
-            let file = try folder.openForReading(entry.name)
-            let before = try file.status()
-            guard before.kind == .file, before.stamp == entry.stamp else { throw Errno(ESTALE, "") }
-            let size = Int(entry.stamp.size)
-            // Some file systems give every file the size 0, and what is in it only to those who read.
-            let bytes = try file.read(at: 0, count: size == 0 ? Self.unsizedMax : size)
-            let after = try file.status()
-            guard after.stamp == entry.stamp, size == 0 ? bytes.count < Self.unsizedMax : bytes.count == size else {
-                throw Errno(ESTALE, "")
-            }
-            return bytes
-        } catch  where error.operation.isEmpty {
+    private static func content(of entry: SourceEntry, in file: FileDescriptor) throws -> [UInt8] {
+        let before = try file.status()
+        guard before.kind == .file, before.stamp == entry.stamp else { throw TreeError.isChanged }
+        let size = Int(entry.stamp.size)
+        // Some file systems give every file the size 0, and what is in it only to those who read.
+        let bytes = try file.read(at: 0, count: size == 0 ? Self.unsizedMax : size)
+        let after = try file.status()
+        guard after.stamp == entry.stamp, size == 0 ? bytes.count < Self.unsizedMax : bytes.count == size else {
             throw TreeError.isChanged
-        } catch {
-            throw TreeError(error)
         }
+        return bytes
     }
 }
 
@@ -135,27 +130,38 @@ package final class FileSourceTree: SourceTree {
 private final class FileSourceFile: AttributedSourceFile {
     let stamp: FileStamp
     private let file: FileDescriptor
-    private let pool: BlockingPool
+    private let path: SystemPath
+    private let calls: SourceCalls
 
-    init(_ file: FileDescriptor, stamp: FileStamp, pool: BlockingPool) {
+    init(_ file: FileDescriptor, at path: SystemPath, stamp: FileStamp, calls: SourceCalls) {
         self.file = file
+        self.path = path
         self.stamp = stamp
-        self.pool = pool
+        self.calls = calls
     }
 
+    deinit { calls.close(file) }
+
     func attributes() async throws(TreeError) -> (EntryAttributes, note: String?) {
-        try await pool.tree { [file] () throws(Errno) in try SourceEntries.attributes(of: file) }
+        try await run { try SourceEntries.attributes(of: $0) }
     }
 
     func dataRanges() async throws(TreeError) -> [Range<Int64>] {
-        try await pool.tree { [file, stamp] () throws(Errno) in try file.dataRanges(size: stamp.size) }
+        try await run { [stamp] in try $0.dataRanges(size: stamp.size) }
     }
 
     func read(at offset: Int64, count: Int, behind head: ArraySlice<UInt8>) async throws(TreeError) -> [UInt8] {
-        try await pool.tree { [file] () throws(Errno) in try file.read(at: offset, count: count, behind: head) }
+        try await run { try $0.read(at: offset, count: count, behind: head) }
     }
 
-    func currentStamp() async throws(TreeError) -> FileStamp {
-        try await pool.tree { [file] () throws(Errno) in try file.status().stamp }
+    func currentStamp() async throws(TreeError) -> FileStamp { try await run { try $0.status().stamp } }
+
+    private func run<Value: Sendable>(
+        _ body: @escaping @Sendable (FileDescriptor) throws -> Value
+    ) async throws(TreeError) -> Value {
+        try await calls.run { [self] call in
+            try call.touch(path)
+            return try call.using(file, of: self) { try body(file) }
+        }
     }
 }
