@@ -76,8 +76,8 @@ extension FileStamp {
 
     /// A file that was found with this stamp under a path has the content that it had with the other one.
     ///
-    /// The device is left out: its number changes with every snapshot of a volume. Another file system in the same place
-    /// would need the same inode with the same times to the nanosecond.
+    /// The device is left out: its number changes with every snapshot of a volume. `SourceVolume` decides whether
+    /// another file system in the same place could have the same stamp.
     package func promisesContent(of other: FileStamp) -> Bool {
         var here = self
         here.device = other.device

@@ -110,5 +110,23 @@ package enum RestoreLeftover {
     /// Then comes the name of the file that it is a part of.
     package static let partPrefix = Array(".quloud-part-".utf8)
 
-    package static func isOne(_ name: [UInt8]) -> Bool { name.starts(with: prefix) || name.starts(with: partPrefix) }
+    /// The mode of a file that a restore is still writing.
+    package static let unfinishedMode: UInt16 = 0o1600
+
+    /// Whether a restore could have chosen this name.
+    package static func isOne(_ name: [UInt8]) -> Bool { isTemporary(name) || name.starts(with: partPrefix) }
+
+    /// A prefix alone is no evidence, since users choose names too: the random digits or the mode must be there as well.
+    package static func isOne(_ name: [UInt8], isFile: Bool, mode: UInt16) -> Bool {
+        isTemporary(name) || (name.starts(with: partPrefix) && isFile && mode == unfinishedMode)
+    }
+
+    static func includes(_ entry: SourceEntry) -> Bool {
+        isOne(entry.name, isFile: entry.kind == .file, mode: entry.attributes.mode)
+    }
+
+    private static func isTemporary(_ name: [UInt8]) -> Bool {
+        name.count == prefix.count + 16 && name.starts(with: prefix)
+            && name.suffix(16).allSatisfy("0123456789abcdef".utf8.contains)
+    }
 }

@@ -29,7 +29,9 @@ package struct Estimate: Sendable {
         let look = LookAhead(
             tree: tree, survey: survey, exceptions: exceptions, oneFileSystem: context.settings.oneFileSystem)
         var result = EstimateResult()
+        var volumes = VolumeTable()
         try await look.run { folder, entries in
+            volumes = await volumes.including(entries, in: folder, of: tree)
             let known = Dictionary(
                 try await context.catalog.cached(in: folder).map { ($0.name, $0) }, uniquingKeysWith: { $1 })
             for entry in entries {
@@ -38,7 +40,7 @@ package struct Estimate: Sendable {
                 result.files += 1
                 result.bytes += entry.stamp.size
                 let cached = known[entry.name]
-                guard !exceptions.isUnchanged(entry, cached) else { continue }
+                guard !exceptions.isUnchanged(entry, cached, on: volumes) else { continue }
                 result.changedFiles += 1
                 result.changedBytes += entry.stamp.size
                 let path = PathText.text(TreeWalk.join(folder, entry.name))

@@ -5,6 +5,15 @@ struct LookAhead: Sendable {
     let survey: BackupSurvey.Result
     let exceptions: TreeWalk.Exceptions
     let oneFileSystem: Bool
+    private let named: NamedPaths
+
+    init(tree: any SourceTree, survey: BackupSurvey.Result, exceptions: TreeWalk.Exceptions, oneFileSystem: Bool) {
+        self.tree = tree
+        self.survey = survey
+        self.exceptions = exceptions
+        self.oneFileSystem = oneFileSystem
+        named = NamedPaths(survey.named)
+    }
 
     private struct Folder {
         let system: SystemPath
@@ -28,10 +37,10 @@ struct LookAhead: Sendable {
         }
         // What was named is backed up, also where the walk does not go by itself.
         for path in survey.named {
-            let roots = survey.roots.map { SystemPath().appending($0.path) }
-            guard let root = roots.first(where: { path.isAt(orBelow: $0) }), root != path,
-                let entry = try? await tree.entry(at: path)
-            else { continue }
+            try Task.checkCancellation()
+            guard let root = named.folders(above: path).first, let entry = try? await tree.entry(at: path) else {
+                continue
+            }
             let parent = Folder(system: TreeWalk.parent(of: path), root: root, device: 0)
             try await take(parent.system, fresh([entry], in: parent, &seen, &folders))
         }
@@ -45,16 +54,23 @@ struct LookAhead: Sendable {
 
     private func entries(of folder: Folder) async -> [SourceEntry] {
         guard let found = try? await tree.names(in: folder.system) else { return [] }
-        let listed = await exceptions.leavesOut.kept(found.names, in: folder.system, of: tree)
-        let names = listed.filter { isKept($0.bytes, isDirectory: $0.isDirectory, in: folder) }.map(\.bytes)
-        guard !names.isEmpty, let looked = try? await tree.entries(names, in: folder.system) else { return [] }
+        let own = await exceptions.own.names(among: found.names, in: folder.system, of: tree)
+        let listed =
+            named.contains(folder.system)
+            ? found.names : await exceptions.leavesOut.kept(found.names, in: folder.system, of: tree)
+        let names = listed.filter {
+            !own.contains($0.bytes) && isKept($0.bytes, isDirectory: $0.isDirectory, in: folder)
+        }
+        guard !names.isEmpty, let looked = try? await tree.entries(names.map(\.bytes), in: folder.system) else {
+            return []
+        }
         return looked.compactMap { try? $0.get() }.filter {
-            exceptions.leavesOut.takes($0) && isKept($0.name, isDirectory: $0.kind == .directory, in: folder)
+            exceptions.leavesOut.takes($0) && !RestoreLeftover.includes($0)
+                && isKept($0.name, isDirectory: $0.kind == .directory, in: folder)
         }
     }
 
     private func isKept(_ name: [UInt8], isDirectory: Bool?, in folder: Folder) -> Bool {
-        guard !RestoreLeftover.isOne(name) else { return false }
         guard !exceptions.rules.isEmpty else { return true }
         let path = TreeWalk.join(folder.system, name)
         return exceptions.rules.verdict(on: path, in: folder.root, isDirectory: isDirectory).verdict != .leaveOut
@@ -70,12 +86,12 @@ struct LookAhead: Sendable {
             switch entry.kind {
             case .file:
                 // Under further names, and what was named and lies in another named folder.
-                guard stamp.links > 1 || survey.named.contains(path) else { return true }
+                guard stamp.links > 1 || named.contains(path) else { return true }
                 return seen.insert(stamp.identity).inserted
             case .directory:
-                let isNamed = survey.named.contains(path)
+                let isNamed = named.contains(path)
                 guard isNamed || !oneFileSystem || stamp.device == folder.device,
-                    !exceptions.own.contains(stamp.identity), seen.insert(stamp.identity).inserted
+                    !exceptions.own.contains(entry), seen.insert(stamp.identity).inserted
                 else { return false }
                 folders.append(Folder(system: path, root: folder.root, device: stamp.device))
                 return true

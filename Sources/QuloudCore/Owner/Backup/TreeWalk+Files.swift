@@ -25,7 +25,7 @@ extension TreeWalk {
         }
         progress.update { $0.files += 1 }
         let size = entry.stamp.size
-        if !file.hasMore, let cached = file.cached, exceptions.isUnchanged(entry, cached),
+        if !file.hasMore, let cached = file.cached, exceptions.isUnchanged(entry, cached, on: volumes),
             !(await isWrittenBeside(file, cached)), let segments = try await storedSegments(of: cached)
         {
             links.note(path, read: entry.stamp)
@@ -46,7 +46,7 @@ extension TreeWalk {
             // Holes were counted with it.
             let read = taken.runs.reduce(0) { $0 + Int64($1.length) }
             if read != size { progress.update { $0.countedBytes += read - size } }
-            if taken.size == 0, let cached = file.cached, cached.stamp == taken.stamp {
+            if taken.size == 0, let cached = file.cached, taken.stamp?.promisesContent(of: cached.stamp) == true {
                 progress.update { $0.unchangedFiles += 1 }
             }
             let record = Item.Content.file(
@@ -171,7 +171,8 @@ extension TreeWalk {
         // The pages of a database are worth remembering all the same.
         guard isSettled || taken.database != nil else { return nil }
         return ManifestWriter.CacheTarget(
-            directory: file.directory, name: file.entry.name, stamp: isSettled ? stamp : stamp.promisingNothing,
+            directory: file.directory, name: file.entry.name,
+            stamp: isSettled ? volumes[stamp].remembering(stamp) : stamp.promisingNothing,
             database: taken.database)
     }
 

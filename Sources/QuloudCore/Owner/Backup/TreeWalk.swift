@@ -14,16 +14,15 @@ actor TreeWalk {
         var rules = ExcludeRules([])
         var leavesOut = LeftOut()
         /// Directories that are this node's own, by whatever path they are reached.
-        var own: Set<FileIdentity> = []
+        var own = OwnData()
         /// Files are read whatever is remembered of them.
         var forcesReading = false
         /// Databases are taken from a copy of one moment.
         var copiesDatabases = true
 
-        /// A file of size 0 may be one whose content the file system makes up: its stamp promises nothing.
-        func isUnchanged(_ entry: SourceEntry, _ cached: CachedFile?) -> Bool {
-            guard let cached, !forcesReading, entry.stamp.size > 0 else { return false }
-            return entry.stamp.promisesContent(of: cached.stamp)
+        func isUnchanged(_ entry: SourceEntry, _ cached: CachedFile?, on volumes: VolumeTable) -> Bool {
+            guard let cached, !forcesReading else { return false }
+            return volumes[entry.stamp].isUnchanged(entry.stamp, since: cached.stamp)
         }
     }
 
@@ -41,6 +40,7 @@ actor TreeWalk {
     /// Chunks that the catalog has been seen to have on holders.
     var stored: Set<ChunkID> = []
     var links = LinkTable()
+    private(set) var volumes = VolumeTable()
     /// Those that are in the snapshot as they were at one moment, in order.
     var databases: [SavedDatabase] = []
     /// Those of them that are not what the last backup had.
@@ -50,7 +50,9 @@ actor TreeWalk {
     /// Directories above what was named that have been recorded.
     private var announced: Set<TreePath> = []
     /// All paths that were named, also those in other ones.
-    private var named: [SystemPath] = []
+    private var named = NamedPaths([])
+    /// Those of them that the walk has not come to yet.
+    private var unreached: Set<SystemPath> = []
     /// Patterns that decided something, by number.
     private var effective: Set<Int> = []
 
@@ -80,8 +82,14 @@ actor TreeWalk {
     /// Backs up the roots.
     /// - Parameter named: all that was named, also what lies in a root.
     func run(roots: [Root], named: [SystemPath]) async throws {
-        self.named = named
-        for root in roots { try await visit(root, below: .base, of: Self.system(root.path)) }
+        self.named = NamedPaths(named)
+        unreached = self.named.all
+        for root in roots { try await visit(root) }
+        // A read that was interrupted looks like an unreadable file, and must not end up in a snapshot as one.
+        try Task.checkCancellation()
+        for path in named where unreached.remove(path) != nil {
+            report(path, "not backed up: it could no longer be reached")
+        }
         try await bundle.close()
         try await flush(all: true)
     }
@@ -91,22 +99,19 @@ actor TreeWalk {
         exceptions.rules.sources.enumerated().filter { !effective.contains($0.offset) }.map(\.element)
     }
 
-    /// - Parameters:
-    ///   - folder: a directory above it that is recorded already.
-    ///   - outer: the outermost named folder that it lies in, or itself: that is where patterns start.
-    private func visit(_ root: Root, below folder: TreePath, of outer: SystemPath) async throws {
-        try await announceParents(of: root.path, below: folder)
+    private func visit(_ root: Root) async throws {
+        await announceParents(of: root.path)
         let path = Self.system(root.path)
         let parent = Folder(
-            path: root.path.parent, system: Self.parent(of: path), root: outer, device: root.entry.stamp.device)
-        try await visit([root.entry], in: parent, listed: nil, seenAt: beganAt)
+            path: root.path.parent, system: Self.parent(of: path), root: path, device: root.entry.stamp.device)
+        try await visit(Listing(entries: [root.entry]), in: parent, seenAt: beganAt)
     }
 
     /// Directories above a root are recorded, so that a restore can make them.
-    private func announceParents(of root: TreePath, below folder: TreePath) async throws {
+    private func announceParents(of root: TreePath) async {
         var parents: [TreePath] = []
         var parent = root.parent
-        while parent != folder, parent != .base {
+        while parent != .base {
             parents.append(parent)
             parent = parent.parent
         }
@@ -132,64 +137,80 @@ actor TreeWalk {
         let device: UInt64
     }
 
-    private func visitDirectory(_ entry: SourceEntry, path: TreePath, system: SystemPath, in folder: Folder)
-        async throws
-    {
+    /// What is to be saved of a directory.
+    private struct Listing {
+        /// In the order of their names.
+        var entries: [SourceEntry] = []
+        /// All names that are not excluded; nil if the directory was not listed.
+        var names: Set<[UInt8]>?
+        /// Directories among the entries that are entered only for the named paths below them.
+        var passages: Set<[UInt8]> = []
+    }
+
+    private func visitDirectory(
+        _ entry: SourceEntry, path: TreePath, system: SystemPath, in parent: Folder, isPassage: Bool
+    ) async throws {
         items.append(Item(content: .record(.directory(path, entry.attributes))))
         progress.update { $0.directories += 1 }
-        let isNamed = named.contains(system)
-        if context.settings.oneFileSystem, entry.stamp.device != folder.device, !isNamed {
-            note(Note(.fileLeftOut, subject: Self.text(system), "on another file system, left out"))
-            return try await visitNamed(in: path, of: folder.root)
-        }
-        let device = isNamed ? entry.stamp.device : folder.device
-        try await visitContents(of: Folder(path: path, system: system, root: folder.root, device: device))
-    }
-
-    /// What was named is backed up, also where the walk does not go by itself.
-    private func visitNamed(in folder: TreePath, of root: SystemPath) async throws {
-        let system = Self.system(folder)
-        let inside = named.filter { $0 != system && $0.isAt(orBelow: system) }
-        let outermost = inside.filter { one in !inside.contains { $0 != one && one.isAt(orBelow: $0) } }
-        let paths = outermost.compactMap { TreePath(Array($0.dropFirst())) }
-        for path in Set(paths).sorted() {
-            let entry: SourceEntry
-            do { entry = try await tree.entry(at: Self.system(path)) } catch {
-                report(Self.system(path), error.description)
-                continue
-            }
-            try await visit(Root(path: path, entry: entry), below: folder, of: root)
-        }
-    }
-
-    private func visitContents(of folder: Folder) async throws {
-        let found: DirectoryNames
-        do { found = try await tree.names(in: folder.system) } catch {
-            return report(folder.system, error.description)
-        }
-        // What could be listed is saved all the same.
-        if let failure = found.failure { report(folder.system, failure.description) }
-        let listed =
-            named.contains(folder.system)
-            ? found.names : await exceptions.leavesOut.kept(found.names, in: folder.system, of: tree)
-        if listed.count < found.names.count { progress.update { $0.excluded += found.names.count - listed.count } }
-        let names = listed.filter { name in
-            guard !RestoreLeftover.isOne(name.bytes) else {
-                let path = Self.text(Self.join(folder.system, name.bytes))
-                note(Note(.fileLeftOut, subject: path, "left by an interrupted restore, left out"))
-                return false
-            }
-            guard !exceptions.rules.isEmpty else { return true }
-            return isKept(Self.join(folder.system, name.bytes), in: folder, isDirectory: name.isDirectory)
+        let device = named.contains(system) ? entry.stamp.device : parent.device
+        let folder = Folder(path: path, system: system, root: parent.root, device: device)
+        let isBeyond = !isPassage && context.settings.oneFileSystem && entry.stamp.device != device
+        if isBeyond {
+            let text =
+                "not backed up: one_file_system is set, and this is a mount or a btrfs subvolume; "
+                + "add it to the paths, or exclude it"
+            note(Note(.mountSkipped, subject: Self.text(system), text))
         }
         let seenAt = context.time.now
-        guard !names.isEmpty else { return try await visit([], in: folder, listed: [], seenAt: seenAt) }
-        let looked: [Result<SourceEntry, TreeError>]
-        do { looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system) } catch {
-            return report(folder.system, error.description)
+        let listing = await addingNamed(to: isPassage || isBeyond ? Listing() : list(folder), in: folder)
+        if listing.names != nil || !listing.entries.isEmpty { try await visit(listing, in: folder, seenAt: seenAt) }
+    }
+
+    /// Every named path is saved, whatever kept the walk from it: a pattern, a cache tag, a mount, an unreadable folder.
+    private func addingNamed(to listing: Listing, in folder: Folder) async -> Listing {
+        let ways = named.ways(from: folder.system)
+        guard !ways.isEmpty else { return listing }
+        var listing = listing
+        for name in ways.subtracting(listing.entries.map(\.name)).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            let system = Self.join(folder.system, name)
+            let isNamed = named.contains(system)
+            // What stays unreached is reported at the end.
+            guard let entry = try? await tree.entry(at: system), isNamed || entry.kind == .directory else { continue }
+            listing.entries.append(entry)
+            listing.names?.insert(name)
+            if !isNamed { listing.passages.insert(name) }
         }
-        let entries = entries(names, looked, in: folder)
-        try await visit(entries, in: folder, listed: Set(names.map(\.bytes)), seenAt: seenAt)
+        listing.entries.sort { $0.name.lexicographicallyPrecedes($1.name) }
+        return listing
+    }
+
+    private func list(_ folder: Folder) async -> Listing {
+        do throws(TreeError) {
+            let found = try await tree.names(in: folder.system)
+            // What could be listed is saved all the same.
+            if let failure = found.failure { report(folder.system, failure.description) }
+            let names = await kept(found.names, in: folder)
+            guard !names.isEmpty else { return Listing(names: []) }
+            let looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system)
+            return Listing(entries: entries(names, looked, in: folder), names: Set(names.map(\.bytes)))
+        } catch {
+            report(folder.system, error.description)
+            return Listing()
+        }
+    }
+
+    /// The names that are worth a look.
+    private func kept(_ all: [DirectoryNames.Name], in folder: Folder) async -> [DirectoryNames.Name] {
+        var names =
+            named.contains(folder.system) ? all : await exceptions.leavesOut.kept(all, in: folder.system, of: tree)
+        if names.count < all.count { progress.update { $0.excluded += all.count - names.count } }
+        let own = await exceptions.own.names(among: all, in: folder.system, of: tree)
+        if !own.isEmpty {
+            note(Note(.fileLeftOut, subject: Self.text(folder.system), "this node's own data, left out"))
+            names.removeAll { own.contains($0.bytes) }
+        }
+        guard !exceptions.rules.isEmpty else { return names }
+        return names.filter { isKept(Self.join(folder.system, $0.bytes), in: folder, isDirectory: $0.isDirectory) }
     }
 
     /// What can be backed up of what was looked at; the rest is reported.
@@ -208,7 +229,9 @@ actor TreeWalk {
                     progress.update { $0.excluded += 1 }
                     continue
                 }
-                if isDirectory, exceptions.own.contains(entry.stamp.identity) {
+                if RestoreLeftover.includes(entry), !named.contains(system) {
+                    note(Note(.fileLeftOut, subject: Self.text(system), "left by an interrupted restore, left out"))
+                } else if exceptions.own.contains(entry) {
                     note(Note(.fileLeftOut, subject: Self.text(system), "this node's own data, left out"))
                 } else {
                     entries.append(entry)
@@ -232,22 +255,25 @@ actor TreeWalk {
     // MARK: Entries
 
     /// Entries of one directory, in order.
-    /// - Parameters:
-    ///   - listed: all names in it that are not left out; nil when it was not listed.
-    ///   - seenAt: before they were looked at.
-    private func visit(
-        _ entries: [SourceEntry], in folder: Folder, listed: Set<[UInt8]>?, seenAt: Timestamp
-    ) async throws {
-        let cached = try await cachedFiles(in: folder.system, listed: listed)
+    /// - Parameter seenAt: before they were looked at.
+    private func visit(_ listing: Listing, in folder: Folder, seenAt: Timestamp) async throws {
+        let entries = listing.entries
+        let cached = try await cachedFiles(in: folder.system, listed: listing.names)
+        volumes = await volumes.including(entries, in: folder.system, of: tree)
+        let unchanged = entries.indices.filter {
+            exceptions.isUnchanged(entries[$0], cached[entries[$0].name], on: volumes)
+        }
         let contents = SmallFileReader(
             tree: tree, directory: folder.system, entries: entries, sizeMax: context.settings.chunkSizes.bundled,
-            unchanged: Set(entries.indices.filter { exceptions.isUnchanged(entries[$0], cached[entries[$0].name]) }))
+            unchanged: Set(unchanged))
+        let hasNamed = !named.ways(from: folder.system).isEmpty
         let companions = DatabaseCompanions(exceptions.copiesDatabases && context.databases != nil ? entries : [])
         // Databases whose companions are in them.
         var complete: Set<[UInt8]> = []
         for (index, entry) in entries.enumerated() {
             try Task.checkCancellation()
             let system = Self.join(folder.system, entry.name)
+            if hasNamed { unreached.remove(system) }
             guard let path = folder.path.appending(entry.name) else {
                 report(system, "its path is too long; skipped")
                 continue
@@ -259,7 +285,9 @@ actor TreeWalk {
             case .unknown: report(system, "an entry of a kind that this version does not know; skipped")
             case .symlink(let target):
                 items.append(Item(content: .record(.symlink(path, entry.attributes, target: target))))
-            case .directory: try await visitDirectory(entry, path: path, system: system, in: folder)
+            case .directory:
+                let isPassage = listing.passages.contains(entry.name)
+                try await visitDirectory(entry, path: path, system: system, in: folder, isPassage: isPassage)
             case .file:
                 if let database = DatabaseCompanions.database(of: entry.name), complete.contains(database) {
                     progress.update { $0.countedBytes -= entry.stamp.size }
@@ -291,6 +319,7 @@ actor TreeWalk {
     }
 
     func report(_ path: SystemPath, _ text: String) {
+        guard !Task.isCancelled else { return }
         progress.update { $0.problems += 1 }
         note(Note(.fileUnread, subject: Self.text(path), text))
     }
