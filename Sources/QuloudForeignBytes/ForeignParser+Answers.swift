@@ -6,7 +6,7 @@ extension ForeignParser {
     static let answers = [
         receipt, receiptEnvelope, proofResponse, sumsResponse, stockResponse, standingResponse, outcome, headHeld,
         announcement,
-        presence,
+        presence, spaceRefusal,
         catalogHead, witnessResponse, signedNote, checkpoint,
     ]
 
@@ -60,6 +60,17 @@ extension ForeignParser {
         return .promise(
             opened.genuine.count + opened.forged <= ReceiptEnvelope.receiptsMax
                 && opened.genuine.allSatisfy(\.isGenuine), "receipts that are none")
+    }
+
+    private static let spaceRefusal = ForeignParser("store-refusal") {
+        let node = try ForeignKeys.all().node
+        let refusal = SpaceRefusal(node: node.id, chunks: [ForeignKeys.chunk, ForeignKeys.otherChunk])
+        return [Array(refusal.signed(by: node.identity, for: MailboxID(ForeignKeys.requestHash)).dropLast(64))]
+    } parse: { bytes in
+        let (node, mailbox) = (try ForeignKeys.all().node, MailboxID(ForeignKeys.requestHash))
+        let message = try signed(bytes, domain: SpaceRefusal.domain)
+        return .canonical(
+            try SpaceRefusal.verified(message, for: mailbox).signed(by: node.identity, for: mailbox), message)
     }
 
     private static let proofResponse = ForeignParser("proof-response") {

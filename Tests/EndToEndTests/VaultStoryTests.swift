@@ -1,13 +1,12 @@
 import Foundation
 import Glibc
+import QuloudCore
+import QuloudCrypto
 import QuloudSQLite
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
 import Testing
-
-@testable import QuloudCore
-@testable import QuloudCrypto
 
 /// Friends hold the key to a vault, for people whom its owner names: by the commands that all of them type.
 @Suite struct VaultStoryTests {
@@ -53,7 +52,7 @@ import Testing
         let offer = try await mia.run("vault", "request", "photos", "--of", "Ada")
         #expect(offer.exit == .code(0) && offer.text.contains("the key is there"), "\(offer)")
         let opened = try await mia.run("vault", "open", "photos", "--to", folder + "/mias")
-        #expect(opened.exit == .code(0), "\(opened)")
+        #expect(opened.exit == .code(0) && opened.text.contains("holders keep this data until"), "\(opened)")
         #expect(Self.files(folder + "/mias") == ["beach.txt", "forest.txt"])
 
         // What comes later is hers, too.
@@ -89,7 +88,6 @@ import Testing
         #expect(trust.exit == .code(0) && trust.text.contains("2 of 3 trustees"), "\(trust)")
         // The list of snapshots was sealed anew, and nothing that it leads to.
         #expect(try await fleet.status().chunks <= before + 4)
-        if getuid() == 0 { try await nobodyElseHasTheKey(fleet) }
         await fleet.holders[0].stop()
         #expect(try await mia.run("vault", "open", "photos", "--to", folder + "/together").exit == .code(0))
         #expect(Self.files(folder + "/together").count == 3)
@@ -108,6 +106,21 @@ import Testing
     }
 
     /// Trustees and the broker carry what opens the vault, and never have it.
+    @Test(.timeLimit(.minutes(10)), .enabled(if: getuid() == 0, "reading the memory of other processes needs root"))
+    func neitherTrusteesNorTheBrokerHaveTheKey() async throws {
+        try await Fleet.with(holders: 3) { fleet in
+            let (owner, folder) = (fleet.owner, fleet.folder.path)
+            mkdir(folder + "/photos", 0o700)
+            try "A picture of the beach.".write(toFile: folder + "/photos/beach.txt", atomically: true, encoding: .utf8)
+            #expect(try await owner.run("backup", folder + "/photos", "--vault", "photos").exit == .code(0))
+            for trustees in [["holder1"], ["holder1", "holder2", "holder3", "--need", "2"]] {
+                let trust = try await owner.run(["vault", "trust", "photos"] + trustees)
+                try #require(trust.exit == .code(0), "\(trust)")
+            }
+            try await nobodyElseHasTheKey(fleet)
+        }
+    }
+
     private func nobodyElseHasTheKey(_ fleet: Fleet) async throws {
         let keys = try OwnerKeys(root: RecoveryWords.decode(fleet.words))
         let catalog = try await SQLiteOwnerCatalog.open(at: fleet.owner.data + "/catalog.sqlite")

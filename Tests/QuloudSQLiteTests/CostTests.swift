@@ -144,7 +144,7 @@ import Testing
             try await measure("holdings") { _ = try await index.holdings(of: [.numbered(middle), .numbered(1 << 40)]) }
             try await measure("group") { _ = try await index.hasGroup([3, 3], otherThan: .numbered(1)) }
             try await measure("usage") { _ = try await index.usage() }
-            try await measure("expired") { _ = try await index.expired(before: all, limit: 10) }
+            try await measure("expired") { _ = try await index.expired(of: nil, before: all, limit: 10) }
             try await measure("page") { _ = try await index.holdings(after: .numbered(middle), limit: 10) }
             try await measure("remove") { try await index.remove([.numbered(3)]) }
             try await index.close()

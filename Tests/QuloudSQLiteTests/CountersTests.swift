@@ -118,8 +118,8 @@ import Testing
                 #expect(try await index.usage() == (try await twin.usage()), "round \(round)")
                 let moment = Timestamp(seconds: 450)
                 #expect(
-                    try await index.expired(before: moment, limit: 8)
-                        == (try await twin.expired(before: moment, limit: 8)))
+                    try await index.discarded(before: moment, limit: 8)
+                        == (try await twin.discarded(before: moment, limit: 8)))
             }
             try await index.close()
         }

@@ -83,6 +83,8 @@ package struct AcceptChunks: Sendable {
         var receipts: [(postbox: Postbox, receipt: SignedReceipt, delivery: Delivery)] = []
         var done: [Delivery] = []
         var later: [(Delivery, Settlement)] = []
+        /// Chunks that this node in particular was asked for, and has no space for.
+        var refused: [(postbox: Postbox, chunk: ChunkID)] = []
         /// Bytes promised to members until this batch is in the index.
         var promised: [NodeID: Int64] = [:]
         /// Chunks stored or vouched for.
@@ -150,8 +152,9 @@ package struct AcceptChunks: Sendable {
         let holdings = try await context.index.holdings(of: candidates.map(\.request.chunk))
         // The promises first: what becomes a holding in between is counted twice rather than not at all.
         let promised = room.bytes
-        var free = try await context.freeBytes() - promised.values.reduce(0, +)
-        let usage = try await context.index.usageByMember()
+        let balance = try await context.balance()
+        var free = (balance ?? 0) - promised.values.reduce(0, +)
+        var usage = try await context.index.usageByMember()
         var toFetch: [Candidate] = []
         var seen: Set<HoldingKey> = []
         for candidate in candidates {
@@ -164,6 +167,12 @@ package struct AcceptChunks: Sendable {
             facts.grantLeft =
                 context.grantLeft(to: candidate.member, usage) - promised[candidate.member, default: 0]
                 - batch.promised[candidate.member, default: 0]
+            if balance != nil, !seen.contains(candidate.key),
+                try await context.makeRoom(for: candidate.request, of: tag, &facts)
+            {
+                free = facts.freeBytes
+                usage = try await context.index.usageByMember()
+            }
             switch TicketRule.decide(candidate.request, facts) {
             case .store where seen.insert(candidate.key).inserted:
                 let size = PromisedRoom.bytes(for: candidate.request.size)
@@ -174,7 +183,11 @@ package struct AcceptChunks: Sendable {
             case .drop(let reason):
                 context.counters.drop(reason)
                 batch.done.append(candidate.delivery)
-            case .leave(let reason): leave(candidate, reason, facts, in: &batch)
+            case .leave(let reason):
+                if reason == .full || reason == .granted, balance != nil, candidate.request.node != nil {
+                    batch.refused.append((candidate.postbox, candidate.request.chunk))
+                }
+                leave(candidate, reason, facts, in: &batch)
             case .resend(let fillsSlot):
                 // Once per owner's run is enough: later bounces of the same ticket do not repeat it.
                 guard fillsSlot || candidate.delivery.attempt == 1 else {
@@ -240,6 +253,7 @@ package struct AcceptChunks: Sendable {
         } catch {
             context.note(Note(.chunksRefused, "chunks not taken: \(error)"))
         }
+        await refuse(batch.refused)
         await batch.heartbeat.end()
         let again = batch.done.filter { unsent.contains($0.token) && $0.attempt < TicketRule.attemptsMax }
         let repeated = Set(again.map(\.token))

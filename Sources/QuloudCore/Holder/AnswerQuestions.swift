@@ -171,6 +171,11 @@ package struct AnswerQuestions: Sendable {
         let answers = try await context.changes.changing(Set(keys.compactMap(\.self))) {
             try await change(keys, of: request, by: question.sender.map(context.keys.memberTag))
         }
+        if kind == .renewRequest { context.members.leasesChanged() }
+        // An unlocked member waits for this space.
+        if kind == .releaseRequest, !context.members.unlocked(at: context.time.uptime).isEmpty {
+            _ = try await ExpireLeases(context).emptyTrash()
+        }
         return StandingResponse(node: context.keys.id, time: context.time.now, answers: answers).signed(
             by: context.keys.identity, request: SHA256.hash(question.request))
     }
@@ -215,7 +220,13 @@ package struct AnswerQuestions: Sendable {
         switch terms {
         case .renew(let lease, let guardFor):
             return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor)) : .isDamaged
-        case .release: return letGo(holding, isSurplus: false, askedBack)
+        case .release:
+            guard let tag = holding.memberTag, context.members.unlocked(at: context.time.uptime).contains(tag) else {
+                return letGo(holding, isSurplus: false, askedBack)
+            }
+            var gone = released(holding)
+            if gone.state == .trashed { gone.trashedUntil = context.time.now.advanced(by: .milliseconds(-1)) }
+            return .becomes(gone)
         case .discard:
             guard context.terms(of: holding)?.guardFor == .zero, holding.state.isWhole else {
                 return letGo(holding, isSurplus: false, askedBack)
@@ -294,13 +305,16 @@ package struct AnswerQuestions: Sendable {
         }
         // Each hears what is left for itself.
         let usage = try await context.index.usageByMember()
-        let left = question.sender.map { context.grantLeft(to: $0, usage) }
+        if let sender = question.sender {
+            let tag = context.keys.memberTag(sender)
+            if usage[tag] != nil { context.members.note(sender, as: tag) }
+        }
         return Announcement(
             node: context.keys.id, time: context.time.now, agreementKey: context.keys.agreementKey,
             version: context.settings.version,
             label: context.settings.label,
             capacityBytes: context.settings.capacityBytes,
-            freeBytes: max(0, min(try await context.freeBytes(), left ?? .max)),
+            freeBytes: try await context.room(for: question.sender, usage),
             uptime: context.time.uptime - startedAt, notice: question.sender.flatMap { context.notice(to: $0, usage) }
         ).signed(by: context.keys.identity, request: SHA256.hash(question.request))
     }

@@ -27,6 +27,7 @@ package struct HolderContext: Sendable {
     package let counters: HolderCounters
     package let note: @Sendable (Note) -> Void
     let changes = HoldingLocks()
+    let members = MemberWatch()
     package let watch = StoreWatch()
 
     package init(
@@ -61,24 +62,27 @@ package struct HolderContext: Sendable {
 
     /// Bytes that may still be taken: what the operator gives, and what the disk has beyond its reserve. None when the
     /// disk or the index takes nothing any more, something is wrong with the store, or the node is leaving.
-    package func freeBytes() async throws -> Int64 {
+    package func freeBytes() async throws -> Int64 { max(0, try await balance() ?? 0) }
+
+    /// The same, but negative when the store uses more than it may, and `nil` when it takes nothing for another reason.
+    func balance() async throws -> Int64? {
         guard await index.takesChanges else {
             noting(watch.gaveUp("the index takes no more changes since one failed"))
-            return 0
+            return nil
         }
         let used = try await index.usage().storedBytes
         do throws(BlobStoreError) {
             let disk = try await blobs.room().freeBytes
             noting(watch.isPresent())
-            guard watch.problem == nil, departure.end == nil else { return 0 }
-            return max(0, min(settings.capacityBytes - used, disk - settings.reserveFreeBytes))
+            guard watch.problem == nil, departure.end == nil else { return nil }
+            return min(settings.capacityBytes - used, disk - settings.reserveFreeBytes)
         } catch {
             switch error.kind {
             case .absent: noting(watch.isAbsent(error.description))
             case .degraded: noting(watch.gaveUp(error.description))
             default: throw error
             }
-            return 0
+            return nil
         }
     }
 }
@@ -117,6 +121,8 @@ package final class HolderCounters: Sendable {
         package var missing = 0
         /// Given up before, and right after all.
         package var takenBack = 0
+        /// Expired chunks that were deleted to make room for new ones.
+        package var reclaimed = 0
         /// Reads that told nothing.
         package var unreadable = 0
         package init() {}

@@ -50,7 +50,7 @@ package enum TicketRule {
     }
 
     /// Small chunks are taken beyond a grant, up to so much in all.
-    private static let smallSizeMax = 256 << 10
+    static let smallSizeMax = 256 << 10
     private static let smallReserve: Int64 = 8 << 20
 
     package enum Decision: Sendable, Equatable {
@@ -84,11 +84,21 @@ package enum TicketRule {
         if facts.otherClaims >= Limits.claimsPerChunkMax || facts.memberClaims >= Limits.claimsPerMemberMax {
             return .leave(.crowded)
         }
-        if facts.freeBytes < Int64(request.size) + 4096 { return .leave(.full) }
+        if spaceShortfall(for: request, facts) > 0 { return .leave(.full) }
+        if quotaShortfall(for: request, facts) > 0 { return .leave(.granted) }
+        return .store
+    }
+
+    /// The bytes that the store lacks for a chunk, if positive.
+    static func spaceShortfall(for request: StoreRequest, _ facts: Facts) -> Int64 {
+        Int64(request.size) + 4096 - facts.freeBytes
+    }
+
+    /// The same for the member's quota.
+    static func quotaShortfall(for request: StoreRequest, _ facts: Facts) -> Int64 {
         // Whoever is to forget something has to store a list without it first.
         let reserve = request.size <= smallSizeMax ? smallReserve : 0
-        if facts.grantLeft + reserve < Int64(request.size) + 4096 { return .leave(.granted) }
-        return .store
+        return Int64(request.size) + 4096 - reserve - min(facts.grantLeft, .max / 2)
     }
 
     /// How a ticket that this node leaves is settled: one addressed to it alone is done with, one in a lane comes to

@@ -3,6 +3,8 @@ import QuloudCrypto
 /// A holder's word on itself: `announce`, the answer to an announce request.
 package struct Announcement: Sendable, Equatable {
     package static let domain = "quloud/v1/announce"
+    /// A holder with less space than this for an owner counts as full.
+    package static let roomMin = Int64(4 * Limits.sealedChunkSizeMax)
 
     package let node: NodeID
     /// The node's clock as it answered.

@@ -36,6 +36,7 @@ package enum MessageKind: UInt8, Sendable {
     case deedHeld = 34
     case keyRequest = 35
     case keyAnswer = 36
+    case storeRefusal = 37
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

@@ -23,6 +23,7 @@ package struct OwnerContext: Sendable {
     /// Shared by all who fetch for one piece of work.
     package let silence: NodeSilence
     let told: ToldPieces
+    let seenLeases: SeenLeases
     /// Shared by all services of this process.
     package let attendance: Attendance
     /// What requests are stamped with, and what is known of the clocks of others.
@@ -52,6 +53,7 @@ package struct OwnerContext: Sendable {
         self.ownNode = ownNode
         silence = NodeSilence(time)
         told = ToldPieces()
+        seenLeases = SeenLeases()
         self.limits = limits ?? .none(time)
         clock = FabricClock(time)
         paces = Paces()
@@ -79,6 +81,7 @@ package struct OwnerContext: Sendable {
         paces = other.paces
         self.silence = silence
         told = scratch == nil ? other.told : ToldPieces()
+        seenLeases = scratch == nil ? other.seenLeases : SeenLeases()
         attendance = other.attendance
         databases = other.databases
         clock = other.clock

@@ -112,8 +112,14 @@ package protocol ChunkIndex: Sendable {
     func usage() async throws(ChunkIndexError) -> HolderUsage
     /// By the tags of members; exact, and kept in the same transactions.
     func usageByMember() async throws(ChunkIndexError) -> [[UInt8]: MemberUsage]
-    /// Holdings whose lease ended before `moment`, or for trashed ones their time in the trash; oldest first.
-    func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
+    /// Trashed holdings whose time in the trash ended before `moment`, and damaged or missing ones whose lease did;
+    /// oldest first.
+    func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
+    /// Stored holdings whose lease ended before `moment`, oldest first; only those of one member if its tag is given.
+    func expired(of member: [UInt8]?, before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
+    /// For each member whose stored holdings all have leases that end before `moment`, one that ends last. In order
+    /// of their tags.
+    func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding]
     /// False when a write failed so that none is tried again until the index is opened anew. Reading goes on.
     var takesChanges: Bool { get async }
     /// Holdings in order of key, after `key`.

@@ -28,6 +28,8 @@ package protocol ReleaseCatalog: Sendable {
     /// In order of number, without pieces. Those that came in after the newest snapshot was added are left out: a backup that was interrupted goes on
     /// from them.
     func chunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk]
+    /// The same for the chunks that came in after the newest snapshot was added.
+    func unfinishedChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk]
     /// Chunks leave the catalog with all that it knows of them, and their pieces with them. Their copies are to be released, but for those that are gone.
     func letGo(_ chunks: [ChunkID]) async throws(CatalogError)
     /// The same for single copies, which chunks do not need.

@@ -82,16 +82,16 @@ package struct DataDirectory: Sendable {
     }
 
     /// There is a node here: its key exists.
-    var hasNode: Bool { access(nodeKey, F_OK) == 0 }
-    var hasOwner: Bool { access(ownerKey, F_OK) == 0 }
-    var hasCatalog: Bool { access(catalog, F_OK) == 0 }
-    var hasIndex: Bool { access(index, F_OK) == 0 }
+    var hasNode: Bool { faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 }
+    var hasOwner: Bool { faccessat(AT_FDCWD, ownerKey, F_OK, AT_EACCESS) == 0 }
+    var hasCatalog: Bool { faccessat(AT_FDCWD, catalog, F_OK, AT_EACCESS) == 0 }
+    var hasIndex: Bool { faccessat(AT_FDCWD, index, F_OK, AT_EACCESS) == 0 }
     /// The index is not whole yet.
-    package var isRebuilding: Bool { access(rebuildMark, F_OK) == 0 }
+    package var isRebuilding: Bool { faccessat(AT_FDCWD, rebuildMark, F_OK, AT_EACCESS) == 0 }
     /// The making of a node was interrupted, or is under way.
-    var isSettingUp: Bool { access(setupMark, F_OK) == 0 }
+    var isSettingUp: Bool { faccessat(AT_FDCWD, setupMark, F_OK, AT_EACCESS) == 0 }
     /// A recovery is under way, or was interrupted.
-    var isRecovering: Bool { access(recoveryMark, F_OK) == 0 }
+    var isRecovering: Bool { faccessat(AT_FDCWD, recoveryMark, F_OK, AT_EACCESS) == 0 }
 
     func requireNode() throws(Failure) {
         guard !isSettingUp else {
@@ -99,7 +99,7 @@ package struct DataDirectory: Sendable {
                 .notFound, "quloud init did not finish the node in \(path)", hint: "run quloud init again")
         }
         guard !hasNode else { return }
-        guard access(nodeKey, F_OK) == 0 || errno != EACCES else {
+        guard faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 || errno != EACCES else {
             throw Failure(
                 .failed, "this user may not look into \(path)",
                 hint: "run quloud as root, or as the user that the node runs as")
@@ -120,7 +120,7 @@ package struct DataDirectory: Sendable {
     /// An index on a file system without working locks or durable writes loses data.
     func checkFileSystem(_ holder: Configuration.Holder) throws(Failure) {
         guard !holder.allowUnsafeFilesystem else { return }
-        for directory in [path, blobs(holder)] where access(directory, F_OK) == 0 {
+        for directory in [path, blobs(holder)] where faccessat(AT_FDCWD, directory, F_OK, AT_EACCESS) == 0 {
             guard let kind = try? FileSystemKind.detect(at: Array(directory.utf8)), let reason = kind.unsafeForIndex
             else { continue }
             throw Failure(

@@ -76,6 +76,7 @@ struct HolderRole: Sendable {
         status.missed = missed.sorted { $0.key < $1.key }.map {
             HolderStatus.Missed(node: $0.key.description, lastHeardAt: $0.value.lastHeard.milliseconds)
         }
+        status.members = try await MemberHoldings.all(in: context).map(HeldMember.init)
         return status
     }
 

@@ -26,6 +26,7 @@ extension HolderStatus {
                 .attention, .friendMissed, of: name, "nothing from \(SafeText.line(name)) for \(span)",
                 hint: "its owner wants to know: is the machine on, and does its node run?")
         }
+        findings += members.flatMap { $0.findings(time) }
         if damagedChunks + missingChunks > 0 {
             findings.append(
                 Finding(

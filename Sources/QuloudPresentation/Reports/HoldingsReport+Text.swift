@@ -19,7 +19,27 @@ extension HoldingsReport {
                 + "\(HumanText.count(retrieved, "chunk")) given back")
         if let leavesAt { facts.add("leaving", "to be empty by \(time.date(leavesAt))") }
         facts.add("room", "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes))) left")
+        for member in members {
+            let quota = member.grantBytes.map { " of \(HumanText.bytes(Int($0)))" } ?? ""
+            let lapse = member.lapsesAt.map { "; not renewed, last lease until \(time.date($0))" } ?? ""
+            facts.add("for \(member.handle)", HumanText.bytes(Int(member.storedBytes)) + quota + lapse)
+        }
         return facts.text
+    }
+}
+
+extension ExtensionReport {
+    package func text(_ time: TimeText) -> String {
+        "the data of \(SafeText.line(member)) is kept until \(time.date(until)) at least "
+            + "(\(HumanText.count(chunks, "lease")) extended)"
+    }
+}
+
+extension UnlockReport {
+    package func text(_ time: TimeText) -> String {
+        "deleted \(HumanText.count(deletedChunks, "chunk")) of \(SafeText.line(member)) from the trash\n"
+            + "until \(time.date(until)) or a restart of this node, what it prunes is deleted at once: "
+            + "have it run quloud prune --unfinished"
     }
 }
 

@@ -22,7 +22,8 @@ extension PruneReport {
         let span = HumanText.duration(Duration(reported: guardSeconds))
         return guardSeconds > 0
             ? "holders keep what was let go until its guard of \(span) is over ([owner] guard), and some days more in their trash: until then "
-                + "quloud undelete works, and no room is free"
+                + "quloud undelete works, and no room is free\n"
+                + "to free it now, ask the holder to run quloud holdings unlock, then run quloud prune --unfinished"
             : "holders that are away let go when they are back"
     }
 

@@ -154,6 +154,15 @@ extension VaultOfferReport {
 extension OpenedVaultReport {
     package func text(_ time: TimeText) -> String {
         (restore?.openedText(time) ?? "") + "\n" + "from \(SafeText.line(offer.owner)): compare by phone who that is: "
-            + offer.ownerWords.joined(separator: " ")
+            + offer.ownerWords.joined(separator: " ") + retention(time)
+    }
+
+    private func retention(_ time: TimeText) -> String {
+        guard let keptUntil else { return "" }
+        let promise =
+            keptUntil > time.now
+            ? "holders keep this data until \(time.date(keptUntil)) at least"
+            : "the leases on this data ended on \(time.date(keptUntil)), so holders may delete it"
+        return "\n\(promise); a holder can keep it longer: quloud holdings extend"
     }
 }

@@ -24,6 +24,19 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
         }
     }
 
+    package func unfinishedChunks(numberedAfter number: Int, limit: Int) throws(CatalogError) -> [NumberedChunk] {
+        try read { (database) throws(DatabaseError) in
+            try database.rows(
+                """
+                SELECT number, id, sealed_size FROM chunks
+                WHERE number > max(?, (SELECT settled FROM totals)) AND whole IS NULL ORDER BY number LIMIT ?
+                """, .integer(number), .integer(max(limit, 0))
+            ) { (row) throws(DatabaseError) in
+                NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
+            }
+        }
+    }
+
     /// What may lie at its node still, of the replicas that a condition names.
     private static func remember(_ condition: String) -> String {
         let gone = LossReason.allCases.filter(\.leavesNothing).map { "\($0.rawValue)" }.joined(separator: ", ")

@@ -110,11 +110,36 @@ extension SQLiteChunkIndex: ChunkIndex {
         }
     }
 
-    package func expired(before moment: Timestamp, limit: Int) throws(ChunkIndexError) -> [Holding] {
+    package func discarded(before moment: Timestamp, limit: Int) throws(ChunkIndexError) -> [Holding] {
         try read { (database) throws(DatabaseError) in
             try database.rows(
-                "SELECT \(Self.columns) FROM holdings WHERE ends_at < ? ORDER BY ends_at, key LIMIT ?",
+                "SELECT \(Self.columns) FROM holdings WHERE ends_at < ? AND state <> 0 ORDER BY ends_at, key LIMIT ?",
                 .time(moment), .integer(max(limit, 0)), map: Self.holding)
+        }
+    }
+
+    package func expired(
+        of member: [UInt8]?, before moment: Timestamp, limit: Int
+    ) throws(ChunkIndexError) -> [Holding] {
+        try read { (database) throws(DatabaseError) in
+            try database.rows(
+                """
+                SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_end
+                WHERE ends_at < ?1 AND state = 0 AND (?2 IS NULL OR member_tag = ?2) ORDER BY ends_at, key LIMIT ?3
+                """, .time(moment), member.map { .blob($0) } ?? .null, .integer(max(limit, 0)), map: Self.holding)
+        }
+    }
+
+    package func lastLeases(before moment: Timestamp) throws(ChunkIndexError) -> [Holding] {
+        try read { (database) throws(DatabaseError) in
+            // With a single max(), SQLite takes the other columns from the row that has the maximum.
+            try database.rows(
+                """
+                SELECT \(Self.columns), max(lease_until) FROM holdings INDEXED BY holdings_by_end
+                WHERE ends_at < ? AND state = 0 AND member_tag IS NOT NULL GROUP BY member_tag
+                HAVING sum(stored_size) = (SELECT needed_bytes FROM member_usage WHERE tag = member_tag)
+                ORDER BY member_tag
+                """, .time(moment), map: Self.holding)
         }
     }
 

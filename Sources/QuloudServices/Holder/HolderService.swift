@@ -7,7 +7,7 @@ package struct HolderService: Sendable {
     package let context: HolderContext
     /// Every blob is read back within this period.
     private let scrubWithin: Duration
-    private let logger: Logger
+    let logger: Logger
 
     private static let expireEvery: Duration = .seconds(600)
     private static let scrubEvery: Duration = .seconds(60)
@@ -58,8 +58,12 @@ package struct HolderService: Sendable {
     /// Not at once: a machine that has just started may not know the time yet.
     private func expire() async -> PresenceClaim? {
         try? await context.time.sleep(for: Self.expireEvery)
+        var reported = 0
         await repeating("removing expired chunks", every: Self.expireEvery) {
-            let removed = try await ExpireLeases(context).sweep()
+            let swept = try await ExpireLeases(context).sweep()
+            let reclaimed = context.counters.values.reclaimed
+            let removed = swept + reclaimed - reported
+            reported = reclaimed
             if removed > 0 { logger.tell(.chunksExpired, "removed expired chunks", [.chunks: .integer(removed)]) }
         }
         return nil

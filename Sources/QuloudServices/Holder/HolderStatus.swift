@@ -18,6 +18,8 @@ package struct HolderStatus: Codable, Sendable, Equatable {
     package var dropped: [String: Int]
     /// Owners of whom nothing was heard for longer than they said.
     package var missed: [Missed] = []
+    /// Members that have chunks here; empty when no node runs.
+    package var members: [HeldMember] = []
 
     package struct Missed: Codable, Sendable, Equatable {
         package var node: String
@@ -30,6 +32,7 @@ package struct HolderStatus: Codable, Sendable, Equatable {
 extension HolderStatus {
     /// Whoever left the fabric is not missed.
     mutating func name(by friends: FriendBook) {
+        members = members.map { $0.named(by: friends) }
         missed = missed.compactMap { missed in
             var missed = missed
             missed.name = NodeID(hex: missed.node).flatMap { friends.name(of: $0) }

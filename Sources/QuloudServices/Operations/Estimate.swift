@@ -15,6 +15,9 @@ package struct EstimateRequest: Operation {
         let result = try await Estimate(
             owner.context.with(settings), tree: owner.tree, observer: OperationEvent.observer(emit)
         ).run(task)
+        if let note = owner.context.attendance.space.warning(adding: result.changedBytes, with: settings) {
+            emit(OperationEvent(note))
+        }
         return EstimateReport(
             files: result.files, directories: result.directories, bytes: result.bytes,
             changedFiles: result.changedFiles, changedBytes: result.changedBytes)

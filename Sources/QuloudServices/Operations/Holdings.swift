@@ -21,7 +21,8 @@ package struct HoldingsRequest: Operation {
             firstLeaseEndsAt: summary.firstLeaseEnds?.milliseconds,
             lastLeaseEndsAt: summary.lastLeaseEnds?.milliseconds, proved: counts.proved, retrieved: counts.retrieved,
             lastProvedAt: counts.lastProved?.milliseconds, leavesAt: holder.context.departure.end?.milliseconds,
-            capacityBytes: holder.context.settings.capacityBytes, freeBytes: try await holder.context.freeBytes())
+            capacityBytes: holder.context.settings.capacityBytes, freeBytes: try await holder.context.freeBytes(),
+            members: try await MemberHoldings.all(in: holder.context).map { HeldMember($0).named(by: node.friends) })
     }
 }
 
@@ -49,6 +50,7 @@ package struct HoldingsReport: Codable, Sendable, Equatable {
     package var leavesAt: Int64?
     package var capacityBytes: Int64
     package var freeBytes: Int64
+    package var members: [HeldMember] = []
 }
 
 /// `quloud scrub`: reads every blob back now.

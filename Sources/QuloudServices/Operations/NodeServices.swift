@@ -112,6 +112,8 @@ extension NodeServices: OperationRunner {
         defer { if let listening { broker?.stop(listening) } }
         do {
             return try await operation.run(in: self, emit: emit)
+        } catch let full as HoldersFull {
+            throw full.explain { friends.name(of: $0) }
         } catch {
             throw Failure(explaining: error)
         }

@@ -52,7 +52,8 @@ package enum Operations {
         ShareRequest.self, SharesRequest.self, EndShareRequest.self, OpenShareRequest.self, ContactRequest.self,
         CreateVaultRequest.self, TrustVaultRequest.self, EntitleRequest.self, EndEntitlementRequest.self,
         KeyRequestsRequest.self, VetoRequest.self, KeyReleasesRequest.self, AskForVaultRequest.self,
-        OpenVaultRequest.self, SilentTrusteesRequest.self,
+        OpenVaultRequest.self, SilentTrusteesRequest.self, ExtendLeasesRequest.self, UnlockRequest.self,
+        ContentsRequest.self, EntryStatusRequest.self,
         IndexVaultRequest.self, AskVaultRequest.self,
         CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
     ]

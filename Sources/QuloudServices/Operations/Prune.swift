@@ -7,15 +7,24 @@ package struct PruneRequest: Operation {
 
     /// Only tells what would go.
     package var isDry: Bool
+    /// Also drops the uploads of backups that made no snapshot. Optional, because older commands do not send it.
+    package var dropsUnfinished: Bool?
 
-    package init(isDry: Bool = false) { self.isDry = isDry }
+    package init(isDry: Bool = false, dropsUnfinished: Bool = false) {
+        (self.isDry, self.dropsUnfinished) = (isDry, dropsUnfinished)
+    }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PruneReport {
         let owner = try node.owner()
+        let observer = OperationEvent.observer(emit)
         let (result, took) = try await owner.timed {
-            try await owner.prune(isDry: isDry, observer: OperationEvent.observer(emit))
+            dropsUnfinished == true
+                ? try await owner.pruneUnfinished(isDry: isDry, observer: observer)
+                : try await owner.prune(isDry: isDry, observer: observer)
         }
         let releases = isDry ? Releases() : try await owner.release()
+        // Status is to show the space that this has freed.
+        if dropsUnfinished == true, releases.released > 0 { _ = try await owner.lookAround() }
         let catalog = owner.context.catalog
         let pending = try await catalog.pendingReleases()
         let labels = Dictionary(try await catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })

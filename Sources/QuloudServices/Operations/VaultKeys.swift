@@ -160,7 +160,8 @@ package struct OpenVaultRequest: Operation {
             restore: RestoreReport(
                 snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds, newer: 0, target: target,
                 files: sum.files, unchanged: sum.unchangedFiles, bytes: sum.bytes, problems: sum.problems,
-                incomplete: sum.incomplete, missed: 0, seconds: seconds))
+                incomplete: sum.incomplete, missed: 0, seconds: seconds),
+            keptUntil: reading.keptUntil?.milliseconds)
     }
 
     /// A trustee that was away for long may still have the key to an older list.
@@ -204,4 +205,6 @@ package struct OpenedVaultReport: Codable, Sendable, Equatable {
     package var offer: VaultOfferReport
     /// nil while too few trustees give their parts.
     package var restore: RestoreReport?
+    /// Until when holders have promised to store what was fetched, if the owner renews nothing.
+    package var keptUntil: Int64?
 }

@@ -219,6 +219,10 @@ extension MountedCatalog: ReleaseCatalog {
         try await look()
         return try await inner.chunks(numberedAfter: number, limit: limit)
     }
+    func unfinishedChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
+        try await look()
+        return try await inner.unfinishedChunks(numberedAfter: number, limit: limit)
+    }
     func letGo(_ chunks: [ChunkID]) async throws(CatalogError) {
         let inner = inner
         if !isDead() { watch.letsGo(chunks, try await inner.snapshots()) }

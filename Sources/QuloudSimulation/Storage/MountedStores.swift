@@ -31,9 +31,17 @@ struct MountedIndex: ChunkIndex, HeadStore {
         try await mount.lookAtIndex()
         return try await inner.usage()
     }
-    func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+    func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await mount.lookAtIndex()
-        return try await inner.expired(before: moment, limit: limit)
+        return try await inner.discarded(before: moment, limit: limit)
+    }
+    func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
+        try await mount.lookAtIndex()
+        return try await inner.lastLeases(before: moment)
+    }
+    func expired(of member: [UInt8]?, before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await mount.lookAtIndex()
+        return try await inner.expired(of: member, before: moment, limit: limit)
     }
     func stock(
         of member: [UInt8], after chunk: ChunkID?, before moment: Timestamp, limit: Int

@@ -53,8 +53,14 @@ struct ObservedIndex: ChunkIndex, HeadStore {
     func usageByMember() async throws(ChunkIndexError) -> [[UInt8]: MemberUsage] {
         try await inner.index.usageByMember()
     }
-    func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        try await inner.index.expired(before: moment, limit: limit)
+    func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.index.discarded(before: moment, limit: limit)
+    }
+    func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.index.lastLeases(before: moment)
+    }
+    func expired(of member: [UInt8]?, before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.index.expired(of: member, before: moment, limit: limit)
     }
     func stock(
         of member: [UInt8], after chunk: ChunkID?, before moment: Timestamp, limit: Int

@@ -6,6 +6,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
     case allHoldingsOfAChunk, groupsAreFound, removeForgets, removeUnknownSucceeds
     case usageOfNothing, usageFollowsChanges, usageOfMembersFollowsChanges
     case expiredOldestFirst, expiredLeavesOutTheMomentItself, trashCountsByItsOwnEnd, expiredIsBounded
+    case leasesOfAMember
     case pagesInOrder, survivesReopen, stockOfAMember
     case headRoundTrip, headReplacesWhatWasNamed, headNeedsAHolding, headGoesWithItsHolding, aHoldingVouchesForOne
     case headSurvivesReopen, earlierHeadsAreRemembered
@@ -27,6 +28,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         case .usageOfMembersFollowsChanges: try await checkMemberUsage(index)
         case .expiredOldestFirst, .expiredLeavesOutTheMomentItself, .trashCountsByItsOwnEnd, .expiredIsBounded:
             try await checkExpired(index)
+        case .leasesOfAMember: try await checkLeasesOfMembers(index)
         case .pagesInOrder: try await checkPages(index)
         case .stockOfAMember: try await checkStock(index)
         case .survivesReopen: try await checkReopening(subject)
@@ -217,13 +219,32 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         }
         try await index.commit(holdings)
         let moment = Timestamp(seconds: 500)
-        let found = try await index.expired(before: moment, limit: 10)
+        let (expired, discarded) = (
+            try await index.expired(of: nil, before: moment, limit: 10),
+            try await index.discarded(before: moment, limit: 10)
+        )
+        let (found, others) = self == .trashCountsByItsOwnEnd ? (discarded, expired) : (expired, discarded)
+        try require(others, is: [], "holdings in another state")
         try require(found.map(\.key), is: expected.map { .numbered($0) }, "expired holdings")
         if self == .expiredIsBounded {
-            let two = try await index.expired(before: moment, limit: 2)
+            let two = try await index.expired(of: nil, before: moment, limit: 2)
             try require(two.map(\.key), is: [.numbered(2), .numbered(4)], "the first two expired")
-            try require(try await index.expired(before: moment, limit: 0), is: [], "none asked for")
+            try require(try await index.expired(of: nil, before: moment, limit: 0), is: [], "none asked for")
         }
+    }
+
+    private func checkLeasesOfMembers(_ index: any ChunkIndex) async throws {
+        try await index.commit([
+            Sample.holding(1, chunk: 41, lease: 100, member: 1), Sample.holding(2, chunk: 42, lease: 300, member: 1),
+            Sample.holding(3, chunk: 43, lease: 200, member: 1),
+            Sample.holding(4, chunk: 44, lease: 900, .trashed, trashedUntil: 400, member: 1),
+            Sample.holding(5, chunk: 45, lease: 150, member: 2), Sample.holding(6, chunk: 46, lease: 900, member: 2),
+        ])
+        let moment = Timestamp(seconds: 500)
+        let expired = try await index.expired(of: [2], before: moment, limit: 10)
+        try require(expired.map(\.key), is: [.numbered(5)], "the expired holdings of one member")
+        let last = try await index.lastLeases(before: moment)
+        try require(last.map(\.key), is: [.numbered(2)], "the last lease of the member that renews none")
     }
 
     private func checkPages(_ index: any ChunkIndex) async throws {

@@ -38,6 +38,8 @@ package enum ReleaseCatalogConformance: String, ConformanceRule {
         try await catalog.add(Sample.snapshot(1, at: 1), head: HeadRecord(sequence: 1, bytes: [1]))
         try await catalog.prepare([Sample.prepared(1)])
         try require(try await settled(), is: [5, 2, 8].map { .numbered($0) }, "chunks of the snapshot")
+        let unfinished = try await catalog.unfinishedChunks(numberedAfter: 0, limit: 10)
+        try require(unfinished.map(\.id), is: [.numbered(1)], "chunks after the snapshot")
         let page = try await catalog.chunks(numberedAfter: 0, limit: 2)
         try require(page.map(\.id), is: [5, 2].map { .numbered($0) }, "a page")
         try require(page.map(\.sealedSize), is: [1105, 1102], "their sizes")

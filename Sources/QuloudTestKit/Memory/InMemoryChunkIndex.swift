@@ -111,12 +111,27 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
         }
     }
 
-    package func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+    package func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         func end(_ holding: Holding) -> Timestamp {
             holding.state == .trashed ? holding.trashedUntil ?? holding.leaseUntil : holding.leaseUntil
         }
-        let ended = sorted { end($0) < moment }.sorted { (end($0), $0.key) < (end($1), $1.key) }
+        let ended = sorted { $0.state != .stored && end($0) < moment }.sorted { (end($0), $0.key) < (end($1), $1.key) }
         return Array(ended.prefix(max(limit, 0)))
+    }
+
+    package func expired(
+        of member: [UInt8]?, before moment: Timestamp, limit: Int
+    ) async throws(ChunkIndexError) -> [Holding] {
+        let ended = sorted {
+            $0.state == .stored && $0.leaseUntil < moment && (member == nil || $0.memberTag == member)
+        }
+        return Array(ended.sorted { ($0.leaseUntil, $0.key) < ($1.leaseUntil, $1.key) }.prefix(max(limit, 0)))
+    }
+
+    package func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
+        let members = Dictionary(grouping: sorted { $0.state == .stored && $0.memberTag != nil }) { $0.memberTag ?? [] }
+        return members.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+            .compactMap { $0.value.max { $0.leaseUntil < $1.leaseUntil } }.filter { $0.leaseUntil < moment }
     }
 
     package func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {

@@ -11,8 +11,16 @@ extension InMemoryOwnerCatalog: ReleaseCatalog {
     }
 
     package func chunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
+        chunks(after: number, limit: limit, areSettled: true)
+    }
+
+    package func unfinishedChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
+        chunks(after: number, limit: limit, areSettled: false)
+    }
+
+    private func chunks(after number: Int, limit: Int, areSettled: Bool) -> [NumberedChunk] {
         state.withLock { state in
-            let found = state.numbers.filter { $0.value > number && $0.value <= state.settled }
+            let found = state.numbers.filter { $0.value > number && ($0.value <= state.settled) == areSettled }
             return found.sorted { $0.value < $1.value }.prefix(max(limit, 0)).map { id, number in
                 NumberedChunk(number: number, id: id, sealedSize: state.chunks[id]?.sealedSize ?? 0)
             }

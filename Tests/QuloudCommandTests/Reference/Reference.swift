@@ -52,6 +52,7 @@ enum Reference {
         ("key rotate", [RotateReport.self]), ("invite", [InviteReport.self, FriendReport.self]),
         ("join", [NewNode.self]),
         ("friends", [FriendsReport.self]), ("grant", [FriendReport.self]), ("leave", [LeaveReport.self]),
+        ("holdings extend", [ExtensionReport.self]), ("holdings unlock", [UnlockReport.self]),
         ("hub move", [FriendsReport.self]), ("members export", [MemberExport.self]),
         ("backup", [BackupReport.self]), ("backup --dry-run", [EstimateReport.self]),
         ("snapshots", [SnapshotReport.self]), ("ls", [EntryReport.self]),

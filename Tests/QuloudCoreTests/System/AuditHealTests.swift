@@ -367,7 +367,7 @@ extension SystemTests {
             }
         }
 
-        @Test func leasesAreRenewedAndEndedOnesAreLost() async throws {
+        @Test func leasesAreRenewedAndEndedOnesGoWhenTheNodeLeaves() async throws {
             try await World.with(holders: 3) { world, holders in
                 let owner = try world.owner()
                 owner.tree.fillHome()
@@ -378,6 +378,7 @@ extension SystemTests {
                 #expect(try await RenewLeases(owner.context).run() == replicas)
                 #expect(try await ExpireLeases(holders[0].context).sweep() == 0)
                 owner.pass(owner.context.settings.lease + .seconds(3600))
+                try holders[0].context.departure.set(world.time.now.advanced(by: .seconds(-1)))
                 // To the trash first: a clock that jumped must not cost the chunks at once.
                 #expect(try await ExpireLeases(holders[0].context).sweep() == 0)
                 #expect(try await !holders[0].blobs.names(after: nil, limit: 10).isEmpty)

@@ -106,6 +106,7 @@ import Testing
                 }
             }
             owner.pass(owner.context.settings.lease + .seconds(3600))
+            try context.departure.set(world.time.now.advanced(by: .seconds(-1)))
             #expect(try await ExpireLeases(context).sweep() == 0)
             #expect(renewed.value.count(where: { $0.standing != nil }) == held.count)
             #expect(try await holder.blobs.names(after: nil, limit: 100).count == held.count)
@@ -404,8 +405,14 @@ private final class WatchedIndex: ChunkIndex {
     func keep(stockRecord: [UInt8], of member: [UInt8]) async throws(ChunkIndexError) {
         try await inner.keep(stockRecord: stockRecord, of: member)
     }
-    func expired(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        let found = try await inner.expired(before: moment, limit: limit)
+    func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.discarded(before: moment, limit: limit)
+    }
+    func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.lastLeases(before: moment)
+    }
+    func expired(of member: [UInt8]?, before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        let found = try await inner.expired(of: member, before: moment, limit: limit)
         await afterExpired.value()
         return found
     }

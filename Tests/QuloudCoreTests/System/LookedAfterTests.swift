@@ -26,10 +26,12 @@ extension SystemTests {
                 let owner = try world.owner { $0.lease = .seconds(10 * 86_400) }
                 owner.tree.write("/home/file", testBytes(200_000))
                 try await owner.backup()
+                for holder in holders { try holder.context.departure.set(world.time.now) }
                 for _ in 0..<2 {
                     owner.pass(.seconds(11 * 86_400))
                     for holder in holders { _ = try await ExpireLeases(holder.context).sweep() }
                 }
+                for holder in holders { try holder.context.departure.set(nil) }
                 for holder in holders { #expect(try await holder.holdings().isEmpty) }
                 let again = try await owner.backup()
                 #expect(again.isProtected)

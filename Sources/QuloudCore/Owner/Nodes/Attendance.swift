@@ -14,6 +14,8 @@ package final class Attendance: Sendable {
     }
     private let state = Mutex(State())
 
+    package let space = HolderSpace()
+
     package init() {}
 
     /// When the node let a question go by before, in this process.

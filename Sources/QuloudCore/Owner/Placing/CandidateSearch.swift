@@ -14,6 +14,9 @@ package struct TooFewHolders: Error, Sendable, Equatable {
 actor CandidateSearch {
     private let context: OwnerContext
     private let least: Int
+    private let triesFull: Bool
+    /// Of the last look, from holders without room.
+    private var full: [Announcement] = []
     /// A quorum of holders with room is here, and: all are that answer in time.
     private let (enough, everyone) = (Promise<Void>(), Promise<Void>())
     private var lastLook: Duration = .zero
@@ -30,7 +33,9 @@ actor CandidateSearch {
     /// - Parameters:
     ///   - needsLittle: only small chunks are to be placed.
     ///   - least: as for `Placer`.
-    init(_ context: OwnerContext, needsLittle: Bool = false, least: Int = 1) {
+    ///   - triesFull: if all holders are full, the run may still be small enough for them.
+    init(_ context: OwnerContext, needsLittle: Bool = false, least: Int = 1, triesFull: Bool = false) {
+        self.triesFull = triesFull
         self.least = least
         self.context = context
         candidates = Candidates(needsLittle: needsLittle)
@@ -59,6 +64,7 @@ actor CandidateSearch {
             while found.count < context.settings.places,
                 try await lookLonger(most: found.isEmpty || !isHere(known) ? 4 : 2)
             {}
+            if found.isEmpty, !full.isEmpty { try await fallBackOnFullHolders() }
             guard !found.isEmpty else { throw NoHolders() }
             guard found.count >= least else { throw TooFewHolders(found: found.count, needed: least) }
             for promise in [enough, everyone] { promise.fulfil(.success(())) }
@@ -66,6 +72,16 @@ actor CandidateSearch {
             for promise in [enough, everyone] { promise.fulfil(.failure(error)) }
             throw error
         }
+    }
+
+    /// Holders take a few small chunks beyond a quota, so that a full owner can still forget snapshots. A backup uses
+    /// that reserve only at holders that will get space back, or have a little left.
+    private func fallBackOnFullHolders() async throws {
+        let releasing = try await context.catalog.pendingReleases()
+        let usable = full.filter { triesFull && ($0.freeBytes > 0 || releasing[$0.node] != nil) }
+        guard usable.count >= least else { throw HoldersFull(Set(full.map(\.node)), in: context) }
+        candidates = Candidates(needsLittle: true)
+        candidates.update(with: usable)
     }
 
     /// Whether all of them have answered.
@@ -103,7 +119,10 @@ actor CandidateSearch {
         // They would take no ticket, or grant leases by a time of their own.
         let off = context.clock.off
         let all = answers.filter { off[$0.node] == nil }
-        candidates.update(with: all.filter { context.mayUpload(to: $0.node) }, needed: context.settings.places)
+        let permitted = all.filter { context.mayUpload(to: $0.node) }
+        candidates.update(with: permitted, needed: context.settings.places)
+        full = permitted.filter { !$0.takesChunks && $0.notice == nil }
+        context.attendance.space.note(permitted)
         let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
         if !seen.isEmpty { try await context.catalog.saw(seen) }
         // Whoever is given chunks now must not be given up for a silence that is over.

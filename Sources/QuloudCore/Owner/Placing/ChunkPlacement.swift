@@ -43,6 +43,8 @@ package struct ChunkPlacement: Sendable {
     package private(set) var asked: Set<NodeID> = []
     private var slotsTaken: Set<Int> = []
     private var nodesTried: Set<NodeID> = []
+    /// Nodes that said that they have no space for it.
+    private var refused: Set<NodeID> = []
     private var isCalledOut = false
     private var start: Duration
     private var lastStep: Duration
@@ -88,6 +90,25 @@ package struct ChunkPlacement: Sendable {
         return isComplete ? .completed : .counted
     }
 
+    /// Notes that a node has no space. Returns false if the node had no ticket to refuse.
+    package mutating func refuse(_ node: NodeID) -> Bool {
+        guard asked.remove(node) != nil else { return false }
+        refused.insert(node)
+        return true
+    }
+
+    /// Asks new nodes in place of those that refused. Gives up when there are none and no answer is outstanding.
+    package mutating func replaceRefusers(from candidates: [NodeID], now: Duration) -> Step {
+        guard !refused.isEmpty, asked.count < missing else { return .wait }
+        let untried = candidates.filter { !nodesTried.contains($0) && !holders.contains($0) && !excluded.contains($0) }
+        let chosen = Array(untried.prefix(missing - asked.count))
+        guard !chosen.isEmpty else { return asked.isEmpty ? .giveUp : .wait }
+        nodesTried.formUnion(chosen)
+        asked.formUnion(chosen)
+        lastStep = now
+        return .direct(chosen)
+    }
+
     /// - Parameters:
     ///   - candidates: as for `begin`.
     ///   - quietSince: when the last receipt for any chunk of the run came; while others get theirs, this one waits.
@@ -96,6 +117,8 @@ package struct ChunkPlacement: Sendable {
         now: Duration, candidates: [NodeID], quietSince: Duration, allowance: Allowance = Allowance()
     ) -> Step {
         guard !isComplete else { return .wait }
+        let replacement = replaceRefusers(from: candidates, now: now)
+        if replacement != .wait { return replacement }
         if now - max(lastReceipt, quietSince) >= policy.giveUpAfter + allowance.leaving { return .giveUp }
         guard now - max(lastStep, quietSince) >= policy.askOthersAfter + allowance.asking else { return .wait }
         lastStep = now
@@ -120,7 +143,7 @@ package struct ChunkPlacement: Sendable {
 
     /// Nodes that were asked without success come last.
     private mutating func direct(_ candidates: [NodeID]) -> Step {
-        let open = candidates.filter { !holders.contains($0) && !excluded.contains($0) }
+        let open = candidates.filter { !holders.contains($0) && !excluded.contains($0) && !refused.contains($0) }
         let order = open.filter { !nodesTried.contains($0) } + open.filter { nodesTried.contains($0) }
         guard !order.isEmpty else { return .wait }
         let chosen = Array(order.prefix(missing))

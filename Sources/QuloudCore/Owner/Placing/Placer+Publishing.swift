@@ -5,13 +5,16 @@ extension Placer {
     func publishAll() async throws {
         while let order = await publishing.take().first {
             let id = order.chunk.id
-            guard flights[id]?.placement.isComplete == false else {
+            guard flights[id]?.placement.isComplete == false, await !isHopeless(order) else {
                 await settle([id])
                 continue
             }
             try await publishBytes(order)
             let candidates = await search.found
-            guard let flight = flights[id] else { continue }
+            guard let flight = flights[id], !isOutOfSpace else {
+                await settle([id])
+                continue
+            }
             let step = flight.placement.begin(
                 candidates: usable(candidates, for: order, outstanding: outstanding()), now: context.time.uptime)
             flight.isPublished = true

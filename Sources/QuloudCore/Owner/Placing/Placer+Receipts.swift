@@ -16,14 +16,20 @@ extension Placer {
             try await tick()
             quiet.note(poll: context.time.uptime - ticked, now: context.time.uptime)
             try await gather(after: deliveries.count)
+            try stopIfOutOfSpace()
         }
+        try stopIfOutOfSpace()
     }
 
     func take(_ deliveries: [Delivery]) async throws {
         var accepted: [AcceptedReplica] = []
         var done: [ChunkID] = []
+        var others: [Delivery] = []
         for delivery in deliveries {
-            guard let opened = try? ReceiptEnvelope.open(delivery.payload, with: mailbox.keys) else { continue }
+            guard let opened = try? ReceiptEnvelope.open(delivery.payload, with: mailbox.keys) else {
+                others.append(delivery)
+                continue
+            }
             for signed in opened.genuine { accept(signed, into: &accepted, done: &done) }
         }
         if !accepted.isEmpty {
@@ -32,6 +38,7 @@ extension Placer {
             confirmed(accepted.count)
         }
         await settle(done)
+        for delivery in others { try await takeRefusal(delivery.payload) }
         // A delivery that could not be confirmed comes again, and its receipts are known then.
         try? await context.fabric.settle(deliveries, .done)
     }

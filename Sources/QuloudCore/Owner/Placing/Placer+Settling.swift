@@ -16,7 +16,8 @@ extension Placer {
             if step != .wait { steps.append((id, step)) }
         }
         guard !steps.isEmpty else { return }
-        try await search.renew()
+        // Giving up needs no new candidates, and chunks that were refused must not wait for a search.
+        if refusing.isEmpty || steps.contains(where: { $0.1 != .giveUp }) { try await search.renew() }
         for (id, step) in steps { try await retry(step, on: id) }
     }
 

@@ -81,6 +81,11 @@ package actor Placer {
     var incomplete: [ChunkID: Incomplete] = [:]
     var surplus: [NodeID: [ChunkID]] = [:]
     var summary = PlacementSummary()
+    /// Holders that had no space for a chunk of this run.
+    var refusing: Set<NodeID> = []
+    /// The run is worth nothing unless every chunk is stored somewhere, as a backup is and a repair is not.
+    private let needsAll: Bool
+    var isOutOfSpace: Bool { needsAll && summary.failed > 0 && !refusing.isEmpty }
 
     /// - Parameters:
     ///   - needsLittle: only small chunks come, for which there is always some room.
@@ -89,6 +94,7 @@ package actor Placer {
     ///   - secured: told of content that is on as many nodes as are wanted, or as can be had.
     package init(
         _ context: OwnerContext, mailbox: OwnerMailbox, memoryMax: Int, needsLittle: Bool = false, least: Int = 1,
+        needsAll: Bool = false,
         confirmed: @escaping @Sendable (_ replicas: Int) -> Void = { _ in },
         secured: @escaping @Sendable (_ bytes: Int) -> Void = { _ in }
     ) {
@@ -97,7 +103,8 @@ package actor Placer {
         self.confirmed = confirmed
         self.secured = secured
         self.memoryMax = memoryMax
-        search = CandidateSearch(context, needsLittle: needsLittle, least: least)
+        self.needsAll = needsAll
+        search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
         gate = ByteGate(capacity: memoryMax)
         mended = context.broker.mended
     }

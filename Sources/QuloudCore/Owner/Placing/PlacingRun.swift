@@ -13,7 +13,7 @@ struct PlacingRun: Sendable {
         releaseLock = context.releaseLock
         placer = Placer(
             context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: context.settings.memoryMax,
-            needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1
+            needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1, needsAll: true
         ) { count in
             progress.update { $0.replicasConfirmed += count }
         } secured: { bytes in

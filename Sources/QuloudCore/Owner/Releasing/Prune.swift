@@ -23,9 +23,12 @@ package struct Prune: Sendable {
 
     package init(_ context: OwnerContext) { self.context = context }
 
-    /// - Parameter isDry: changes nothing.
+    /// - Parameters:
+    ///   - isDry: changes nothing.
+    ///   - dropsUnfinished: also lets go of the chunks that the next backup would otherwise resume from, and asks again
+    ///     for copies whose deletion lock a holder may have lifted.
     /// - Throws: `PruneError`, `HistoryError`, `ChunkUnavailable` when a manifest cannot be read.
-    package func run(isDry: Bool = false) async throws -> PruneResult {
+    package func run(isDry: Bool = false, dropsUnfinished: Bool = false) async throws -> PruneResult {
         let unlearnt = try await context.catalog.unlearnt().count
         guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
         guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
@@ -41,14 +44,23 @@ package struct Prune: Sendable {
         var position = 0
         while true {
             try Task.checkCancellation()
-            let page = try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
-            guard let last = page.last else { return result }
+            var page = try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
+            if page.isEmpty, dropsUnfinished {
+                page = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.batch)
+            }
+            guard let last = page.last else { break }
             position = last.number
             let unwanted = page.filter { !wanted.contains($0.number) }
             guard !unwanted.isEmpty else { continue }
             try await count(unwanted, into: &result)
             if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
         }
+        if dropsUnfinished, !isDry {
+            for node in try await context.catalog.pendingReleases().keys.sorted() {
+                try await context.catalog.hastenReleases(at: node)
+            }
+        }
+        return result
     }
 
     /// An older head leads to chunks that go now.

@@ -155,6 +155,7 @@ package struct ChunkFetcher: Sendable {
     ) async throws -> [(NodeID, Duration)] {
         let locator = Locator(context)
         let found = try await locator.find([chunk], answers: answers, within: span)
+        context.seenLeases.note(found.receipts[chunk.id, default: []], now: context.time.now)
         let nodes = found.receipts[chunk.id, default: []].map(\.receipt.node)
         let strangers = nodes.filter { !known.contains($0) && !context.silence.isSilent($0) }
             .map { (draw: context.entropy.unit(), node: $0) }.sorted { $0.draw < $1.draw }.prefix(Self.strangersMax)

@@ -36,6 +36,9 @@ package struct ReadVault: Sendable {
         try await Restore(reader, target: target, observer: observer).run(snapshot, select: [])
     }
 
+    /// Until when holders have promised to store everything that was read so far.
+    package var keptUntil: Timestamp? { reader.seenLeases.end }
+
     private func pointer() async throws -> VaultPointer? {
         let survey = HeadSurvey(reader, of: trust.readerHead, wantsEarlier: true)
         let (time, patience) = (reader.time, reader.settings.placement.headPatience)
