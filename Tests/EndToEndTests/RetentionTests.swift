@@ -32,6 +32,8 @@ import Testing
             #expect(try await fleet.snapshots().map(\.id).first == whole)
             #expect(try await fleet.findings().contains(.sourceShrunk))
             #expect(try await fleet.owner.run("drill").exit == .code(3))
+            let restored = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
+            #expect(restored.exit == .code(3) && restored.text.contains(whole.prefix(12)), "\(restored)")
             #expect(try await fleet.status().recoverability?.item(ofSet: "all")?.isWhole == false)
             guard leavesMountPoint else {
                 // The disk is back.

@@ -42,6 +42,34 @@ import Testing
             .filter { $0.epoch == epoch && $0.pieces == pieces && $0.plainSize > 100_000 }.map(\.plainSize).sorted()
     }
 
+    @Test func olderSnapshotsKeepTheirRedundancyAfterARecovery() async throws {
+        var holders: [Task<Void, Never>] = []
+        for number: UInt8 in 1...3 { holders.append(try await holder(number)) }
+        defer { for holder in holders { holder.cancel() } }
+        var (set, settings) = (BackupSet(name: "photos", paths: ["/home"]), OwnerSettings())
+        (set.quorum, settings.quorum) = (3, 1)
+        let tree = InMemoryTree()
+        func machine(_ seed: UInt64) throws -> OwnerService {
+            let context = OwnerContext(
+                keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
+                catalog: InMemoryOwnerCatalog(), fabric: fabric.owner(), time: time, entropy: SeededEntropy(seed: seed),
+                settings: settings, ownNode: nil)
+            return OwnerService(context, tree: tree, sets: BackupSets([set]))
+        }
+        let lost = try machine(9)
+        for version: UInt64 in 1...2 {
+            tree.write("/home/one", SeededEntropy(seed: version).bytes(200_000))
+            _ = try await lost.backUp(set, forcesReading: false, label: "", emit: { _ in })
+        }
+        let new = try machine(10)
+        _ = try await new.recover(observer: { _ in })
+        _ = try await new.heal(observer: { _ in })
+        let ids = try await new.context.catalog.replicas(after: nil, on: nil, limit: 1000).map(\.chunk)
+        let data = try await new.context.catalog.chunks(ids).values.filter { $0.purpose == .data }
+        #expect(data.count >= 2 && data.allSatisfy { $0.quorum == 3 })
+        #expect(try await new.recoverability().item(ofSet: "photos")?.isProtected == true)
+    }
+
     @Test func aSetInPiecesStaysSoWhenItIsSealedAnew() async throws {
         var holders: [Task<Void, Never>] = []
         for number: UInt8 in 1...5 { holders.append(try await holder(number)) }

@@ -44,7 +44,7 @@ extension RestoreReport {
             let count = HumanText.count(incomplete, "file or folder is", "files or folders are")
             parts.append("\(count) there, but not in all as saved")
         }
-        guard !parts.isEmpty else { return nil }
+        guard !parts.isEmpty else { return shrunk?.shortfall }
         return Failure(
             .partly, parts.joined(separator: "; "),
             hint: "the warnings name them and say what to do; everything else is as it was saved")

@@ -27,7 +27,8 @@ extension OwnerService {
         facts += try await logFacts(references.logs, survey)
         facts += vaults.values.sorted { $0.name < $1.name }
         return Recoverability(
-            facts, keys: try await keyAccess(), keptUntil: try await survey.keptUntil(), site: context.settings.site)
+            facts, keys: try await keyAccess(), keptUntil: try await context.firstLeaseEnd(),
+            site: context.settings.site)
     }
 
     /// The settings that the chunks of a snapshot are stored by.
@@ -133,9 +134,12 @@ extension Snapshot {
         notes.set.isEmpty ? roots.map { PathText.text(base.appending($0)) }.joined(separator: ", ") : notes.set
     }
 
-    func shrunkFolders(among all: [Snapshot]) -> [Recoverability.ShrunkFolder] {
+    /// - Parameter paths: only folders that these lead to or into; empty for all.
+    func shrunkFolders(among all: [Snapshot], in paths: [TreePath] = []) -> [Recoverability.ShrunkFolder] {
         baselines(among: all).flatMap { baseline in
-            notes.shrinkMarks.compactMap { $0.root(in: baseline) }.map {
+            notes.shrinkMarks.compactMap { $0.root(in: baseline) }.filter { root in
+                paths.isEmpty || paths.contains { $0.contains(root) || root.contains($0) }
+            }.map {
                 Recoverability.ShrunkFolder(
                     path: RawText(bytes: baseline.base.appending($0)), snapshot: baseline.id.description,
                     snapshotAt: baseline.createdAt.milliseconds)

@@ -54,6 +54,7 @@ package struct RemoveFriendRequest: Operation {
         let member = try await hub.remove(friend)
         var report = FriendReport(member)
         report.copiesGivenUp = try await (try? node.owner())?.giveUp([member.node])
+        await hub.recordMembers()
         return report
     }
 }

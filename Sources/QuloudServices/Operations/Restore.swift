@@ -134,11 +134,13 @@ package struct RestoreRequest: Operation {
             }
         }
         let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && done.problems == 0)
+        let shrunk = chosen.snapshot.shrunkFolders(among: try await owner.context.catalog.snapshots(), in: chosen.paths)
         return RestoreReport(
             snapshot: chosen.snapshot.id.description, takenAt: chosen.snapshot.createdAt.milliseconds,
             newer: chosen.newer, target: target, files: done.files, unchanged: done.unchangedFiles, bytes: done.bytes,
             problems: done.problems, incomplete: done.incomplete, missed: chosen.snapshot.problems,
-            seconds: took.inSeconds, wholeSets: isWhole && !set.isEmpty ? [set] : nil)
+            seconds: took.inSeconds, wholeSets: isWhole && shrunk.isEmpty && !set.isEmpty ? [set] : nil,
+            shrunk: shrunk.isEmpty ? nil : shrunk)
     }
 
     static func openTarget(
@@ -177,6 +179,8 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     package var leftOut: [String]?
     /// With `all`: each snapshot that was restored. The counts above are their sums.
     package var parts: [Part]?
+    /// Folders that were empty or much smaller than before when the snapshot was made.
+    package var shrunk: [Recoverability.ShrunkFolder]?
 
     package struct Part: Codable, Sendable, Equatable {
         /// The set, or else the folders.
@@ -195,6 +199,7 @@ extension RestoreReport {
         (problems, incomplete, missed) = (problems + one.problems, incomplete + one.incomplete, missed + one.missed)
         seconds += one.seconds
         wholeSets = (wholeSets ?? []) + (one.wholeSets ?? [])
+        if let more = one.shrunk { shrunk = (shrunk ?? []) + more }
         let part = Part(
             name: name, snapshot: one.snapshot, takenAt: one.takenAt, files: one.files, bytes: one.bytes,
             problems: one.problems)

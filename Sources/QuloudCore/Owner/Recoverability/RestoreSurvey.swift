@@ -37,18 +37,6 @@ package struct RestoreSurvey: Sendable {
         return facts
     }
 
-    /// The earliest lease expiry of any counting replica: until then all holders keep everything without a renewal.
-    package func keptUntil() async throws -> Timestamp? {
-        var ends: [Timestamp] = []
-        for node in try await context.holdingNodes() {
-            ends += try await context.catalog.replicasExpiring(
-                from: Timestamp(milliseconds: .min), before: Timestamp(milliseconds: .max), on: node, after: nil,
-                limit: 1
-            ).map(\.leaseUntil)
-        }
-        return ends.min()
-    }
-
     /// Calls `body` for each file of a snapshot that the online holders could not restore.
     /// - Parameters:
     ///   - reader: may fetch a manifest that the catalog does not keep.
