@@ -37,7 +37,7 @@ struct OwnerRole: Sendable {
                 keys: keys, catalog: catalog, fabric: fabric?.side ?? DisconnectedFabric(), time: SystemTime(),
                 entropy: SystemEntropy(), settings: OwnerSettings(configuration), ownNode: node,
                 limits: limits, databases: DatabaseChild(folder: directory.copies))
-            let tree = FileSourceTree()
+            let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
             var folders = OwnerService.OwnFolders()
             for path in [directory.path, directory.blobs(configuration.holder)] {
                 folders.own.append(await tree.resolvePresent(Array(path.utf8)))
