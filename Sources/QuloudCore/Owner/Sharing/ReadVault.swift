@@ -22,9 +22,14 @@ package struct ReadVault: Sendable {
     }
 
     /// What the vault has, the newest first, and how new that is: the higher the number, the newer.
-    /// - Throws: `VaultReadError.nothing`; `ChunkUnavailable`, `SealError`, `WireError`.
+    /// - Throws: `VaultReadError.nothing`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.
     package func find() async throws -> (number: UInt64, snapshots: [Snapshot]) {
-        guard let pointer = try await pointer() else { throw VaultReadError.nothing }
+        let survey = HeadSurvey(reader, of: trust.readerHead, wantsEarlier: true)
+        guard let pointer = try await pointer(in: survey) else {
+            let here = Set(try await Discovery(reader).holders().map(\.node))
+            if let silence = survey.silence(of: here) { throw silence }
+            throw VaultReadError.nothing
+        }
         let list = try VaultList(encoded: try await ChunkFetcher(reader).bytes(pointer.list))
         for epoch in list.epochs { await reader.vaults.take(epoch) }
         return (pointer.number, list.snapshots)
@@ -39,8 +44,7 @@ package struct ReadVault: Sendable {
     /// Until when holders have promised to store everything that was read so far.
     package var keptUntil: Timestamp? { reader.seenLeases.end }
 
-    private func pointer() async throws -> VaultPointer? {
-        let survey = HeadSurvey(reader, of: trust.readerHead, wantsEarlier: true)
+    private func pointer(in survey: HeadSurvey) async throws -> VaultPointer? {
         let (time, patience) = (reader.time, reader.settings.placement.headPatience)
         return try await withThrowingTaskGroup(of: VaultPointer?.self) { group in
             group.addTask {
