@@ -279,7 +279,9 @@ extension RestoreFolder {
             {
                 return false
             }
-            guard let status = try? directory.status(of: name), isUnfinished(status), isLeft(name, status, directory)
+            guard let status = try? directory.status(of: name),
+                RestoreLeftover.isOne(name, isFile: status.kind == .file, mode: status.permissions),
+                isUnfinished(status), isLeft(name, status, directory)
             else { return false }
             return (try? directory.unlink(name)) != nil
         }
@@ -287,7 +289,7 @@ extension RestoreFolder {
 
     /// A file under way is open to its owner alone, and has a bit that means nothing for files, so that nobody else sets it: a name
     /// alone makes nobody's file a restore's. Links have no mode, and their names for a moment only.
-    static let unfinishedFile: UInt16 = 0o1600
+    static let unfinishedFile = RestoreLeftover.unfinishedMode
     private func isUnfinished(_ status: FileStatus) -> Bool {
         guard status.user == geteuid() else { return false }
         return status.kind == .file ? status.permissions == Self.unfinishedFile : true
