@@ -51,11 +51,17 @@ private struct StartingNode: OperationRunner {
         owner.sets = [
             SetReport(name: "diaries", schedule: "daily 02:30", snapshots: 3, isRunning: false, problem: secret)
         ]
+        (owner.logProblem, owner.sets[0].afterProblem) = (secret, secret)
+        var folders = RecoverabilityFacts(.folders, secret, RestoreOutlook.Facts(), OwnerSettings())
+        folders.shrunk = [.init(path: RawText(secret), snapshot: "3f9c", snapshotAt: 1)]
+        let key = KeyAccess(vault: secret, person: secret, needed: 2, available: 1, problem: "too few trustees")
+        owner.recoverability = Recoverability([folders], keys: [key], keptUntil: nil, site: "")
         let holder = HolderStatus(
             usage: HolderUsage(), problem: secret, unreadable: 0, capacityBytes: 0, freeBytes: 0, leavesAt: nil,
             dropped: [:])
         var machine = MachineStatus()
         machine.certificates = [.init(file: secret, endsAt: 0)]
+        (machine.configurationChange, machine.recoveryGaps) = (.init(problem: secret), [.init(.unknown, name: secret)])
         let status = StatusReport(
             node: "8b1f", dataDirectory: secret, isRunning: true, waiting: secret, owner: owner, holder: holder,
             machine: machine)

@@ -29,9 +29,16 @@ extension StatusReport {
         report.findings = []
         for index in machine.certificates.indices { report.machine.certificates[index].file = "use here" }
         if machine.rival != nil { report.machine.rival = .init(name: "another machine", address: "another address") }
+        report.machine.configurationChange?.problem = machine.configurationChange?.problem.map { _ in Self.hidden }
+        report.machine.recoveryGaps = machine.recoveryGaps?.map {
+            $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
+        }
         report.holder?.problem = holder?.problem.map { _ in "the store has a problem: \(Self.hidden)" }
         guard let owner else { return report }
         report.owner?.keyRequests = []
+        report.owner?.keyDisclosures = nil
+        report.owner?.recoverability = owner.recoverability?.withoutNames
+        report.owner?.logProblem = owner.logProblem.map { _ in "the logs have a problem: \(Self.hidden)" }
         report.owner?.historyProblem = owner.historyProblem.map { _ in "the history has a problem: \(Self.hidden)" }
         report.owner?.brokerProblem = owner.brokerProblem.map { _ in "the broker has a problem: \(Self.hidden)" }
         report.owner?.hold?.command = owner.hold?.command.map { _ in "the command of [limits] only_if" }
@@ -41,7 +48,23 @@ extension StatusReport {
         }
         for index in owner.sets.indices {
             report.owner?.sets[index].problem = owner.sets[index].problem.map { _ in Self.hidden }
+            report.owner?.sets[index].afterProblem = owner.sets[index].afterProblem.map { _ in "failed: \(Self.hidden)"
+            }
         }
         return report
+    }
+}
+
+extension Recoverability {
+    /// The same verdicts, without paths and without the names of logs, vaults and people.
+    fileprivate var withoutNames: Recoverability {
+        var masked = self
+        masked.items = backups
+        for index in masked.items.indices {
+            if masked.items[index].kind != .set { masked.items[index].name = "(hidden)" }
+            for folder in masked.items[index].shrunk.indices { masked.items[index].shrunk[folder].path = "a folder" }
+        }
+        for index in keys.indices { (masked.keys[index].vault, masked.keys[index].person) = ("(hidden)", "somebody") }
+        return masked
     }
 }
