@@ -4,7 +4,7 @@ import QuloudServices
 extension OwnerStatus {
     func findings(_ time: TimeText) -> [Finding] {
         obstacles(time) + chunkFindings + setFindings(time) + drillFindings(time) + [backupAge(time)].compactMap(\.self)
-            + holderFindings(time)
+            + holderFindings(time) + fullHolders.findings
             + headFindings + (recoverability?.findings(offline: offlineHolders, time) ?? [])
             + sets.flatMap(upkeepFindings)
             + keyFindings(time) + (keyDisclosures?.findings(time) ?? [])

@@ -328,6 +328,7 @@ package struct OwnerService: Sendable {
         status.add(try await context.records())
         status.work = board.work
         status.witnessing = try await witnessing()
+        status.fullHolders = try await fullHolders()
         status.keyRequests = trusts.requests.map { KeyRequestReport($0) }
         status.keyDisclosures = try await keyDisclosures()
         status.logProblem = try await logProblem()

@@ -112,6 +112,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     /// Why the node does nothing by itself now; nil when it does.
     package var hold: BackgroundHold?
     package var witnessing: Witnessing = .init()
+    /// Holders with little or no space left for this owner, as the running node heard last.
+    package var fullHolders: [FullHolder] = []
     /// Who came to trustees for a key, as was heard last.
     package var keyRequests: [KeyRequestReport] = []
     /// Keys that trustees have disclosed.
@@ -205,6 +207,9 @@ extension OwnerStatus {
 
     mutating func name(_ names: (NodeID) -> String?) {
         for index in holders.indices { holders[index].name = NodeID(hex: holders[index].node).flatMap(names) }
+        for index in fullHolders.indices {
+            fullHolders[index].name = NodeID(hex: fullHolders[index].node).flatMap(names)
+        }
     }
 
     /// The median of the last ten gaps, if there are three.

@@ -68,7 +68,10 @@ package struct Backup: Sendable {
     }
 
     package func run(_ task: BackupTask) async throws -> BackupResult {
-        let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in observer(.backup($0)) }
+        let forecast = try await SpaceForecast(context)
+        let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
+            forecast.report($0, to: observer)
+        }
         let survey = try await BackupSurvey(tree: tree).run(task)
         progress.update { $0.problems += survey.unreadable.count }
         for missing in survey.unreadable { observer(.note(missing.note)) }

@@ -58,6 +58,7 @@ package struct RollCall: Sendable {
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
         let now = context.time.now
         try await context.catalog.saw(found.map { $0.known(at: now) })
+        context.attendance.space.note(found)
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
         let silent = holding.subtracting(roll.present)
