@@ -114,7 +114,7 @@ extension SystemTests {
                 owner.tree.write("/home/file", [1, 2, 3])
                 try await owner.backup()
                 owner.tree.remove("/home/file")
-                #expect(try await owner.backup().snapshot.problems == 1)
+                #expect(try await owner.backup().progress.problems == 1)
                 #expect(owner.notes.value.contains { $0.text.contains("is the disk mounted?") })
             }
         }
