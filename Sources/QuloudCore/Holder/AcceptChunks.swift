@@ -167,11 +167,16 @@ package struct AcceptChunks: Sendable {
             facts.grantLeft =
                 context.grantLeft(to: candidate.member, usage) - promised[candidate.member, default: 0]
                 - batch.promised[candidate.member, default: 0]
-            if balance != nil, !seen.contains(candidate.key),
-                try await context.makeRoom(for: candidate.request, of: tag, &facts)
-            {
+            // Promises may be counted twice, so only what is certain leads to a deletion or a refusal.
+            var certain = facts
+            certain.freeBytes += promised.values.reduce(0, +)
+            certain.grantLeft += promised[candidate.member, default: 0]
+            if balance != nil, !seen.contains(candidate.key) {
+                let freed = try await context.makeRoom(for: candidate.request, of: tag, certain)
+                facts.add(freed)
+                certain.add(freed)
                 free = facts.freeBytes
-                usage = try await context.index.usageByMember()
+                if freed.own > 0 { usage = try await context.index.usageByMember() }
             }
             switch TicketRule.decide(candidate.request, facts) {
             case .store where seen.insert(candidate.key).inserted:
@@ -183,11 +188,14 @@ package struct AcceptChunks: Sendable {
             case .drop(let reason):
                 context.counters.drop(reason)
                 batch.done.append(candidate.delivery)
-            case .leave(let reason):
-                if reason == .full || reason == .granted, balance != nil, candidate.request.node != nil {
+            case .leave(let reason) where reason.isOfSpace && balance != nil && candidate.request.node != nil:
+                if TicketRule.decide(candidate.request, certain) == .store, facts.attempt < TicketRule.attemptsMax {
+                    batch.later.append((candidate.delivery, .later(.milliseconds(300))))
+                } else {
                     batch.refused.append((candidate.postbox, candidate.request.chunk))
+                    leave(candidate, reason, facts, in: &batch)
                 }
-                leave(candidate, reason, facts, in: &batch)
+            case .leave(let reason): leave(candidate, reason, facts, in: &batch)
             case .resend(let fillsSlot):
                 // Once per owner's run is enough: later bounces of the same ticket do not repeat it.
                 guard fillsSlot || candidate.delivery.attempt == 1 else {

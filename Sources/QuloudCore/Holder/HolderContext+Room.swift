@@ -19,20 +19,32 @@ extension HolderContext {
         return free + (try await ExpireLeases(self).reclaimable(upTo: Self.headroom - free, of: member))
     }
 
-    /// Deletes expired chunks if only space keeps a request from being accepted, and updates `facts`. A member's quota
-    /// is made up from its own expired chunks, and a member beyond its quota displaces nobody.
-    /// Returns whether anything was deleted.
-    func makeRoom(for request: StoreRequest, of member: [UInt8], _ facts: inout TicketRule.Facts) async throws -> Bool {
-        let decision = TicketRule.decide(request, facts)
-        guard decision == .leave(.full) || decision == .leave(.granted) else { return false }
-        let (leases, before) = (ExpireLeases(self), facts.freeBytes)
-        let freed = try await leases.reclaim(TicketRule.quotaShortfall(for: request, facts), of: member)
-        facts.grantLeft += freed
-        facts.freeBytes += freed
-        if TicketRule.quotaShortfall(for: request, facts) <= 0 {
-            let missing = TicketRule.spaceShortfall(for: request, facts)
-            facts.freeBytes += try await leases.reclaim(missing, of: nil)
-        }
-        return facts.freeBytes > before
+    /// Deletes expired chunks if only space keeps a request from being accepted. A member's quota is made up from its
+    /// own expired chunks, and a member beyond its quota displaces nobody.
+    func makeRoom(
+        for request: StoreRequest, of member: [UInt8], _ facts: TicketRule.Facts
+    ) async throws -> FreedSpace {
+        var (freed, facts) = (FreedSpace(), facts)
+        guard case .leave(let reason) = TicketRule.decide(request, facts), reason.isOfSpace else { return freed }
+        let leases = ExpireLeases(self)
+        freed.own = try await leases.reclaim(TicketRule.quotaShortfall(for: request, facts), of: member)
+        facts.add(freed)
+        guard TicketRule.quotaShortfall(for: request, facts) <= 0 else { return freed }
+        freed.other = try await leases.reclaim(TicketRule.spaceShortfall(for: request, facts), of: nil)
+        return freed
+    }
+}
+
+/// Bytes of expired chunks that were deleted for one request.
+struct FreedSpace {
+    /// Within the quota of the member that asked.
+    var own: Int64 = 0
+    var other: Int64 = 0
+}
+
+extension TicketRule.Facts {
+    mutating func add(_ freed: FreedSpace) {
+        grantLeft += freed.own
+        freeBytes += freed.own + freed.other
     }
 }

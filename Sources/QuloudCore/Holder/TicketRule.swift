@@ -47,6 +47,8 @@ package enum TicketRule {
         case crowded = "held for too many"
         case full = "no room"
         case granted = "beyond the member's grant"
+
+        var isOfSpace: Bool { self == .full || self == .granted }
     }
 
     /// Small chunks are taken beyond a grant, up to so much in all.
