@@ -30,6 +30,18 @@ extension SystemTests {
             }
         }
 
+        @Test func aFileThatIsOneHoleDoesNotShowTheNextFile() async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                owner.tree.writeSparse("/home/a", size: 1_000_000, pieces: [])
+                owner.tree.write("/home/b", [1, 2, 3])
+                let snapshot = try await owner.backup().snapshot
+                let path = try #require(TreePath(Array("home/a".utf8)))
+                #expect(
+                    try await SnapshotBrowser(owner.context).read(path, in: snapshot, at: 0, count: 3) == [0, 0, 0])
+            }
+        }
+
         @Test func aFolderShowsWhatIsDirectlyInIt() async throws {
             try await World.with(holders: 3) { world, _ in
                 let owner = try world.owner()
