@@ -105,6 +105,10 @@ final class TarStream {
         let fraction = attributes.modifiedSeconds < 0 ? 0 : Int(attributes.modifiedNanoseconds)
         archive_entry_set_mtime(raw, Int(attributes.modifiedSeconds), fraction)
         for xattr in attributes.xattrs {
+            if let list = ArchiveACL(xattr) {
+                list.add(to: raw)
+                continue
+            }
             withText(xattr.name) { archive_entry_xattr_add_entry(raw, $0, xattr.value, xattr.value.count) }
         }
     }

@@ -18,7 +18,7 @@ import trees
 STORY, FOLDER, PROGRAM, CONFIGURATION = sys.argv[1:]
 SOURCE = f"{FOLDER}/source"
 UTF8 = {**os.environ, "LC_ALL": "C.UTF-8"}
-GNU_TAR = ["tar", "-xp", "--xattrs", "--xattrs-include=*", "--warning=no-timestamp"]
+GNU_TAR = ["tar", "-xp", "--acls", "--xattrs", "--xattrs-include=*", "--warning=no-timestamp"]
 KINDS = {"file": stat.S_IFREG, "hardLink": stat.S_IFREG, "directory": stat.S_IFDIR, "symlink": stat.S_IFLNK,
          "fifo": stat.S_IFIFO, "socket": stat.S_IFSOCK, "characterDevice": stat.S_IFCHR, "blockDevice": stat.S_IFBLK}
 
@@ -132,9 +132,9 @@ def listings():
     check_entries("find --size", objects("find", "*", "--size", "4 MiB"), large)
     table = quloud("find", "file", "one").stdout.decode()
     assert table == (
-        "modified              size  snapshots  first     last      path\n"
-        f"2017-07-14 02:40  4.88 KiB          1  {first[:8]}  {first[:8]}  {SOURCE}/file\n"
-        f"                                    1  {first[:8]}  {first[:8]}  {SOURCE}/inner/one\n"), table
+        "modified              size  snapshots  first         last          path\n"
+        f"2017-07-14 02:40  4.88 KiB          1  {first[:12]}  {first[:12]}  {SOURCE}/file\n"
+        f"                                    1  {first[:12]}  {first[:12]}  {SOURCE}/inner/one\n"), table
 
     trees.write(f"{SOURCE}/file", b"other content under three names")
     trees.write(f"{SOURCE}/new", b"")

@@ -10,9 +10,9 @@ import struct
 
 MIB = 1 << 20
 NOT_UTF8 = os.fsdecode(b"caf\xe9")
-# A POSIX access control list that lets user 1234 read.
+# A POSIX access control list that lets user 1234 write, which the group may not.
 ACL = struct.pack("<I", 2) + b"".join(
-    struct.pack("<HHi", *entry) for entry in [(1, 6, -1), (2, 4, 1234), (4, 4, -1), (0x10, 4, -1), (0x20, 0, -1)])
+    struct.pack("<HHi", *entry) for entry in [(1, 6, -1), (2, 6, 1234), (4, 4, -1), (0x10, 6, -1), (0x20, 0, -1)])
 
 
 def write(path, content):
@@ -53,6 +53,7 @@ def make(top):
         os.setxattr("file", "user.note", b"\0binary\xff")
         os.setxattr("inner", "user.folder", b"yes")
         os.setxattr("acl", "system.posix_acl_access", ACL)
+        os.setxattr("inner/empty", "system.posix_acl_default", ACL)
     except OSError as error:
         if error.errno != errno.EOPNOTSUPP:
             raise

@@ -18,7 +18,7 @@ struct DumpCommand: Command {
 
             Writes a file of a snapshot to standard output, and a folder as a tar archive with
             hard links, holes and extended attributes. To extract all of them with GNU tar, use
-            tar -xp --xattrs --xattrs-include='*'.
+            tar -xp --acls --xattrs --xattrs-include='*'.
 
             Examples:
               quloud dump latest ~/notes.txt | less
