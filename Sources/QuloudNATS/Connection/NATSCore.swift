@@ -5,8 +5,8 @@ import Synchronization
 
 /// The inside of a connection: the library's handle, kept on one queue, and everything its callbacks need.
 ///
-/// SAFETY: `handle`, `subscriptions`, `registered` and `closing` are touched on `queue` only; the rest is immutable and
-/// guards itself.
+/// SAFETY: `handle`, `subscriptions`, `registered`, `greeted` and `closing` are touched on `queue` only; the rest is
+/// immutable and guards itself.
 final class NATSCore: @unchecked Sendable {
     struct Subscription {
         let subject: String
@@ -33,6 +33,8 @@ final class NATSCore: @unchecked Sendable {
     private var registered: UInt = 0
     private var inboxReceiver: UInt = 0
     private var closing = false
+    /// The address at which a broker last greeted.
+    private var greeted: String?
 
     init(settings: NATSSettings) {
         self.settings = settings
@@ -86,7 +88,21 @@ final class NATSCore: @unchecked Sendable {
         events.send(.closed)
     }
 
+    /// The library reports only the error of the last address, so a silent one hides that the broker refused the login.
     private func connect() throws(NATSError) {
+        do throws(NATSError) {
+            try connect(with: settings)
+        } catch {
+            guard error.kind == .unreachable, handle == nil, let greeted, greeted != settings.urls.last else {
+                throw error
+            }
+            var reordered = settings
+            reordered.urls = settings.urls.filter { $0 != greeted } + [greeted]
+            try connect(with: reordered)
+        }
+    }
+
+    private func connect(with settings: NATSSettings) throws(NATSError) {
         let closure = UnsafeMutableRawPointer(bitPattern: registered)
         let options = try LibraryOptions(settings, inboxPrefix: inboxPrefix, closure: closure)
         var created: OpaquePointer?
@@ -98,7 +114,7 @@ final class NATSCore: @unchecked Sendable {
             status = withExtendedLifetime(options) { natsConnection_Connect(&created, options.handle) }
         } while status != NATS_OK && attempt < 8 && mayHaveLostSignature(status)
         guard status == NATS_OK, let connection = created else {
-            let address = (try? BrokerAddress(settings.urls.first ?? ""))?.description ?? "broker"
+            let address = (try? BrokerAddress(self.settings.urls.first ?? ""))?.description ?? "broker"
             throw LibraryStatus.connectError(status, address)
         }
         handle = connection
@@ -152,6 +168,7 @@ final class NATSCore: @unchecked Sendable {
                     throw NATSError(
                         .tlsFailed, "connect to", address.description, detail: "the server wants a client certificate")
                 }
+                greeted = url
                 return server
             } catch {
                 failure = error
