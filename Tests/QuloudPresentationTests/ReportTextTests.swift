@@ -92,7 +92,9 @@ import Testing
                 """)
         #expect(gone.shortfall?.kind == .partly)
         #expect(with(gone) { $0.isAccepted = true }.shortfall == nil)
-        #expect(with(Samples.heal) { $0.chunks = 0 }.text == "nothing to heal: every chunk has its quorum")
+        let idle = with(Samples.heal) { ($0.chunks, $0.replicasPlaced) = (0, 0) }
+        #expect(idle.text == "nothing to heal: every chunk has its quorum")
+        #expect(with(idle) { $0.offlineHolders = ["garden"] }.text.hasPrefix("garden is offline"))
     }
 
     @Test func snapshotsAreATable() {
