@@ -1,4 +1,5 @@
 import Foundation
+import QuloudCore
 import Testing
 
 @testable import QuloudPresentation
@@ -16,6 +17,7 @@ import Testing
                 name: "mail", schedule: "hourly", snapshots: 3, firstAt: 1000, lastAt: Samples.now + 5,
                 lastProtectedAt: 2000, dueAt: Samples.now, nextAt: Samples.now, isRunning: true, problem: "no room")
         ]
+        owner.recoverability = Recoverability([], keys: [], keptUntil: Timestamp(milliseconds: 5000), site: "")
         owner.drills = [.init(set: "mail", finishedAt: 3000, files: 20, failed: 1, firstFileSeconds: 1)]
         owner.work = [WorkReport(number: 1, kind: .backup, set: "mail", startedAt: Samples.now)]
         var machine = MachineStatus()
