@@ -22,7 +22,8 @@ import Testing
     // MARK: The broker is away
 
     @Test(.timeLimit(.minutes(10))) func aNodeThatStartsBeforeItsBrokerWaitsAndSaysSo() async throws {
-        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+        // The holder may find the broker seconds after the owner does, and must not be declared lost meanwhile.
+        try await Fleet.with(holders: 1, quorum: 1, owner: ["QULOUD_AUDIT_GRACE": "1h"]) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             try require(try await fleet.owner.run("backup", documents.path).exit == .code(0), "no first backup")
             for node in [fleet.owner, fleet.holders[0], fleet.hub] { await node.stop() }
