@@ -14,6 +14,7 @@ struct Doctor: Sendable {
     func examine() async -> [Finding] {
         let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
+        let sets = await examineSets()
         return [configurationFinding] + SiteAdvice.findings(configuration) + user + keys + files + sets + disk + store
             + broker
             + clock
@@ -43,14 +44,24 @@ struct Doctor: Sendable {
         return findings
     }
 
-    private var sets: [Finding] {
-        configuration.backups.flatMap { set in
-            set.paths.filter { !FileAccess.exists($0) }.map { path in
-                Finding(
-                    .attention, "backups", "\(path) of backup set \(set.name) is not there",
-                    hint: "is it mounted, and typed as it is called? Paths stand in its [[backup]]")
+    /// Looks as a backup does: with the node's capabilities, and without waiting for ever on a dead mount.
+    private func examineSets() async -> [Finding] {
+        let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
+        var findings: [Finding] = []
+        for set in configuration.backups {
+            for path in set.paths {
+                do throws(TreeError) {
+                    _ = try await tree.entry(at: try await tree.resolve(Array(path.utf8)))
+                } catch {
+                    let fault = error.kind == .vanished ? "is not there" : "cannot be read: \(error)"
+                    findings.append(
+                        Finding(
+                            .attention, "backups", "\(path) of backup set \(set.name) \(fault)",
+                            hint: "is it mounted, and typed as it is called? Paths stand in its [[backup]]"))
+                }
             }
         }
+        return findings
     }
 
     private var ownerKey: Finding {
