@@ -34,6 +34,8 @@ import Testing
                 let refused = try await shell(fleet, line)
                 #expect(refused.exit == .code(1) && refused.text.contains(reason), "\(refused)")
             }
+            let label = try await shell(fleet, "echo a | quloud backup --stdin x --label $(printf %0256d 0)")
+            #expect(label.exit == .code(2) && label.text.contains("longer than 255 bytes"), "\(label)")
             #expect(try await fleet.owner.run("snapshots", "--json").text.split(separator: "\n").count == 1)
             #expect(try await fleet.owner.run("dump", "latest", "/x").text == "typed\n[]\n")
         }

@@ -47,6 +47,10 @@ package struct BackupRequest: Operation {
     }
 
     private func backUp(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
+        // The stored history has one byte for its length.
+        guard label.utf8.count <= UInt8.max else {
+            throw Failure(.usage, "--label is longer than \(UInt8.max) bytes", hint: "shorten it")
+        }
         let owner = try node.owner()
         if let set {
             return try await owner.backUp(
