@@ -93,11 +93,10 @@ struct LineReader {
 
     /// The next `count` bytes, whatever they are; nil when the other side is gone before their end. Blocks.
     mutating func next(count: Int) -> [UInt8]? {
-        var bytes = Array(pending.prefix(count))
-        pending.removeFirst(bytes.count)
+        var filled = min(pending.count, count)
+        var bytes = Array(pending[..<filled]) + [UInt8](repeating: 0, count: count - filled)
+        pending = Array(pending[filled...])
         searched = 0
-        var filled = bytes.count
-        bytes += repeatElement(0, count: count - filled)
         while filled < count {
             let received = bytes.withUnsafeMutableBytes {
                 recv(socket, $0.baseAddress?.advanced(by: filled), count - filled, 0)
