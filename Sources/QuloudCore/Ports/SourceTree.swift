@@ -46,10 +46,6 @@ package protocol SourceTree: Sendable {
     func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume
 }
 
-extension SourceTree {
-    package func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume { .unknown }
-}
-
 package struct DirectoryNames: Sendable, Equatable {
     package struct Name: Sendable, Equatable {
         package let bytes: [UInt8]

@@ -11,6 +11,9 @@ extension InMemoryTree: SourceTree {
 
     package func resolvePresent(_ path: [UInt8]) async -> SystemPath { .normalised(path) }
 
+    /// Any file may state a wrong size here, and mounts have no identity.
+    package func volume(at path: SystemPath) async throws(TreeError) -> SourceVolume { .unknown }
+
     package func entry(at path: SystemPath) async throws(TreeError) -> SourceEntry {
         try look(path).get()
     }
