@@ -75,10 +75,9 @@ extension GreenWorld {
             guard let report = try await backUp(set, beside: { _ in }), let snapshot = SnapshotID(hex: report.snapshot)
             else { continue }
             // An accept that reports a failure may have taken effect, so the source counts as healthy either way.
-            _ = try? await owner.perform(AcceptRequest(set.name))
+            if (try? await owner.perform(AcceptRequest(set.name))) != nil { reach(.accepted) }
             sources.accept(for: set.name)
             ledger.record(snapshot, of: set.name, roots: set.paths, from: sources)
-            reach(.accepted)
         }
     }
 

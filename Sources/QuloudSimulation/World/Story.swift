@@ -190,6 +190,7 @@ final class Story: Sendable {
         case HistoryError.behind: "catalog too old"
         case HistoryError.forked: "history forked"
         case RecoverError.noHead: "noHead"
+        case RecoverError.unanswered: "unanswered"
         case RecoverError.unreadable: "unreadable"
         default: "\(type(of: error))"
         }
