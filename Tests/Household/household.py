@@ -1,0 +1,146 @@
+#!/usr/bin/python3
+"""The household suite: the shipped program as README sets it up, in households behind routers, as the packaged service.
+
+Usage: QULOUD=PATH-OF-QULOUD household.py [-v] [STORY...]
+
+Stories run side by side. Each has network, mount and process namespaces of its own, which have no way out and end with
+it. -v shows every command with its output. Exit status: 0 passed, 1 failed, 77 skipped.
+"""
+
+import importlib.util
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
+import disasters
+import service
+import tour
+from fleet import Failed
+from network import Internet
+from story import transcript
+
+# A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
+STORIES = {"tour": tour.story, "service": service.story, **disasters.STORIES}
+ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
+SECONDS_MAX = 1200
+AT_ONCE = 4
+
+
+def reason_to_skip():
+    if os.geteuid() != 0:
+        return "only root can make namespaces and users"
+    for program in "ip", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3":
+        if not shutil.which(program):
+            return f"{program} is not installed"
+    if not importlib.util.find_spec("seccomp"):
+        return f"{sys.executable} has no module seccomp: use Debian's python3 with python3-seccomp"
+    if not os.path.exists("/dev/fuse"):
+        return "there is no /dev/fuse"
+    probe = ("ip link add name a type veth peer name b; ip link add name c type bridge; nft add table ip t;"
+             "nft add chain ip t c '{ type nat hook postrouting priority 0; masquerade; }';"
+             "mount -t overlay -o lowerdir=/etc:/usr probe /mnt")
+    done = subprocess.run([*ISOLATED, "sh", "-ec", probe], capture_output=True, text=True, check=False)
+    return f"machines cannot be made here: {done.stderr.strip()}" if done.returncode != 0 else None
+
+
+def play(name, folder):
+    """Inside the story's namespaces. Prints a line for each test."""
+    def attempt(title, work):
+        try:
+            work()
+        except (Failed, OSError, LookupError, ValueError, subprocess.SubprocessError) as reason:
+            detail = str(reason) if isinstance(reason, Failed) else traceback.format_exc()
+            transcript(f"FAILED: {title}")
+            print(f"FAILED: {name}: {title}\n{detail}".rstrip().replace("\n", "\n    "), flush=True)
+        else:
+            print(f"ok: {name}: {title}", flush=True)
+
+    def whole():
+        for test in STORIES[name](internet):
+            attempt(test.__name__.replace("_", " "), test)
+        for machine in internet.machines:
+            if machine.node:
+                machine.expect_running()
+
+    os.umask(0o022)
+    internet = Internet(Path(folder), os.environ["QULOUD"])
+    attempt("the story reaches its end with all services running", whole)
+
+
+def report(folder, is_verbose):
+    """Prints the results of a story, and returns how many tests passed and failed."""
+    results = (folder / "results").read_text().splitlines()
+    passed, failed = (sum(line.startswith(word) for line in results) for word in ("ok: ", "FAILED: "))
+    print(*results, sep="\n", flush=True)
+    if failed or is_verbose:
+        for log in folder / "transcript", *sorted(folder.glob("*/journal")):
+            lines = log.read_text(errors="replace").splitlines()
+            print(f"--- {log.relative_to(folder.parent)}", *(lines if is_verbose else lines[-40:]), sep="\n")
+    return passed, failed
+
+
+def begin(folder):
+    folder.mkdir()
+    with open(folder / "results", "a") as results, open(folder / "transcript", "a") as log:
+        return subprocess.Popen([*ISOLATED, sys.executable, __file__, "--play", folder.name, folder],
+                                stdin=subprocess.DEVNULL, stdout=results, stderr=log)
+
+
+def run(names, scratch, is_verbose):
+    began, waiting, running, counts = time.monotonic(), [scratch / name for name in names], {}, []
+    try:
+        while waiting or running:
+            while waiting and len(running) < AT_ONCE:
+                folder = waiting.pop(0)
+                running[folder] = begin(folder), time.monotonic() + SECONDS_MAX
+            time.sleep(0.2)
+            for folder, (process, deadline) in list(running.items()):
+                if time.monotonic() > deadline:
+                    process.kill()
+                if process.poll() is None:
+                    continue
+                if process.returncode != 0:
+                    with open(folder / "results", "a") as results:
+                        print(f"FAILED: {folder.name}: the story broke off with status {process.returncode}",
+                              file=results)
+                counts.append(report(folder, is_verbose))
+                del running[folder]
+    finally:
+        for process, _ in running.values():
+            process.kill()
+            process.wait()
+    passed, failed = map(sum, zip(*counts))
+    print(f"{len(names)} stories in {time.monotonic() - began:.0f} s\n{passed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+def stop(*_):
+    # A second signal would interrupt the clean-up.
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    sys.exit(1)
+
+
+def main(arguments):
+    if arguments[:1] == ["--play"]:
+        return play(*arguments[1:])
+    names = [word for word in arguments if word != "-v"] or list(STORIES)
+    if "QULOUD" not in os.environ or not set(names) <= set(STORIES):
+        return f"{__doc__}\nStories: {', '.join(STORIES)}"
+    if reason := reason_to_skip():
+        print(f"skipped: {reason}")
+        return 77
+    signal.signal(signal.SIGTERM, stop)
+    with tempfile.TemporaryDirectory(prefix="quloud-household-", ignore_cleanup_errors=True) as scratch:
+        return run(names, Path(scratch), "-v" in arguments)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,113 @@
+"""README's instructions, read from README.md, and the households that they set up."""
+
+import re
+import shutil
+import subprocess
+
+from fleet import Failed, make_files, same
+from machine import Machine
+from network import ROOT
+from story import eventually, expect
+
+TEXT = (ROOT / "README.md").read_text()
+CODE = r"\d+-[a-z]+-[a-z]+"
+DOCUMENTS, PICTURES = "/home/ada/Documents", "/home/ada/Pictures"
+
+
+def section(heading):
+    found = re.search(rf"^#+ {heading}\n(.*?)(?=^#+ )", TEXT, re.MULTILINE | re.DOTALL)
+    expect(found, f"README.md has a section {heading!r}")
+    return found[1]
+
+
+def commands(heading):
+    """Those in the section's code blocks and in its text, in order and without comments."""
+    spans = re.findall(r"```\n(.*?)```|`([^`]+)`", section(heading), re.DOTALL)
+    lines = [line.split(" #")[0].strip() for block, span in spans for line in (block or span).splitlines()]
+    return [line for line in lines if re.match(r"(sudo )?(quloud|systemctl) ", line)]
+
+
+def first(lines, part):
+    for line in lines:
+        if part in line:
+            return line
+    raise Failed(f"no instruction has {part!r}: {lines}")
+
+
+def setup(part):
+    return first(commands("Set it up on two machines"), part)
+
+
+def words_in(shown):
+    """In the order of their numbers, however they are laid out."""
+    numbered = {int(number): word for number, word in re.findall(r"\b(\d+)\. ([a-z]+)", shown)}
+    expect(sorted(numbered) == list(range(1, 25)), f"24 words are shown:\n{shown}")
+    return [numbered[number] for number in range(1, 25)]
+
+
+def start(machine):
+    machine.sudo(setup("systemctl start"))
+    eventually(f"the node on {machine.name} has started", lambda: "node.started" in machine.log.read_text())
+
+
+def found(internet):
+    """The first household. Its machine remembers what `init` printed."""
+    host = Machine(internet.home(), "hub")
+    host.home.forward(4222, host.address)
+    host.printed = host.sudo(setup("quloud init")).text
+    start(host)
+    return host
+
+
+def invite(host, name):
+    """The waiting command, and the code that it shows."""
+    inviting = host.begin(setup("quloud invite").replace("garden", name))
+    return inviting, inviting.shows(rf"({CODE})\s")[1]
+
+
+def join(host, name):
+    """A further household. Its machine remembers what `join` printed."""
+    machine = Machine(host.home.internet.home(), name)
+    inviting, code = invite(host, name)
+
+    def joins():
+        # A host that has only just started shows the code a moment before it hears guests.
+        outcome = machine.sudo(re.sub(CODE, code, setup("quloud join hub.example")), (0, 20))
+        return outcome.status == 0 and outcome.text
+    machine.printed = eventually(f"{name} joins", joins)
+    inviting.ends()
+    start(machine)
+    return machine
+
+
+def fill_home(machine):
+    """Ada's files, which only she may read."""
+    make_files(machine.path(DOCUMENTS))
+    machine.write(f"{PICTURES}/beach.jpg", f"a beach near {machine.name}\n")
+    subprocess.run(["chown", "-hR", "1000:1000", machine.path("~")], check=True)
+
+
+def back_up_daily(machine, is_host=False):
+    """Adds README's backup set, and waits for its first backup."""
+    machine.configure(re.search(r"```\n(\[\[backup\]\].*?)```", section("Every day"), re.DOTALL)[1])
+    machine.sudo(first(commands("Every day"), "systemctl reload"))
+    if is_host:
+        # The reload restarts the broker, and the node's own first attempt may come before the friends are back.
+        eventually("the host backs up", lambda: machine.sudo("quloud backup documents", None).status == 0)
+    eventually(f"{machine.name} has backed up its set",
+               lambda: "documents" in machine.sudo("quloud snapshots", None).output and is_green(machine))
+
+
+def is_green(machine):
+    return machine.sudo("quloud status", None).status == 0
+
+
+def has_files_of(original, machine, below="/srv/restored", folders=(DOCUMENTS, PICTURES)):
+    return all(same(original.path(folder), machine.path(below + folder)) for folder in folders)
+
+
+def restores(machine, snapshot="documents@latest", folders=(DOCUMENTS, PICTURES)):
+    """Whether the snapshot comes back as the folders are now."""
+    shutil.rmtree(machine.path("/srv/check"), ignore_errors=True)
+    return machine.sudo(f"quloud restore {snapshot} --to /srv/check", None).status == 0 and \
+        has_files_of(machine, machine, "/srv/check", folders)

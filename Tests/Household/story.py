@@ -1,0 +1,28 @@
+"""Assertions, waiting, and the transcript of a story."""
+
+import sys
+import time
+
+from fleet import Failed
+
+# Seconds after which a command or a wait counts as stuck. It only matters when a test fails.
+PATIENCE = 150
+
+
+def expect(holds, what):
+    if not holds:
+        raise Failed(f"not so: {what}")
+
+
+def eventually(what, test):
+    """Returns the first true result of `test`."""
+    end = time.monotonic() + PATIENCE
+    while not (result := test()):
+        expect(time.monotonic() < end, f"within {PATIENCE} s, {what}")
+        time.sleep(1)
+    return result
+
+
+def transcript(text):
+    """The runner shows its end when a story fails."""
+    print(time.strftime("%T"), text.rstrip()[:4000].replace("\n", "\n    "), file=sys.stderr, flush=True)

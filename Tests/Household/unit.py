@@ -1,0 +1,184 @@
+"""Runs a command of quloud.service as systemd would: with the unit's user, capabilities, mounts and system call filter.
+
+Usage: unit.py UNIT-FILE ExecStart|ExecReload
+
+Everything is read from the unit file. A directive that is neither applied nor listed in IGNORED is an error, so the
+tests cannot drift away from the package. The effects are those that systemd.exec(5) describes.
+"""
+
+import errno
+import os
+import pwd
+import resource
+import shlex
+import socket
+import stat
+import subprocess
+import sys
+from pathlib import Path
+
+import seccomp
+
+IGNORED = {
+    # The life cycle is up to machine.py. A node that ends by itself fails the test instead of being restarted.
+    "Type", "Restart", "RestartSec", "RestartPreventExitStatus", "KillMode", "TimeoutStopSec", "RemoveIPC",
+    # The package's tmpfiles entry makes the folder, and no test machine has a credential store.
+    "StateDirectory", "StateDirectoryMode", "LoadCredential",
+    # These protect files that only root may write anyway.
+    "ProtectKernelTunables", "ProtectControlGroups",
+}
+DENIED_BY = {
+    "PrivateDevices": ["@raw-io"], "ProtectClock": ["@clock"], "ProtectKernelModules": ["@module"],
+    "ProtectKernelLogs": ["syslog"], "ProtectHostname": ["sethostname", "setdomainname"],
+    "RestrictNamespaces": ["setns"],
+}
+# Only these values are implemented.
+FIXED = {
+    "ProtectSystem": "full", "ProtectHome": "read-only", "SystemCallArchitectures": "native",
+    **dict.fromkeys([*DENIED_BY, "NoNewPrivileges", "RestrictSUIDSGID", "RestrictRealtime", "LockPersonality"], "yes"),
+}
+APPLIED = {
+    "User", "Group", "ExecStart", "ExecReload", "Environment", "LimitNOFILE", "UMask", "AmbientCapabilities",
+    "CapabilityBoundingSet", "ProtectProc", "RestrictAddressFamilies", "SystemCallFilter", "SystemCallErrorNumber",
+}
+# CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET.
+NAMESPACE_FLAGS = [0x20000] + [1 << bit for bit in range(25, 31)]
+# Calls that take a file mode, with its position.
+MODE_ARGUMENT = {"chmod": 1, "fchmod": 1, "fchmodat": 2, "mkdir": 1, "mkdirat": 2, "mknod": 1, "mknodat": 2,
+                 "creat": 1, "open": 2, "openat": 3}
+
+
+def read_service(path):
+    """The [Service] section: each directive with all its values."""
+    service, section = {}, None
+    for line in Path(path).read_text().splitlines():
+        if line.startswith("["):
+            section = line
+        elif section == "[Service]" and "=" in line and not line.startswith("#"):
+            key, value = line.split("=", 1)
+            if key not in IGNORED | APPLIED and FIXED.get(key) != value:
+                sys.exit(f"{line} is in the unit, but Tests/Household/unit.py does not apply it")
+            service.setdefault(key, []).append(value)
+    return service
+
+
+def words(service, key):
+    return shlex.split(" ".join(service.get(key, [])))
+
+
+def mount(*arguments):
+    subprocess.run(["mount", *arguments], check=True)
+
+
+def restrict_files(service):
+    for key, folders in ("ProtectSystem", ["/usr", "/boot", "/etc"]), ("ProtectHome", ["/home", "/root"]):
+        for folder in filter(os.path.isdir, folders if key in service else []):
+            mount("--bind", "-o", "ro", folder, folder)
+    if "ProtectProc" in service:
+        mount("-t", "proc", "-o", f"hidepid={service['ProtectProc'][-1]}", "proc", "/proc")
+    if "PrivateDevices" in service:
+        devices = {name: os.stat(name).st_rdev for name in
+                   ("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom", "/dev/tty")}
+        mount("-t", "tmpfs", "-o", "mode=755", "dev", "/dev")
+        for name, number in devices.items():
+            os.mknod(name, stat.S_IFCHR, number)
+            os.chmod(name, 0o666)
+        os.symlink("/proc/self/fd", "/dev/fd")
+
+
+def become_user(service, command):
+    def capabilities(key):
+        return ",".join(["-all"] + ["+" + name.removeprefix("CAP_").lower() for name in words(service, key)])
+
+    user = pwd.getpwnam(service["User"][-1])
+    files = min(int(service["LimitNOFILE"][-1]), resource.getrlimit(resource.RLIMIT_NOFILE)[1])
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    os.umask(int(service["UMask"][-1], 8))
+    os.chdir("/")
+    os.environ.update(HOME=user.pw_dir, USER=user.pw_name, LOGNAME=user.pw_name)
+    os.environ.update(word.split("=", 1) for word in words(service, "Environment"))
+    ambient = capabilities("AmbientCapabilities")
+    os.execvp("setpriv", [
+        "setpriv", f"--reuid={user.pw_uid}", f"--regid={service['Group'][-1]}", "--init-groups",
+        f"--inh-caps={ambient}", f"--ambient-caps={ambient}", f"--bounding-set={capabilities('CapabilityBoundingSet')}",
+        *["--no-new-privs"] * ("NoNewPrivileges" in service), *command])
+
+
+def call_groups():
+    listing = subprocess.run(["systemd-analyze", "syscall-filter"], capture_output=True, text=True, check=True).stdout
+    groups, members = {}, []
+    for line in listing.splitlines():
+        if line.startswith("@"):
+            members = groups[line.strip()] = []
+        elif line.strip() and not line.strip().startswith("#"):
+            members.append(line.strip())
+    return groups
+
+
+def expand(names, groups):
+    return {call for name in names for call in (expand(groups[name], groups) if name.startswith("@") else [name])}
+
+
+def add(rules, action, call, *conditions):
+    # systemd's groups also name the calls of other architectures.
+    if seccomp.resolve_syscall(seccomp.Arch.NATIVE, call) >= 0:
+        rules.add_rule(action, call, *conditions)
+
+
+def has_bit(position, bit):
+    return seccomp.Arg(position, seccomp.MASKED_EQ, bit, bit)
+
+
+def restrictions(service, groups):
+    """What the Protect and Restrict directives refuse, as (error, call, conditions...)."""
+    for key in DENIED_BY.keys() & service.keys():
+        yield from ((errno.EPERM, call) for call in expand(DENIED_BY[key], groups))
+    # A filter cannot look into the structures that openat2 and clone3 take, so systemd makes them look absent.
+    if "RestrictSUIDSGID" in service:
+        yield errno.ENOSYS, "openat2"
+        for call, position in MODE_ARGUMENT.items():
+            creating = [has_bit(position - 1, os.O_CREAT)] * call.startswith("open")
+            yield from ((errno.EPERM, call, has_bit(position, bit), *creating) for bit in (stat.S_ISUID, stat.S_ISGID))
+    if "RestrictNamespaces" in service:
+        yield errno.ENOSYS, "clone3"
+        yield from ((errno.EPERM, call, has_bit(0, flag)) for call in ("clone", "unshare") for flag in NAMESPACE_FLAGS)
+    if "RestrictRealtime" in service:
+        for policy in os.SCHED_FIFO, os.SCHED_RR:
+            yield errno.EPERM, "sched_setscheduler", seccomp.Arg(1, seccomp.EQ, policy)
+    if "LockPersonality" in service:
+        yield errno.EPERM, "personality", seccomp.Arg(0, seccomp.NE, 0)
+    if families := {getattr(socket, name) for name in words(service, "RestrictAddressFamilies")}:
+        yield errno.EAFNOSUPPORT, "socket", seccomp.Arg(0, seccomp.GT, max(families))
+        for family in set(range(max(families))) - families:
+            yield errno.EAFNOSUPPORT, "socket", seccomp.Arg(0, seccomp.EQ, family)
+
+
+def filter_calls(service):
+    groups = call_groups()
+    refusing = seccomp.SyscallFilter(seccomp.ALLOW)
+    for error, call, *conditions in restrictions(service, groups):
+        add(refusing, seccomp.ERRNO(error), call, *conditions)
+    allowed = expand(["@default"], groups)
+    for line in service["SystemCallFilter"]:
+        calls = expand(line.removeprefix("~").split(), groups)
+        allowed = allowed - calls if line.startswith("~") else allowed | calls
+    allowing = seccomp.SyscallFilter(seccomp.ERRNO(getattr(errno, service["SystemCallErrorNumber"][-1])))
+    for call in allowed:
+        add(allowing, seccomp.ALLOW, call)
+    refusing.load()
+    allowing.load()
+
+
+def main(unit, directive, stage="root"):
+    service = read_service(unit)
+    if stage == "root":
+        restrict_files(service)
+        # The filter comes last: it forbids changing the user.
+        become_user(service, [sys.executable, "-B", __file__, unit, directive, "user"])
+    filter_calls(service)
+    command = words(service, directive)
+    os.execv(command[0], command)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
