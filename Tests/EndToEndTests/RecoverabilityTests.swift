@@ -39,6 +39,17 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func anAuditWithNothingLeftToChallengeIsNoSuccess() async throws {
+        try await Fleet.with(holders: 1, quorum: 1, owner: Self.patient) { fleet in
+            try fleet.folder.write("letter", "text")
+            #expect(try await fleet.owner.run("backup", fleet.folder.path + "/letter").exit == .code(0))
+            await fleet.holders[0].stop()
+            #expect(try await fleet.owner.run("friends", "lost", "holder1").exit == .code(0))
+            let audit = try await fleet.owner.run("audit")
+            #expect(audit.exit == .code(4) && audit.text.contains("no copy left"), "\(audit)")
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func copiesAtThisSiteDoNotCountWhileAnotherSiteHasSpace() async throws {
         let settings = Self.patient.merging(["QULOUD_NODE_LABEL": "holder1"]) { $1 }
         try await Fleet.with(holders: 1, quorum: 1, owner: settings) { fleet in

@@ -45,6 +45,11 @@ extension AuditReport {
     /// What is lost, or could not be asked; nil when all was proved.
     package var loss: Failure? {
         guard lostCount > 0 else {
+            if let chunksWithoutReplica, chunksWithoutReplica > 0 {
+                return Failure(
+                    .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no copy left",
+                    hint: "quloud heal uploads them again from this machine")
+            }
             guard !silent.isEmpty else {
                 return slow.isEmpty
                     ? nil

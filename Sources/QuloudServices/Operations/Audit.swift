@@ -37,6 +37,9 @@ package struct AuditRequest: Operation {
             let holders = try await owner.context.catalog.summary().byNode.count { $0.replicas.counting > 0 }
             report.detection = AuditSchedule.detection(sample: sample, lostFraction: 0.01, holders: holders)
         }
+        if result.challenged == 0, self.node == nil, chunk == nil {
+            report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
+        }
         report.name { node.friends.name(of: $0) }
         return report
     }
@@ -72,6 +75,8 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var provenBytes: Int64
     /// The chance that this sample hits a node that lost 1 % of its replicas; nil when all were challenged.
     package var detection: Double?
+    /// Chunks that have no copy left; only if there was nothing to challenge.
+    package var chunksWithoutReplica: Int?
     package var seconds: Double
     /// Nodes that take days for all that they keep: the running node goes on with them.
     package var slow: [SlowNodeReport] = []
