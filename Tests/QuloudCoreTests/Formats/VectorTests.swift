@@ -285,11 +285,13 @@ import Testing
         var file = VectorFile()
         file.note("an entry of each kind; the hash of the last one as a leaf; the log with all of them")
         var log = CustodyLog()
-        for entry in CustodyEntryTests.entries {
+        // The file is released and never changes. `SettingsPartTests` fixes the bytes of the kind that came later.
+        let entries = CustodyEntryTests.entries.filter { $0.kind != .settingsSaved }
+        for entry in entries {
             let leaf = CustodyLeaf(index: log.size, entry)
             file.put("entry_\(log.size)", leaf.bytes)
             _ = log.append(leaf)
-            if log.size == UInt64(CustodyEntryTests.entries.count) { file.put("leaf_hash", leaf.hash.bytes) }
+            if log.size == UInt64(entries.count) { file.put("leaf_hash", leaf.hash.bytes) }
         }
         file.put("root", log.root.bytes)
         file.put("log", log.encoded)
