@@ -16,10 +16,13 @@ struct LyingHolder: Sendable {
         keys = try NodeKeys(secret: SecretBytes(random: NodeKeys.secretCount))
         guard case .urls(let urls) = configuration.fabric.broker else { throw CancellationError() }
         fabric = try await .connect(to: try NATSProvider.settings(urls, configuration.fabric), as: keys.identity)
+        var settings = HolderSettings(configuration)
+        // With the owner's label it would get no chunks.
+        settings.label = "liar"
         let index = InMemoryChunkIndex()
         context = HolderContext(
             keys: keys, index: index, heads: index, blobs: Forgetful(), fabric: fabric, time: SystemTime(),
-            entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: { _ in false }, note: { _ in })
+            entropy: SystemEntropy(), settings: settings, isOwn: { _ in false }, note: { _ in })
     }
 
     /// Lies until cancelled.

@@ -192,7 +192,9 @@ extension SystemTests {
                 silent.connection.setCut(true)
                 let first = try await owner.audit()
                 #expect(first.silent.keys.sorted() == [silent.id] && first.unheard == held && first.lost.isEmpty)
-                #expect(try await owner.heal() == HealResult(), "a reboot does not start a storm of healing")
+                var idle = HealResult()
+                idle.offlineHolders = [silent.id]
+                #expect(try await owner.heal() == idle, "a reboot does not start a storm of healing")
                 // Time in which nobody asks is nobody's silence, whatever the clocks show: a question stands for two hours at most.
                 owner.live(.seconds(4 * 86_400))
                 #expect(try await owner.audit().givenUp == 0)

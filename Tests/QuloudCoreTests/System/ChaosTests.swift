@@ -168,7 +168,9 @@ extension SystemTests {
                 // What it had taken and not settled comes to the others in time.
                 world.fabric.setRules { $0.redeliverAfter = .seconds(5) }
                 let result = try await owner.backup()
-                #expect(result.isProtected)
+                // What it acknowledged before it stopped is stored, but protects nothing while it is offline.
+                #expect(result.outlook.storedSpareHolders == 2 && result.outlook.survivesMachineLoss)
+                #expect(result.offlineHolders.isSubset(of: [holders[0].id]))
                 #expect(try await owner.replicaMap().values.allSatisfy { $0.count == 3 })
             }
         }

@@ -91,7 +91,7 @@ final class HeadSurvey: Sendable {
         }
     }
 
-    private func missing(of expected: Set<NodeID>) -> Set<NodeID> {
+    func missing(of expected: Set<NodeID>) -> Set<NodeID> {
         state.withLock { expected.subtracting($0.heard) }
     }
 

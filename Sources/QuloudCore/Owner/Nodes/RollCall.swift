@@ -77,12 +77,16 @@ package struct RollCall: Sendable {
     func confirmHolders(besides heard: Set<NodeID>) async throws {
         try await dropRetired()
         let unheard = try await context.holdingNodes().subtracting(heard)
-        var present = heard
-        if !unheard.isEmpty {
-            let discovery = Discovery(context, patience: context.settings.placement.discovery + Self.secondPatience)
-            present.formUnion(try await discovery.holders(expecting: unheard, isForThem: true).map(\.node))
+        let survey = HeadSurvey(context)
+        do {
+            // By name: a slow holder is waited for, and one that is not connected costs no time.
+            try await survey.ask(unheard)
+            if heard.isEmpty, survey.missing(of: unheard) == unheard { try await compareClocks() }
+        } catch  where error is FabricError || error is ClockIsOff {
+            // The silence is not the holders' fault, and the snapshot exists by now.
+            return try Task.checkCancellation()
         }
-        if present.isEmpty { try await compareClocks() }
+        let present = heard.union(unheard.subtracting(survey.missing(of: unheard)))
         try await note(answered: present.subtracting(context.attendance.retired))
         try await note(missed: unheard.subtracting(present), owesProof: false)
     }
