@@ -129,6 +129,7 @@ let package = Package(
             name: "EndToEndTests",
             dependencies: [
                 "quloud", "QuloudServices", "QuloudNATS", "QuloudSQLite", "QuloudCore", "QuloudCrypto", "QuloudTestKit",
+                "QuloudDaemon", "QuloudPresentation", "QuloudSystem",
             ]),
         .testTarget(
             name: "SimulationTests",
