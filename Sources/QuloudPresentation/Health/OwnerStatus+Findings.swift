@@ -22,9 +22,11 @@ extension OwnerStatus {
         var findings: [Finding] = []
         if set.snapshots == 0, set.problem == nil, snapshots > 0 {
             let isQueued = set.isRunning || set.schedule != nil && work.contains { $0.kind == .backup }
+            // A set without a schedule is not late, and scripts rely on its exit status.
+            let isOverdue = set.schedule != nil && !isQueued
             findings.append(
                 Finding(
-                    isQueued ? .note : .attention, .setUnsaved, of: set.name, "\(name) has never been backed up",
+                    isOverdue ? .attention : .note, .setUnsaved, of: set.name, "\(name) has never been backed up",
                     hint: isQueued ? "" : "quloud backup \(name)"))
         }
         if let problem = set.afterProblem {
@@ -328,7 +330,7 @@ extension OwnerStatus {
         if makesFirstSnapshot { return Self.firstSnapshot }
         guard placed > 0 else { return "nothing is backed up yet" }
         if let unsaved = sets.first(where: { $0.snapshots == 0 }) {
-            return "the first backup of \(SafeText.line(unsaved.name)) is not complete yet"
+            return "\(SafeText.line(unsaved.name)) is not backed up yet"
         }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         let others =

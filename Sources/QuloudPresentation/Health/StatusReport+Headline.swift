@@ -27,7 +27,8 @@ extension OwnerStatus {
     /// For when nothing needs attention, and yet not everything is where it is wanted.
     fileprivate var qualifiedSafety: String {
         if let set = sets.first(where: { $0.snapshots == 0 }) {
-            return "The first backup of \(SafeText.line(set.name)) is under way."
+            let name = SafeText.line(set.name)
+            return set.isRunning ? "The first backup of \(name) is under way." : "The set \(name) is not backed up yet."
         }
         let isWhole = recoverability?.backups.allSatisfy { $0.isWhole || $0.kind == .log } ?? true
         return isWhole
