@@ -24,7 +24,9 @@ extension Session {
         guard ProcessUser.hasRightsOfRoot else { return try await perform(operation) }
         let configuration = try existingNode().configuration
         return try await watching { reporter in
-            try await QuloudNode.performBeside(operation, configuration: configuration, logger: reporter.logger()) {
+            try await QuloudNode.awaitOwnBroker(configuration)
+            let logger = reporter.logger()
+            return try await QuloudNode.performBeside(operation, configuration: configuration, logger: logger) {
                 reporter.show($0)
             }
         }
