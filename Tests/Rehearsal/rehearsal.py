@@ -114,7 +114,7 @@ class Machine:
         return self.begins(line, r"quloud join (\S+) (\S+)", {"garden": name})
 
     def restores(self, original):
-        self.does("quloud restore latest --to /srv/restored")
+        self.does("quloud restore --all --to DIR", {"DIR": "/srv/restored"})
         return same(original, self.root / "srv/restored/home/ada/Documents")
 
     def recovers(self, words, line, meant={}):
@@ -212,7 +212,7 @@ def is_replaced(machine, address):
 
 def broker_is_lost(tower, words, friends):
     tower, originals = is_replaced(tower, "10.77.0.9")
-    tower.recovers(words, "quloud recover --listen 0.0.0.0:4222 --quorum 1")
+    tower.recovers(words, "quloud recover --listen 0.0.0.0:4222")
     tower.runs_node()
     tower.does_at_last("quloud audit")
     check(tower.restores(originals), "its machine was lost; a new one has everything back from 24 words")
@@ -226,8 +226,8 @@ def broker_is_lost(tower, words, friends):
 
 def friend_is_lost(garden, words, tower):
     garden, originals = is_replaced(garden, "10.77.0.2")
-    address, code = tower.invites("orchard").groups()
-    garden.recovers(words, "quloud join hub.example 3-copper-arctic --recover --quorum 1",
+    address, code = tower.invites("garden", "quloud invite garden --replace").groups()
+    garden.recovers(words, "quloud join hub.example 3-copper-arctic --recover",
                     {"hub.example": address, "3-copper-arctic": code})
     check(garden.restores(originals), "garden was lost, too, was invited again, and has everything back")
 
