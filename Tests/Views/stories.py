@@ -199,6 +199,8 @@ def names():
 def rclone():
     os.makedirs(f"{SOURCE}/inner")
     files = {"empty": b"", "small": b"small", "inner/medium": os.urandom(300_000), "large": os.urandom(9 * trees.MIB)}
+    # Enough files to lose a race with rclone's uploads, if there is one.
+    files.update({f"inner/{number}": os.urandom(5000) for number in range(200)})
     for name, content in files.items():
         trees.write(f"{SOURCE}/{name}", content)
     os.link(f"{SOURCE}/small", f"{SOURCE}/twin")
@@ -210,7 +212,8 @@ def rclone():
             # The status is 3 because rclone keeps neither modes nor hard links.
             report = json.loads(quloud("restore", "latest", "--to", place, "--json", *options, code=3).stdout)
             assert report["problems"] == 0, report
-            assert sorted(os.listdir(remote + SOURCE)) == ["empty", "inner", "large", "small", "twin"]
+            # rclone uploads an empty file only after it has been closed.
+            wait_until(lambda: sorted(os.listdir(remote + SOURCE)) == ["empty", "inner", "large", "small", "twin"])
             for name, content in files.items():
                 with open(f"{remote}{SOURCE}/{name}", "rb") as file:
                     assert file.read() == content, name

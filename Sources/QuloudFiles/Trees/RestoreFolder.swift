@@ -22,6 +22,9 @@ final class RestoreFolder: Sendable {
     /// Ways to name a file that this restore found the file system not to know.
     private let knowsRenameNew = Atomic(true)
     private let knowsLinks = Atomic(true)
+    /// False on rclone, known by its EIO for links. It uploads an empty file some time after `close` has returned, over
+    /// whatever has been renamed to that name since.
+    private let allowsPlaceholders = Atomic(true)
     /// Parts that this restore leaves for the next one.
     private let keptParts = Mutex<Set<TreePath>>([])
     /// Logs of databases that came back as files: inodes.
@@ -202,7 +205,8 @@ extension RestoreFolder {
     }
 
     /// In the first way that the file system knows: a rename that spares what is there; a link, which never replaces; and, as the
-    /// last resort, an empty file that takes the name, and is replaced at once.
+    /// last resort, an empty file that takes the name, and is replaced at once. Where even that is unsafe, a look and
+    /// a plain rename.
     private func giveNew(_ name: [UInt8], to temporary: [UInt8], in directory: FileDescriptor) throws(Errno) {
         if knowsRenameNew.load(ordering: .relaxed) {
             do throws(Errno) {
@@ -211,15 +215,24 @@ extension RestoreFolder {
                 knowsRenameNew.store(false, ordering: .relaxed)
             }
         }
-        if knowsLinks.load(ordering: .relaxed) {
+        if knowsLinks.load(ordering: .sequentiallyConsistent) {
             var isLinked = false
             do throws(Errno) {
                 try directory.link(temporary, in: directory, as: name)
                 isLinked = true
             } catch  where error.isUnknownLink {
-                knowsLinks.store(false, ordering: .relaxed)
+                if error.code == EIO { allowsPlaceholders.store(false, ordering: .sequentiallyConsistent) }
+                knowsLinks.store(false, ordering: .sequentiallyConsistent)
             }
             if isLinked { return try directory.unlink(temporary) }
+        }
+        guard allowsPlaceholders.load(ordering: .sequentiallyConsistent) else {
+            do throws(Errno) {
+                _ = try directory.status(of: name)
+            } catch  where error.code == ENOENT {
+                return try directory.rename(temporary, in: directory, to: name)
+            }
+            throw Errno(EEXIST, "rename")
         }
         _ = try directory.open(name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
         do throws(Errno) {
