@@ -206,10 +206,10 @@ package actor Placer {
         while true {
             let orders = await journal.take(Self.batch)
             guard !orders.isEmpty else { break }
-            // Whoever answered first may be just those that are not to take it.
-            let excludes = orders.contains { !$0.excluded.isEmpty }
+            // Whoever answered first may be just those that are not to take it, or too few for the snapshot list.
+            let needsMore = orders.contains { !$0.excluded.isEmpty || $0.wanted > context.settings.places }
             let candidates =
-                excludes ? try await search.all(for: orders.map { ($0.wanted, $0.excluded) }) : await search.found
+                needsMore ? try await search.all(for: orders.map { ($0.wanted, $0.excluded) }) : await search.found
             let fresh = orders.compactMap(\.news)
             if !fresh.isEmpty { try await context.catalog.prepare(fresh) }
             for order in orders {
