@@ -78,6 +78,23 @@ extension SystemTests {
             }
         }
 
+        @Test func aHolderThatCouldNotBeAskedIsNeitherCountedNorBlamed() async throws {
+            try await World.with(holders: 2) { world, holders in
+                let owner = try world.owner { ($0.quorum, $0.brokerPatience) = (2, .seconds(60)) }
+                owner.tree.write("/home/file", testBytes(10_000))
+                let snapshot = try await owner.backup().snapshot
+                world.fabric.setReachable(false)
+                let unconfirmed = try await RollCall(owner.context).confirmHolders(besides: [holders[0].id])
+                #expect(unconfirmed == [holders[1].id])
+                #expect(try await owner.catalog.silences()[holders[1].id]?.missedAt == nil)
+                let protection = try await BackupProtection(owner.context, tree: owner.tree, without: unconfirmed) {
+                    _ in
+                }
+                .complete(snapshot, try #require(try await owner.catalog.head()), after: PlacementSummary())
+                #expect(protection.offlineHolders == unconfirmed && protection.outlook.spareHolders == 0)
+            }
+        }
+
         @Test func aReceiptThatArrivesAfterItsHolderWasRemovedDoesNotCount() async throws {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner { $0.quorum = 1 }

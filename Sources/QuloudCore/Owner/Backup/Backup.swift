@@ -120,8 +120,8 @@ package struct Backup: Sendable {
         let copies = try await HeadKeeper(context).spread(written.head)
         // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
         if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
-        try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
-        let protection = try await BackupProtection(context, tree: tree, observer: observer)
+        let unconfirmed = try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
+        let protection = try await BackupProtection(context, tree: tree, without: unconfirmed, observer: observer)
             .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
             snapshot: snapshot, progress: progress.value, placement: made.placement,

@@ -8,10 +8,13 @@ struct BackupProtection: Sendable {
 
     private let context: OwnerContext
     private let tree: any SourceTree
+    private let unconfirmed: Set<NodeID>
     private let observer: Observer
 
-    init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
-        (self.context, self.tree, self.observer) = (context, tree, observer)
+    /// - Parameter unconfirmed: holders whose copies do not count, because they could not be asked.
+    init(_ context: OwnerContext, tree: any SourceTree, without unconfirmed: Set<NodeID>, observer: @escaping Observer)
+    {
+        (self.context, self.tree, self.unconfirmed, self.observer) = (context, tree, unconfirmed, observer)
     }
 
     func complete(_ snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary) async throws -> Result {
@@ -33,7 +36,7 @@ struct BackupProtection: Sendable {
     }
 
     private func assess(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Result {
-        let survey = try await RestoreSurvey(context)
+        let survey = try await RestoreSurvey(context, without: unconfirmed)
         let census = try await survey.census(of: snapshot)
         let facts = survey.facts(content: census.content, index: census.manifest)
         return Result(

@@ -74,7 +74,8 @@ package struct RollCall: Sendable {
 
     /// Brings up to date which holders answer, so that a backup counts no copy on one that does not.
     /// - Parameter heard: nodes that answered a moment ago, and need not be asked.
-    func confirmHolders(besides heard: Set<NodeID>) async throws {
+    /// - Returns: holders that could not be asked. Nothing is recorded against them, and nothing is known of them.
+    func confirmHolders(besides heard: Set<NodeID>) async throws -> Set<NodeID> {
         try await dropRetired()
         let unheard = try await context.holdingNodes().subtracting(heard)
         let survey = HeadSurvey(context)
@@ -84,11 +85,13 @@ package struct RollCall: Sendable {
             if heard.isEmpty, survey.missing(of: unheard) == unheard { try await compareClocks() }
         } catch  where error is FabricError || error is ClockIsOff {
             // The silence is not the holders' fault, and the snapshot exists by now.
-            return try Task.checkCancellation()
+            try Task.checkCancellation()
+            return survey.missing(of: unheard)
         }
         let present = heard.union(unheard.subtracting(survey.missing(of: unheard)))
         try await note(answered: present.subtracting(context.attendance.retired))
         try await note(missed: unheard.subtracting(present), owesProof: false)
+        return []
     }
 
     /// Gives up replicas that were recorded after their node was retired.
