@@ -50,6 +50,19 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func aMountPointDeepInsideAFolderIsWatchedToo() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let root = fleet.folder.path + "/srv"
+            for (folder, files) in [("media", 3), ("media/disk/films", 30), ("media/disk2", 5), ("work", 60)] {
+                try fill("\(root)/\(folder)", files: files)
+            }
+            #expect(try await fleet.owner.run("backup", root).exit == .code(0))
+            try FileManager.default.removeItem(atPath: root + "/media/disk/films")
+            let backup = try await fleet.owner.run("backup", root)
+            #expect(backup.exit == .code(3) && backup.text.contains("srv/media/disk: has no files"), "\(backup)")
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func anUndeletedSnapshotOutlivesTheNextBackup() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fill(fleet.folder.path + "/docs", files: 1)

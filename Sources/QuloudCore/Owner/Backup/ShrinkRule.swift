@@ -8,7 +8,7 @@ enum ShrinkRule {
     /// What one snapshot has of one root.
     struct Contents: Sendable, Equatable {
         var size = Size()
-        /// Its direct subfolders, by name. Any of them may be a mount point.
+        /// Its empty and its large subfolders at any depth, by path. Any of them may be a mount point.
         var subfolders: [[UInt8]: Size] = [:]
     }
 
@@ -27,13 +27,14 @@ enum ShrinkRule {
             return Loss(before: before, after: after)
         }
         // A subfolder that is gone was deleted or moved. One that is still there and empty looks like a mount point.
-        let emptied = old.subfolders.filter { name, size in
-            new.subfolders[name]?.files == 0 && size.files >= 20
-                && (size.files >= before.files / 10 || size.bytes > before.bytes / 10)
-        }
+        let emptied = old.subfolders.filter { new.subfolders[$0.key]?.files == 0 && isLarge($0.value, in: before) }
         return emptied.min { $0.key.lexicographicallyPrecedes($1.key) }.map {
             Loss(subfolder: $0.key, before: $0.value, after: Size())
         }
+    }
+
+    static func isLarge(_ subfolder: Size, in root: Size) -> Bool {
+        subfolder.files >= 20 && (subfolder.files >= root.files / 10 || subfolder.bytes > root.bytes / 10)
     }
 
     /// Compares `new` with the last of `earlier` in which the root was whole. Measuring against the snapshot just before

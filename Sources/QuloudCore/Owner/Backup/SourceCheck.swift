@@ -45,7 +45,7 @@ struct SourceCheck: Sendable {
     private func contents(
         of roots: [TreePath], in snapshot: Snapshot, _ result: inout Result
     ) async throws -> [ShrinkRule.Contents] {
-        var all = roots.map { _ in ShrinkRule.Contents() }
+        var tallies = roots.map { _ in FolderTally() }
         do {
             var current = 0
             try await ManifestReader(context).records(of: snapshot) { records in
@@ -55,9 +55,10 @@ struct SourceCheck: Sendable {
                         guard let index = roots.firstIndex(where: { $0.contains(path) }) else { continue }
                         current = index
                     }
-                    all[current].count(record, at: path.bytes.dropFirst(roots[current].bytes.count + 1))
+                    tallies[current].count(record, at: path.bytes.dropFirst(roots[current].bytes.count + 1))
                 }
             }
+            return tallies.map { $0.finished() }
         } catch  where error is ChunkUnavailable || error is ManifestError {
             result.notes.append(
                 Note(
@@ -66,9 +67,8 @@ struct SourceCheck: Sendable {
             let share = ShrinkRule.Size(
                 files: snapshot.files / max(snapshot.roots.count, 1),
                 bytes: snapshot.bytes / Int64(max(snapshot.roots.count, 1)))
-            all = roots.map { ShrinkRule.Contents(size: snapshot.roots.contains($0) ? share : ShrinkRule.Size()) }
+            return roots.map { ShrinkRule.Contents(size: snapshot.roots.contains($0) ? share : ShrinkRule.Size()) }
         }
-        return all
     }
 
     private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
@@ -80,31 +80,5 @@ struct SourceCheck: Sendable {
             .backupDoubtful, subject: folder,
             "has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short): is the disk mounted?"
         )
-    }
-}
-
-extension ShrinkRule.Contents {
-    /// - Parameter path: relative to the root.
-    fileprivate mutating func count(_ record: ManifestRecord, at path: ArraySlice<UInt8>) {
-        let slash = path.firstIndex(of: UInt8(ascii: "/"))
-        var bytes: Int64 = 0
-        switch record {
-        case .file(_, _, let size, _): bytes = size
-        case .hardLink: break
-        case .directory:
-            if slash == nil, !path.isEmpty { subfolders[Array(path)] = ShrinkRule.Size() }
-            return
-        case .more, .symlink, .special: return
-        }
-        size.add(bytes)
-        if let slash { subfolders[Array(path[..<slash])]?.add(bytes) }
-    }
-}
-
-extension ShrinkRule.Size {
-    fileprivate mutating func add(_ size: Int64) {
-        files += 1
-        let (sum, isOver) = bytes.addingReportingOverflow(size)
-        bytes = isOver ? .max : sum
     }
 }
