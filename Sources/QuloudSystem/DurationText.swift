@@ -16,6 +16,12 @@ package enum DurationText {
         return overflow ? nil : .seconds(seconds)
     }
 
+    /// What is wrong with "6m" where it decides how long data is kept: restic and Borg read it as months.
+    package static func ambiguity(of text: String) -> String? {
+        guard text.hasSuffix("m"), let duration = parse(text), duration > .zero else { return nil }
+        return "\"\(text)\" could mean minutes or months: write \"\(text)in\" or \"\(text)o\""
+    }
+
     /// The shortest exact text that `parse` reads back; parts of a second are dropped.
     package static func text(_ duration: Duration) -> String {
         let seconds = Int(duration.components.seconds)

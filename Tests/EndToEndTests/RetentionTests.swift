@@ -63,6 +63,23 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func aPolicyThatCouldMeanMonthsForgetsNothing() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            try fill(fleet.folder.path + "/docs", files: 1)
+            try await fleet.configure(
+                """
+                [[backup]]
+                name = "docs"
+                paths = ["\(fleet.folder.path)/docs"]
+                keep = { last = 1, within = "6m" }
+                """)
+            #expect(try await fleet.owner.run("backup", "docs").text.contains("6mo"))
+            let verdicts = try await fleet.owner.run("forget", "--policy", "--dry-run")
+            #expect(verdicts.text.contains("could mean minutes or months"), "\(verdicts)")
+            #expect(try await fleet.findings().contains(.keepAmbiguous))
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func anUndeletedSnapshotOutlivesTheNextBackup() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fill(fleet.folder.path + "/docs", files: 1)

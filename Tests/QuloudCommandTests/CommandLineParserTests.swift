@@ -137,6 +137,14 @@ import Testing
             "key rotate a --root", "--root makes new keys for all vaults",
             "run quloud key rotate VAULT --reseal afterwards"
         ),
+        (
+            "log trim door --before 6m", #"--before: "6m" could mean minutes or months: write "6min" or "6mo""#,
+            "nothing was trimmed"
+        ),
+        (
+            "join 7-river-ladder --no-owner --no-holder", "--no-owner and --no-holder leave the node nothing to do",
+            "drop one of them"
+        ),
         ("restore latest", "restore needs --to", "add --to DIR"),
         ("restore latest --to", "--to needs a value", "write --to DIR"),
         ("restore latest --to --overwrite", "--to needs a value", "write --to DIR"),

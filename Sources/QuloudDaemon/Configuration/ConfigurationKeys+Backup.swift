@@ -91,10 +91,7 @@ extension ConfigurationKey {
     } write: { configuration, value in
         guard case .text(let text) = value, let within = DurationText.parse(text) else { return }
         configuration.backup.keep.within = within
-        let count = text.dropLast()
-        configuration.backup.keep.ambiguity =
-            text.hasSuffix("m") && within > .zero
-            ? "keep.within = \"\(text)\" could mean minutes or months: write \"\(count)min\" or \"\(count)mo\"" : nil
+        configuration.backup.keep.ambiguity = DurationText.ambiguity(of: text).map { "keep.within = " + $0 }
     }
 
     private static func complaint(aboutKeepingWithin text: String) -> String? {

@@ -40,6 +40,9 @@ struct HoldingsCommand: Command {
         switch action {
         case "extend":
             let text = arguments.value("for") ?? "365d"
+            if let ambiguity = DurationText.ambiguity(of: text) {
+                throw UsageError("--for: \(ambiguity)", hint: arguments.helpHint)
+            }
             guard let span = DurationText.parse(text), span > .zero, span <= Limits.leaseMax else {
                 throw UsageError("--for: \"\(text)\" is not a duration of up to 400d", hint: "write for example 180d")
             }

@@ -59,6 +59,9 @@ struct JoinCommand: Command {
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
             quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
             owner: !arguments.flag("no-owner"), holder: !arguments.flag("no-holder"))
+        guard node.owner || node.holder else {
+            throw UsageError("--no-owner and --no-holder leave the node nothing to do", hint: "drop one of them")
+        }
         let file = arguments.value("words-file")
         guard arguments.flag("recover") else {
             if file != nil {

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudPresentation
 import QuloudServices
+import QuloudSystem
 
 /// `quloud log`: event logs that nobody can rewrite unseen.
 enum LogCommand {
@@ -88,6 +89,9 @@ enum LogCommand {
         case "check": return LogCheckCommand(file: try arguments.nextPath("FILE"), owner: try arguments.owner())
         case "trim":
             let log = try arguments.log()
+            if let ambiguity = arguments.value("before").flatMap(DurationText.ambiguity) {
+                throw UsageError("--before: \(ambiguity)", hint: "nothing was trimmed")
+            }
             guard let moment = try arguments.moment("before") else {
                 throw UsageError("log trim needs --before", hint: "add --before TIME, for example --before 2025-01-01")
             }
