@@ -69,6 +69,19 @@ extension Audit {
         }
     }
 
+    /// Copies that were given up for silence count again once their holder is back and proves them.
+    func auditReturned(_ nodes: Set<NodeID>, only wanted: (@Sendable (ChunkID) -> Bool)?) async throws {
+        for node in nodes.sorted() {
+            var position: ChunkID?
+            while !silent.contains(node) {
+                let page = try await context.catalog.replicasLostBySilence(on: node, after: position, limit: 256)
+                guard let last = page.last else { break }
+                try await audit(page.filter { wanted?($0.chunk) ?? true })
+                position = last.chunk
+            }
+        }
+    }
+
     /// A short grace period ends within the run: nodes are asked until it is over.
     func waitOutGrace() async throws {
         let owing = Set(result.silent.filter { $0.value.silence.owesProof }.keys)

@@ -66,6 +66,7 @@ package actor Audit {
                 try await audit(page.filter { (wanted?($0.chunk) ?? true) && !done.contains($0.node) })
                 position = (last.chunk, last.node)
             }
+            try await auditReturned(present.filter { node == nil || $0 == node }, only: wanted)
         case .due:
             isScheduled = true
             try await takeStockThatIsDue()
