@@ -3,7 +3,7 @@ import QuloudCrypto
 
 extension ForeignParser {
     /// What comes from strangers at the door of a broker, and what people type to get in.
-    static let guests = [doorMessage, inviteCode, roster]
+    static let guests = [doorMessage, inviteCode, roster, fabricEscrow]
 
     private static let invitation = Invitation(
         code: InviteCode(number: 7, words: ["river", "ladder"]), name: "garden",
@@ -34,6 +34,15 @@ extension ForeignParser {
         let fabric = try Ed25519.KeyPair(seed: SecretBytes(copying: [UInt8](repeating: 3, count: 32)))
         let roster = try Roster.verified(bytes, by: fabric.publicKey)
         return .canonical(roster.signed(by: fabric), bytes)
+    }
+
+    private static let fabricEscrow = ForeignParser("fabric-escrow") {
+        let keys = try ForeignKeys.all().owner
+        return [try FabricKeyEscrow.seal(keys.fabric, under: keys)]
+    } parse: { bytes in
+        let keys = try ForeignKeys.all().owner
+        guard let secret = FabricKeyEscrow.open(bytes, with: keys) else { return .refused }
+        return .promise(!FabricKeyEscrow.isNeeded(for: secret, under: keys), "a forged escrow was opened")
     }
 
     private static let inviteCode = ForeignParser("invite-code") {

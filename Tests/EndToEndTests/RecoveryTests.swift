@@ -246,6 +246,24 @@ import Testing
         await garden.stop()
         await homes.host.stop()
     }
+
+    /// The words change while no friend is online to keep the broker's key for the new ones.
+    @Test(.timeLimit(.minutes(10))) func theFirstWordsStandInForAFriendThatKeepsNoKey() async throws {
+        let homes = try await Households()
+        try homes.folder.write("first-words", homes.words.joined(separator: " "))
+        try await homes.host.start()
+        let garden = try await homes.member("garden").node
+        try await homes.host.succeeds("backup", try homes.source("papers"))
+        await homes.host.stop()
+        _ = try await homes.rotate()
+        await garden.stop()
+        try FileManager.default.removeItem(atPath: garden.data + "/fabric.escrow")
+        try await homes.loseHost()
+        async let said = homes.recoverHost("--old-words-file", homes.folder.path + "/first-words")
+        try await garden.start()
+        #expect(try await said.contains("1 snapshot"))
+        await garden.stop()
+    }
 }
 
 /// The words of a numbered grid, in order.

@@ -30,6 +30,13 @@ import Testing
         #expect(report.findings.map(\.name) == [.keyUnobtainable] && report.findings.worst == .attention)
     }
 
+    @Test func unsavedSettingsNeedAttentionOnceTheyAreOverdue() {
+        let fresh = RecoveryGap(.settings, since: time.now - 60_000).finding(time)
+        #expect(fresh.name == .settingsUnsaved && fresh.severity == .note)
+        #expect(RecoveryGap(.settings, since: time.now - 7_200_000).finding(time).severity == .attention)
+        #expect(RecoveryGap(.brokerKey).finding(time).severity == .attention)
+    }
+
     @Test func eventsThatOnlyThisMachineHasNeedAttention() {
         #expect(status { $0.logProblem = "events of door are overdue" }.findings.map(\.name) == [.logsStuck])
     }

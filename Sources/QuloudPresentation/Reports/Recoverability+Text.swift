@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudServices
 
 extension Recoverability {
-    /// One row for each set and log. Databases and vaults get one if they differ from what is said of their sets.
+    /// One row for each set and log. A database gets one if it would not survive the loss of this machine.
     func table(_ time: TimeText) -> String {
         var table = Table([
             ("backup", .left), ("last whole", .left), ("restorable", .left), ("from the words", .left),
