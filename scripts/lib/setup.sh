@@ -20,7 +20,7 @@ quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3)
 quloud_package_packages=(python3 git debhelper dpkg-dev lintian debootstrap)
 
 # The oldest Swift that can build the package.
-quloud_swift_major=6 quloud_swift_minor=2
+quloud_swift_major=6 quloud_swift_minor=3
 
 say() { printf '%s\n' "$*"; }
 complain() { printf '%s\n' "$*" >&2; }
