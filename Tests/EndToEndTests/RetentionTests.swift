@@ -58,8 +58,30 @@ import Testing
             }
             #expect(try await fleet.owner.run("backup", root).exit == .code(0))
             try FileManager.default.removeItem(atPath: root + "/media/disk/films")
+            // New files elsewhere make up for the missing ones.
+            try fill(root + "/new", files: 31)
             let backup = try await fleet.owner.run("backup", root)
             #expect(backup.exit == .code(3) && backup.text.contains("srv/media/disk: has no files"), "\(backup)")
+            try FileManager.default.removeItem(atPath: root + "/media/disk")
+            for _ in 0..<2 { #expect(try await fleet.owner.run("backup", root).exit == .code(3)) }
+            let forecast = try await fleet.owner.run("status", "--if-lost", "holder1")
+            #expect(forecast.text.contains("media/disk/films/"), "\(forecast)")
+            try fill(root + "/media/disk/films", files: 30)
+            #expect(try await fleet.owner.run("backup", root).exit == .code(0))
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aLinkThatNowLeadsToAnEmptyFolderIsALoss() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let (folder, link) = (fleet.folder.path, fleet.folder.path + "/current")
+            try fill(folder + "/a", files: 3)
+            try fill(folder + "/b", files: 0)
+            try await fleet.configure("[[backup]]\nname = \"all\"\npaths = [\"\(link)\"]\nkeep = { last = 1 }")
+            try #require(symlink("a", link) == 0)
+            let whole = try await fleet.owner.run("backup", "all", "--json").object(BackupReport.self).snapshot
+            try #require(unlink(link) == 0 && symlink("b", link) == 0)
+            for _ in 0..<2 { #expect(try await fleet.owner.run("backup", "all").exit == .code(3)) }
+            #expect(try await fleet.snapshots().map(\.id).first == whole)
         }
     }
 

@@ -15,6 +15,8 @@ package struct IfLostRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> IfLostReport {
         let owner = try node.owner()
+        // Without a broker the last observation has to do.
+        if node.isRunning, await node.machineStatus().isBrokerAway != true { _ = try? await owner.lookAround() }
         let summary = try await owner.context.catalog.summary()
         let holders = HolderStates(summary, in: owner.context)
         let (gone, losesMachine) = try await gone(holders, node)
@@ -24,7 +26,9 @@ package struct IfLostRequest: Operation {
             offlineHolders: try await node.names(of: offline.filter { !gone.contains($0) }))
         let survey = try await RestoreSurvey(owner.context, without: gone)
         var room = Self.listedMax
-        for snapshot in try await owner.context.catalog.snapshots().newestOfEach {
+        let all = try await owner.context.catalog.snapshots()
+        // The files of a folder that has shrunk are only in its last whole snapshot.
+        for snapshot in all.newestOfEach.flatMap({ $0.baselines(among: all) + [$0] }) {
             let index = survey.facts(content: [:], index: try await survey.census(of: snapshot).manifest).index
             var backup = IfLostReport.Backup(
                 name: snapshot.seriesName, snapshot: snapshot.id.description,
@@ -70,7 +74,7 @@ package struct IfLostReport: Codable, Sendable, Equatable {
     package struct Backup: Codable, Sendable, Equatable {
         /// A set, or the folders of a backup without one.
         package var name: String
-        /// Its newest snapshot.
+        /// Its newest snapshot, or the last whole one if a folder has shrunk since.
         package var snapshot: String
         package var createdAt: Int64
         /// The recovery words would no longer lead to it.

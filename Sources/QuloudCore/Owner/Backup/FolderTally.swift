@@ -36,6 +36,6 @@ struct FolderTally: Sendable {
         let total = contents.size
         let size = ShrinkRule.Size(files: total.files - before.files, bytes: total.bytes - before.bytes)
         // The totals only grow, so what is small now stays small.
-        if size.files == 0 || ShrinkRule.isLarge(size, in: total) { contents.subfolders[path] = size }
+        if ShrinkRule.isNotable(size, in: total) { contents.subfolders[path] = size }
     }
 }

@@ -19,7 +19,8 @@ enum ShrinkRule {
         var after: Size
     }
 
-    static func loss(from old: Contents, to new: Contents) -> Loss? {
+    /// - Parameter isMarked: the root was found shrunk before. Removing the empty mount point does not clear that.
+    static func loss(from old: Contents, to new: Contents, isMarked: Bool = false) -> Loss? {
         let (before, after) = (old.size, new.size)
         if before.files > 0 && after.files == 0 || before.files >= 10 && after.files <= before.files / 4
             || before.bytes >= 16 << 20 && after.bytes <= before.bytes / 10
@@ -27,24 +28,35 @@ enum ShrinkRule {
             return Loss(before: before, after: after)
         }
         // A subfolder that is gone was deleted or moved. One that is still there and empty looks like a mount point.
-        let emptied = old.subfolders.filter { new.subfolders[$0.key]?.files == 0 && isLarge($0.value, in: before) }
+        let emptied = old.subfolders.filter {
+            isLarge($0.value, in: before) && (new.subfolders[$0.key].map { $0.files == 0 } ?? isMarked)
+        }
         return emptied.min { $0.key.lexicographicallyPrecedes($1.key) }.map {
             Loss(subfolder: $0.key, before: $0.value, after: Size())
         }
     }
 
-    static func isLarge(_ subfolder: Size, in root: Size) -> Bool {
+    /// Well below `isLarge`, so that a large folder that lost a few files is still seen to be there.
+    static func isNotable(_ subfolder: Size, in root: Size) -> Bool {
+        subfolder.files == 0
+            || subfolder.files >= 5 && (subfolder.files >= root.files / 40 || subfolder.bytes > root.bytes / 40)
+    }
+
+    private static func isLarge(_ subfolder: Size, in root: Size) -> Bool {
         subfolder.files >= 20 && (subfolder.files >= root.files / 10 || subfolder.bytes > root.bytes / 10)
     }
 
     /// Compares `new` with the last of `earlier` in which the root was whole. Measuring against the snapshot just before
     /// would let a second empty backup pass.
     /// - Parameter earlier: oldest first.
-    static func loss(since earlier: [Contents], to new: Contents) -> (baseline: Int, loss: Loss)? {
+    static func loss(since earlier: [Contents], to new: Contents, isMarked: Bool = false) -> (
+        baseline: Int, loss: Loss
+    )? {
         guard var whole = earlier.indices.first else { return nil }
-        for index in earlier.indices.dropFirst() where loss(from: earlier[whole], to: earlier[index]) == nil {
+        for index in earlier.indices.dropFirst()
+        where loss(from: earlier[whole], to: earlier[index], isMarked: isMarked) == nil {
             whole = index
         }
-        return loss(from: earlier[whole], to: new).map { (whole, $0) }
+        return loss(from: earlier[whole], to: new, isMarked: isMarked).map { (whole, $0) }
     }
 }

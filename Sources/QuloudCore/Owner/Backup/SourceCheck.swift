@@ -17,29 +17,51 @@ struct SourceCheck: Sendable {
             return Result()
         }
         let earlier = last.baselines(among: all) + [last]
-        if earlier.count == 1, last.manifest == new.manifest || Self.isSteady(last, new) { return Result() }
+        if earlier.count == 1, last.manifest == new.manifest { return Result() }
         let missing = lacksRoots ? Set(earlier.flatMap(\.roots)).subtracting(new.roots).sorted() : []
         let roots = new.roots + missing
+        let former = earlier.map { Self.counterparts(of: roots, in: $0) }
         var result = Result()
         var before: [[ShrinkRule.Contents]] = []
-        for snapshot in earlier { before.append(try await contents(of: roots, in: snapshot, &result)) }
+        for (snapshot, roots) in zip(earlier, former) {
+            before.append(try await contents(of: roots, in: snapshot, &result))
+        }
         let after = try await contents(of: roots, in: new, &result)
         for (index, root) in roots.enumerated() {
-            guard let (number, loss) = ShrinkRule.loss(since: before.map { $0[index] }, to: after[index]) else {
+            let marks = earlier.indices.map { number in
+                let (baseline, root) = (earlier[number], former[number][index])
+                let place = baseline.roots.firstIndex { $0.contains(root) || root.contains($0) }
+                return ShrinkMark(baseline: baseline, root: place ?? 0)
+            }
+            guard
+                let (number, loss) = ShrinkRule.loss(
+                    since: before.map { $0[index] }, to: after[index],
+                    isMarked: marks.contains(where: last.notes.shrinkMarks.contains))
+            else { continue }
+            result.notes.append(Self.note(loss, in: root, earlier[number]))
+            let isProtected = result.marks.contains { $0.names(earlier[number]) }
+            guard !result.marks.contains(marks[number]), !isProtected || result.marks.count < Self.marksMax else {
                 continue
             }
-            let baseline = earlier[number]
-            result.notes.append(Self.note(loss, in: root, baseline))
-            guard !result.marks.contains(where: { $0.names(baseline) }) else { continue }
-            let place = baseline.roots.firstIndex { $0.contains(root) || root.contains($0) }
-            result.marks.append(ShrinkMark(baseline: baseline, root: place ?? 0))
+            result.marks.append(marks[number])
         }
         return result
     }
 
-    /// With a single root, the totals can show that nothing much is gone, and no manifest has to be read.
-    private static func isSteady(_ old: Snapshot, _ new: Snapshot) -> Bool {
-        new.roots.count == 1 && old.roots == new.roots && new.files >= old.files && new.bytes >= old.bytes / 10 * 9
+    /// Marks are tags, and a snapshot has room for few. Beyond this, one mark stands for all roots of its snapshot.
+    private static let marksMax = 4
+
+    /// What each root was called in an earlier snapshot. Roots are stored resolved, so a link that now points to an
+    /// empty folder looks like one root dropped and another added.
+    private static func counterparts(of roots: [TreePath], in snapshot: Snapshot) -> [TreePath] {
+        func isUnrelated(_ root: TreePath, to others: [TreePath]) -> Bool {
+            !others.contains { $0.contains(root) || root.contains($0) }
+        }
+        let dropped = snapshot.roots.filter { isUnrelated($0, to: roots) }
+        let added = roots.filter { isUnrelated($0, to: snapshot.roots) }
+        guard dropped.count == added.count else { return roots }
+        let renamed = Dictionary(zip(added, dropped), uniquingKeysWith: { $1 })
+        return roots.map { renamed[$0] ?? $0 }
     }
 
     private func contents(
