@@ -119,6 +119,8 @@ package struct OwnerContext: Sendable {
         return context
     }
 
+    package var isExporting: Bool { destination != nil }
+
     func mayUpload(to node: NodeID) -> Bool { destination == nil || destination == node }
 
     /// The same with other keys.

@@ -1,8 +1,9 @@
 import QuloudCore
 import QuloudSystem
 
-/// Which snapshots of a set stay: of each of the last so many hours, days, weeks, months and years that have one, the newest. The newest of
-/// all, the newest without problems, the last with a folder that has shrunk since, and what is pinned stay always.
+/// Which snapshots of a set stay: the newest of each of the last so many hours, days, weeks, months and years that have
+/// one, and its most complete if that is another. The newest of all, each with fewer problems than all later ones, the
+/// last with a folder that has shrunk since, and what is pinned always stay.
 package struct KeepRule: Sendable, Equatable {
     package var last = 0
     package var hourly = 0
@@ -63,8 +64,10 @@ package struct KeepRule: Sendable, Equatable {
             if !fitting.contains(index) { all[index].reasons.append("its time does not fit: forget it by hand") }
         }
         if let newest = all.indices.last { all[newest].reasons.append("newest") }
-        if let whole = all.lastIndex(where: { $0.snapshot.problems == 0 }), whole != all.indices.last {
-            all[whole].reasons.append("newest without problems")
+        var fewest = snapshots.last?.problems ?? 0
+        for index in all.indices.reversed() where snapshots[index].problems < fewest {
+            fewest = snapshots[index].problems
+            all[index].reasons.append(fewest == 0 ? "newest without problems" : "fewer problems than all later ones")
         }
         count(fitting, &all)
         return all
@@ -91,12 +94,19 @@ package struct KeepRule: Sendable, Equatable {
             ("monthly", monthly, { [$0.year, $0.month] }), ("yearly", yearly, { [$0.year] }),
         ]
         for (name, limit, period) in periods where limit > 0 {
-            var seen: Set<[Int]> = []
+            var kept: [[Int]: (newest: Int, best: Int)] = [:]
             for index in fitting.reversed() {
-                let time = LocalTime(seconds: all[index].snapshot.createdAt.milliseconds / 1000)
-                guard seen.insert(period(time)).inserted else { continue }
-                if seen.count > limit { break }
-                all[index].reasons.append(name)
+                let key = period(LocalTime(seconds: all[index].snapshot.createdAt.milliseconds / 1000))
+                if let best = kept[key]?.best {
+                    if all[index].snapshot.problems < all[best].snapshot.problems { kept[key]?.best = index }
+                } else {
+                    guard kept.count < limit else { break }
+                    kept[key] = (index, index)
+                }
+            }
+            for (newest, best) in kept.values {
+                all[newest].reasons.append(name)
+                if best != newest { all[best].reasons.append("\(name), with fewer problems") }
             }
         }
     }

@@ -38,6 +38,8 @@ extension OwnerService {
     ) async throws -> BackupReport {
         let (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
         var report = try await backUp(task, with: settings, emit: emit)
+        // Older snapshots stay until the new one can take their place, which it cannot from a disk that is carried away.
+        guard !context.isExporting, report.spareHolders ?? 0 >= 0 else { return report }
         report.forgotten = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone.count
         return report
     }
