@@ -23,9 +23,11 @@ package struct ExportRequest: Operation {
                 return try await fill(disk, in: node.with(exporting), emit: emit)
             }
             await close()
+            try await owner.finishExport(to: disk, emit: emit)
             return report
         } catch {
             await close()
+            try? await owner.finishExport(to: disk, emit: emit)
             throw error
         }
     }
@@ -40,6 +42,24 @@ package struct ExportRequest: Operation {
             backups: made, chunks: usage.chunks, bytes: usage.storedBytes,
             missing: try await disk.missing(from: catalog),
             chunksBelowQuorum: try await catalog.summary().chunksBelowQuorum)
+    }
+}
+
+extension OwnerService {
+    /// The disk is about to be carried away, and the newest snapshot list with it. Without a copy of the list at the
+    /// other holders, the recovery words would lead to nothing that they have.
+    fileprivate func finishExport(to disk: ExportDisk, emit: @escaping Emit) async throws {
+        guard try await disk.leave(context) else { return }
+        do {
+            try await changingHistory(OperationEvent.observer(emit)) {
+                _ = try await HeadKeeper(context).spread(try await HistoryWriter(context).write(.keep).head)
+            }
+        } catch {
+            let failure = Failure(explaining: error)
+            guard failure.kind != .interrupted else { throw failure }
+            let text = "only the disk has the newest snapshot list until the next backup: \(failure.message)"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
     }
 }
 

@@ -22,8 +22,9 @@ struct ExportCommand: Command {
             holds sealed chunks only. Once its holder has been silent for [audit] grace, your node looks
             for the chunks elsewhere, and finds them on that machine.
 
-            Export uploads nothing: the disk gets one copy, and the running node uploads any further
-            copies that the quorum asks for. Exit status 3: some files or chunks are not on the disk.
+            Export uploads only the list of snapshots, and forgets none. The disk gets one copy of the
+            data, and the running node uploads any further copies that the quorum asks for. Status counts
+            the disk as offline afterwards. Exit status 3: some files or chunks are not on the disk.
 
             Examples:
               quloud export /media/disk ~/Pictures

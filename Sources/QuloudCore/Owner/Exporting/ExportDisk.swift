@@ -20,6 +20,12 @@ package struct ExportDisk: Sendable {
         }
     }
 
+    /// Stops counting the disk's copies. Returns whether other holders have data of this owner.
+    package func leave(_ owner: OwnerContext) async throws(CatalogError) -> Bool {
+        try await RollCall(owner).note(missed: [holder.keys.id], owesProof: false)
+        return try await !owner.holdingNodes().subtracting([holder.keys.id]).isEmpty
+    }
+
     /// Everything on the disk, including earlier exports.
     package func usage() async throws -> HolderUsage { try await holder.index.usage() }
 
