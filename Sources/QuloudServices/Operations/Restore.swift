@@ -80,13 +80,15 @@ package struct RestoreRequest: Operation {
         var total = RestoreReport(
             snapshot: latest.id.description, takenAt: latest.createdAt.milliseconds, newer: 0, target: target, files: 0,
             unchanged: 0, bytes: 0, problems: 0, incomplete: 0, missed: 0, seconds: 0)
-        // Where snapshots overlap, the newest file has to win: it comes last if it replaces, and first if it does not.
+        // Where snapshots overlap, the newest sets a folder's attributes: last if it replaces, and first if it does not.
         let steps = RestorePlan.everything(in: snapshots)
-        for step in overwrite ? steps.reversed() : steps {
+        for index in overwrite ? steps.indices.reversed() : Array(steps.indices) {
+            let step = steps[index]
+            let superseded = RestorePlan.superseded(in: step, by: Array(steps[..<index]), owner.browser)
             let name = RestorePlan.names(of: step).joined(separator: ", ")
             do {
                 let choice = SnapshotChoice(snapshot: step.snapshot, paths: step.paths, newer: 0)
-                total.add(try await restore(choice, in: node, emit: emit), called: name)
+                total.add(try await restore(choice, without: superseded, in: node, emit: emit), called: name)
             } catch let error as ChunkUnavailable {
                 emit(.note(NoteReport(isWarning: true, subject: name, text: Failure(explaining: error).message)))
                 let nothing = RestoreReport(
@@ -120,13 +122,15 @@ package struct RestoreRequest: Operation {
     }
 
     private func restore(
-        _ chosen: SnapshotChoice, in node: NodeServices, emit: @escaping Emit
+        _ chosen: SnapshotChoice, without superseded: Restore.Superseded? = nil, in node: NodeServices,
+        emit: @escaping Emit
     ) async throws -> RestoreReport {
         let (owner, tree) = (try node.owner(), try Self.openTarget(target, overwrite: overwrite, in: node))
         let (done, took) = try await owner.timed {
             do {
                 return try await owner.restore(
-                    chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit))
+                    chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit),
+                    without: superseded)
             } catch let stopped as RestoreStopped {
                 throw Failure(
                     .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",

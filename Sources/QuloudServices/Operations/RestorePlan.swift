@@ -6,6 +6,8 @@ enum RestorePlan {
         let snapshot: Snapshot
         /// Empty: all of it.
         let paths: [TreePath]
+
+        var roots: [TreePath] { paths.isEmpty ? snapshot.roots : paths }
     }
 
     /// The newest snapshot of each set, and of each folder that was backed up outside a set; the newest first. A folder
@@ -21,6 +23,21 @@ enum RestorePlan {
         }
     }
 
+    /// What newer steps restore. A file that they lack still comes from the older one: they may have excluded it.
+    static func superseded(in step: Step, by newer: [Step], _ browser: SnapshotBrowser) -> Restore.Superseded? {
+        let overlapping = newer.filter { other in
+            other.snapshot.base == step.snapshot.base
+                && other.roots.contains { root in step.roots.contains { $0.contains(root) || root.contains($0) } }
+        }
+        guard !overlapping.isEmpty else { return nil }
+        return { path in
+            for other in overlapping where other.roots.contains(where: { $0.contains(path) }) {
+                if (try? await browser.entry(at: path, in: other.snapshot)) != nil { return true }
+            }
+            return false
+        }
+    }
+
     /// The sets and folders that a restore of one snapshot does not bring back.
     static func leftOut(by snapshot: Snapshot, of snapshots: [Snapshot]) -> [String] {
         everything(in: snapshots).filter { $0.snapshot.id != snapshot.id }.flatMap(names).sorted()
@@ -29,7 +46,7 @@ enum RestorePlan {
     /// The name of the set, or else the folders.
     static func names(of step: Step) -> [String] {
         guard step.snapshot.notes.set.isEmpty else { return [step.snapshot.notes.set] }
-        return (step.paths.isEmpty ? step.snapshot.roots : step.paths).map {
+        return step.roots.map {
             PathText.text(step.snapshot.base.appending($0))
         }
     }

@@ -242,12 +242,12 @@ package struct OwnerService: Sendable {
 
     package func restore(
         _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
-        namedMax: Int = 100
+        namedMax: Int = 100, without superseded: Restore.Superseded? = nil
     ) async throws -> RestoreProgress {
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
                 try await Restore(context, target: target, observer: shown.observer, namedMax: namedMax)
-                    .run(snapshot, select: paths)
+                    .run(snapshot, select: paths, without: superseded)
             }
         }
         tell(result, of: snapshot, took)

@@ -29,7 +29,8 @@ struct RestoreCommand: Command {
             Options:
               --to DIR            the folder to restore below; made if it is not there
               --all               restore the newest snapshot of every backup set, and of every folder
-                                  that was backed up outside a set
+                                  that was backed up outside a set; where they overlap, each file comes
+                                  from the newest that has it
               --overwrite         replace files that are there and differ (default: refuse), and
                                   set modes, owners and times of what is there
 

@@ -16,8 +16,13 @@ package struct Restore: Sendable {
         self.observer = observer
     }
 
+    /// Whether an entry is left out because another restore brings a newer version. Not asked of folders.
+    package typealias Superseded = @Sendable (TreePath) async -> Bool
+
     /// - Parameter select: paths of the snapshot; all of it when empty.
-    package func run(_ snapshot: Snapshot, select: [TreePath]) async throws -> RestoreProgress {
+    package func run(_ snapshot: Snapshot, select: [TreePath], without superseded: Superseded? = nil) async throws
+        -> RestoreProgress
+    {
         try await compareClocks()
         let progress = ProgressMeter(
             RestoreProgress(), time: context.time, tell: { [observer] in observer(.restore($0)) })
@@ -33,7 +38,8 @@ package struct Restore: Sendable {
         let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
         let reader = RestoreReader(
-            selection: select.isEmpty ? snapshot.roots : select, isCounted: select.isEmpty, target: target,
+            selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, isCounted: select.isEmpty,
+            target: target,
             gate: ByteGate(capacity: context.settings.memoryMax), fetches: fetches, writer: writer)
         try await withThrowingTaskGroup(of: Duration?.self) { group in
             group.addTask {

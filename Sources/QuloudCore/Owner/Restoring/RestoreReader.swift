@@ -2,6 +2,7 @@
 /// once while several files need it.
 actor RestoreReader {
     private let selection: [TreePath]
+    private let superseded: Restore.Superseded?
     /// The totals are known, and nothing is to be added to them.
     private let isCounted: Bool
     private let target: any RestoreTree
@@ -53,10 +54,12 @@ actor RestoreReader {
     ///   - selection: what is restored with all that is in it.
     ///   - isCounted: how much that is, is known.
     init(
-        selection: [TreePath], isCounted: Bool, target: any RestoreTree, gate: ByteGate,
+        selection: [TreePath], superseded: Restore.Superseded? = nil, isCounted: Bool, target: any RestoreTree,
+        gate: ByteGate,
         fetches: WorkQueue<FetchedChunk>, writer: RestoreWriter
     ) {
         self.selection = selection
+        self.superseded = superseded
         self.isCounted = isCounted
         self.target = target
         self.gate = gate
@@ -88,6 +91,7 @@ actor RestoreReader {
             self.lostDirectory = nil
         }
         try await leaveDirectories(notContaining: path)
+        if case .directory = record {} else if await superseded?(path) == true { return }
         switch record {
         case .directory(let path, let attributes): try await directory(path, attributes)
         case .symlink(let path, let attributes, let target):
@@ -95,7 +99,7 @@ actor RestoreReader {
         case .special(let path, let attributes, let special):
             try await writer.take(.special(path, attributes, special))
         case .hardLink(let path, let original):
-            if isSelected(original) {
+            if isSelected(original), await superseded?(original) != true {
                 try await writer.take(.hardLink(path, original: original))
             } else {
                 orphanLinks[original, default: []].append(path)
