@@ -8,7 +8,8 @@ extension OwnerService {
     ) async throws -> (record: ShareRecord, code: ShareCode) {
         let made = try await taking(.backup, observer) { _ in
             try await history.watching {
-                let made = try await MakeShare(context.forNewWork(), tree: tree).run(snapshot, wish)
+                let made = try await MakeShare(context.forNewWork().with(settings(of: snapshot)), tree: tree).run(
+                    snapshot, wish)
                 try await propose([.shareMade(made.record)])
                 return made
             }
