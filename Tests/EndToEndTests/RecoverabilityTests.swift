@@ -55,6 +55,57 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func anExportTakesNothingFromWhatFriendsHave() async throws {
+        try await Fleet.with(holders: 1, quorum: 1, owner: Self.patient) { fleet in
+            let folder = fleet.folder.path
+            let documents = try Documents(at: folder + "/documents", megabytes: 1)
+            try await fleet.configure(
+                "[[backup]]\nname = \"docs\"\npaths = [\"\(documents.path)\"]\nkeep = { last = 1 }")
+            let first = try await fleet.owner.run("backup", "docs", "--json").object(BackupReport.self).snapshot
+            try documents.write("film", SeededEntropy(seed: 7).bytes(900_000))
+            let export = try await fleet.owner.run("export", folder + "/disk", "docs")
+            #expect(export.exit == .code(0), "\(export)")
+            #expect(try await fleet.findings().contains(.notRestorable))
+
+            await fleet.owner.stop()
+            try fleet.folder.write("words", fleet.words.joined(separator: " "))
+            let new = Node("new", in: fleet.folder, fleet.owner.settings)
+            let recovery = try await new.run(
+                "recover", "--words-file", folder + "/words", "--data-dir", new.data, "--broker", fleet.broker)
+            #expect(recovery.text.contains("2 snapshots"), "\(recovery)")
+            #expect(try await new.run("restore", first, "--to", folder + "/out").exit == .code(0))
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func overlappingSetsAreRestoredWithoutConflict() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let home = fleet.folder.path + "/home"
+            try FileManager.default.createDirectory(atPath: home + "/docs", withIntermediateDirectories: true)
+            try fleet.folder.write("home/docs/letter", "old")
+            try #require(link(home + "/docs/letter", home + "/second name") == 0)
+            #expect(try await fleet.owner.run("backup", home).exit == .code(0))
+            unlink(home + "/docs/letter")
+            try fleet.folder.write("home/docs/letter", "new")
+            #expect(try await fleet.owner.run("backup", home + "/docs").exit == .code(0))
+            let restored = try await fleet.owner.run("restore", "--all", "--to", fleet.folder.path + "/out")
+            #expect(restored.exit == .code(0), "\(restored)")
+            for (name, text) in [("docs/letter", "new"), ("second name", "old")] {
+                #expect(try String(contentsOfFile: "\(fleet.folder.path)/out\(home)/\(name)", encoding: .utf8) == text)
+            }
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aMissingOwnerKeyOrNotifierSecretIsNotGreen() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            try await fleet.configure(
+                "[[notify]]\nwebhook = \"http://127.0.0.1:9/\"\nsecret_file = \"\(fleet.folder.path)/gone\"")
+            #expect(try await fleet.findings().contains(.messagesStuck))
+            await fleet.owner.stop()
+            unlink(fleet.owner.data + "/owner.key")
+            #expect(try await fleet.findings().contains(.ownerMissing))
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func copiesAtThisSiteDoNotCountWhileAnotherSiteHasSpace() async throws {
         let settings = Self.patient.merging(["QULOUD_NODE_LABEL": "holder1"]) { $1 }
         try await Fleet.with(holders: 1, quorum: 1, owner: settings) { fleet in
@@ -100,6 +151,10 @@ import Testing
             // The weaker set writes the list of snapshots last.
             #expect(try await fleet.owner.run("backup", "cheap").exit == .code(0))
             #expect(try await fleet.status().recoverability?.item(ofSet: "safe")?.spareHolders == 2)
+            let before = fleet.holders.map(\.blobs.count)
+            #expect(try await fleet.owner.run("share", "safe@latest", "--reseal").exit == .code(0))
+            let added = zip(fleet.holders, before).map { $0.blobs.count - $1 }
+            #expect(try await fleet.status().chunksInPieces > 0 && added.allSatisfy { $0 > 0 }, "\(added)")
             for holder in fleet.holders.prefix(2) { await holder.stop() }
             let restored = try await fleet.owner.run("restore", "safe@latest", "--to", fleet.folder.path + "/out")
             #expect(restored.exit == .code(0), "\(restored)")

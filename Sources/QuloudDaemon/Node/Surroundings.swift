@@ -18,6 +18,9 @@ struct Surroundings: Sendable {
             (status.freeBytes, status.totalBytes) = room
         }
         (status.isBrokerAway, status.isBrokerRefusing) = (broker?.isAway, broker?.isRefusing)
+        if configuration.owner.enabled, !directory.hasOwner || directory.isRecovering { status.isOwnerMissing = true }
+        let problems = Self.problems(of: configuration.notifies.map(\.secretFile).filter { !$0.isEmpty })
+        status.notifierProblems = problems.isEmpty ? nil : problems.map(\.message)
         status.brokerHoles = broker?.holes
         status.certificates = certificateFiles.compactMap { file in
             (try? end(of: file)).map { MachineStatus.Certificate(file: file.path, endsAt: $0.milliseconds) }
@@ -27,14 +30,7 @@ struct Surroundings: Sendable {
 
     /// Files that the configuration names and that cannot be used as they are. A broker of its own reads them only when it starts.
     func wrongFiles() -> [Finding] {
-        let secrets = secretFiles.compactMap { path -> Finding? in
-            do throws(FileReadError) {
-                try SmallFile.checkSecret(path)
-                return nil
-            } catch {
-                return Finding("files", error.failure)
-            }
-        }
+        let secrets = Self.problems(of: secretFiles).map { Finding("files", $0) }
         let certificates = certificateFiles.compactMap { file -> Finding? in
             do {
                 _ = try end(of: file)
@@ -44,6 +40,17 @@ struct Surroundings: Sendable {
             }
         }
         return secrets + certificates
+    }
+
+    private static func problems(of secretFiles: [String]) -> [Failure] {
+        secretFiles.compactMap { path in
+            do throws(FileReadError) {
+                try SmallFile.checkSecret(path)
+                return nil
+            } catch {
+                return error.failure
+            }
+        }
     }
 
     private var isEmbedded: Bool { configuration.fabric.broker == .embedded }

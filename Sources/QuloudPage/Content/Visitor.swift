@@ -30,6 +30,7 @@ extension StatusReport {
         for index in machine.certificates.indices { report.machine.certificates[index].file = "use here" }
         if machine.rival != nil { report.machine.rival = .init(name: "another machine", address: "another address") }
         report.machine.configurationChange?.problem = machine.configurationChange?.problem.map { _ in Self.hidden }
+        report.machine.notifierProblems = machine.notifierProblems?.map { _ in Self.hidden }
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
             $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
         }

@@ -4,9 +4,25 @@ import QuloudServices
 extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
-        let single = [link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
+        let single = [owner, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
         return certificates.compactMap { finding(of: $0, time) } + single
-            + (recoveryGaps ?? []).map { $0.finding(time) }
+            + (recoveryGaps ?? []).map { $0.finding(time) } + notifiers
+    }
+
+    private var owner: Finding? {
+        guard isOwnerMissing == true else { return nil }
+        return Finding(
+            .attention, .ownerMissing, "nothing is backed up: the owner's key is missing, or a recovery did not finish",
+            hint: "stop the node and run quloud recover; to only store for others, set [owner] enabled = false")
+    }
+
+    private var notifiers: [Finding] {
+        (notifierProblems ?? []).enumerated().map { number, problem in
+            Finding(
+                .attention, .messagesStuck, of: "secret file \(number + 1)",
+                "notifications cannot be sent: \(SafeText.line(problem))",
+                hint: "put the file there, with mode 0600 and owned by the node's user; then run quloud notify test")
+        }
     }
 
     private func finding(of certificate: Certificate, _ time: TimeText) -> Finding? {

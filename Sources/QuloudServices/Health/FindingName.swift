@@ -55,6 +55,7 @@ extension Finding {
         case configurationChanged = "configuration_changed"
         case logsStuck = "logs_stuck"
         case keepAmbiguous = "keep_ambiguous"
+        case ownerMissing = "owner_missing"
     }
 }
 
@@ -121,6 +122,7 @@ extension Finding.Name {
         case .configurationChanged: ("node", "The configuration file was edited, but not reloaded.")
         case .logsStuck: ("logs", "Events do not reach the holders, or the custody log is not fully recovered.")
         case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
+        case .ownerMissing: ("keys", "The owner role is on, but its key is missing or a recovery did not finish.")
         }
     }
 }

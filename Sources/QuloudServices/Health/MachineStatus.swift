@@ -23,6 +23,10 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var certificates: [Certificate] = []
     /// Another machine runs a broker with the same words, called so and reached there.
     package var rival: Rival?
+    /// The owner role is switched on, but its key is missing or its recovery is unfinished.
+    package var isOwnerMissing: Bool?
+    /// Secret files of `[[notify]]` that cannot be used, in words.
+    package var notifierProblems: [String]?
     /// nil without an owner that backs up.
     package var recoveryGaps: [RecoveryGap]?
 

@@ -24,11 +24,23 @@ package struct InviteRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
         let hub = try node.requiredHub()
         let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
+        if replaces == true { await warnIfOnline(in: node, emit: emit) }
         let invitation = try await hub.invite(
             friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)
         return InviteReport(
             name: friend, number: invitation.code.number, code: invitation.code.description, isTicket: isTicket,
             address: hub.host.address, expiresAt: invitation.expires.milliseconds)
+    }
+
+    /// Only a warning: a stolen machine may well be online, and has to be locked out.
+    private func warnIfOnline(in node: NodeServices, emit: Emit) async {
+        guard let member = node.friends.node(called: friend), let context = try? node.owner().context,
+            let online = try? await Discovery(context).holders(expecting: [member], isForThem: true), !online.isEmpty
+        else { return }
+        let text =
+            "is online. When the guest joins, it is locked out and the copies on it are lost; "
+            + "quloud status --if-lost \(friend) lists what depends on them"
+        emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
     }
 }
 

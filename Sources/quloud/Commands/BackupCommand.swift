@@ -99,7 +99,10 @@ struct BackupCommand: Command {
             throw UsageError("--all backs up the sets, and no paths", hint: "back up paths with a command of their own")
         }
         let isPiped = command.stream != nil
-        if isPiped, !command.paths.isEmpty || command.areAll || command.list != nil || command.isDry {
+        if isPiped, command.isDry {
+            throw UsageError("--dry-run cannot look at standard input without consuming it", hint: "drop --dry-run")
+        }
+        if isPiped, !command.paths.isEmpty || command.areAll || command.list != nil {
             throw UsageError("--stdin saves standard input alone", hint: "back up paths with a command of their own")
         }
         return command
