@@ -1,6 +1,9 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
+// SwiftPM caches this file's result until it or the environment changes, so the scripts pass the commit in a variable.
+let commit = Context.environment["QULOUD_COMMIT"] ?? Context.gitInformation?.currentCommit ?? ""
+
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
 // docs/architecture.md tells what lives where.
 let package = Package(
@@ -23,6 +26,8 @@ let package = Package(
         .target(name: "CTOML"),
         .target(name: "CFuse", linkerSettings: [.linkedLibrary("fuse3")]),
         .target(name: "CSystem"),
+        // Only the program depends on it, so a new commit rebuilds little.
+        .target(name: "CBuild", cSettings: [.define("QULOUD_COMMIT", to: "\"\(commit)\"")]),
         // In debug builds, too: tests hash and prove as much as users do.
         .target(name: "CKernels", cSettings: [.unsafeFlags(["-O2"])]),
 
@@ -69,13 +74,14 @@ let package = Package(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudServices", "QuloudCore", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery",
-                "QuloudHTTP", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem", "CTOML",
+                "QuloudHTTP", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem",
+                "CTOML",
             ]),
         .executableTarget(
             name: "quloud",
             dependencies: [
                 "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem", "QuloudArchive",
-                "QuloudMount",
+                "QuloudMount", "CBuild",
             ]),
 
         // Every parser that sees foreign bytes, in one list: for a test, and for the fuzzer below.
@@ -166,7 +172,7 @@ default:
     break
 }
 
-let writtenInC: Set = ["CTOML", "CSystem", "CKernels", "CFaultDisk"]
+let writtenInC: Set = ["CTOML", "CBuild", "CSystem", "CKernels", "CFaultDisk"]
 
 for target in package.targets where [.regular, .executable, .test].contains(target.type) {
     guard !writtenInC.contains(target.name) else { continue }

@@ -6,7 +6,7 @@ extension ForeignParser {
     static let answers = [
         receipt, receiptEnvelope, proofResponse, sumsResponse, stockResponse, standingResponse, outcome, headHeld,
         announcement,
-        presence, spaceRefusal,
+        presence, spaceRefusal, hello,
         catalogHead, witnessResponse, signedNote, checkpoint,
     ]
 
@@ -60,6 +60,25 @@ extension ForeignParser {
         return .promise(
             opened.genuine.count + opened.forged <= ReceiptEnvelope.receiptsMax
                 && opened.genuine.allSatisfy(\.isGenuine), "receipts that are none")
+    }
+
+    /// Fields that are unknown are skipped, so one value has many encodings. The request has the same profile.
+    private static let hello = ForeignParser("hello") {
+        let node = try ForeignKeys.all().node
+        return [
+            Array(
+                Hello(node: node.id, profile: .own).signed(by: node.identity, request: ForeignKeys.requestHash)
+                    .dropLast(64))
+        ]
+    } parse: { bytes in
+        let node = try ForeignKeys.all().node
+        _ = try? HelloRequest.parse(bytes)
+        let hello = try Hello.verified(
+            try signed(bytes, domain: Hello.domain), from: node.id, request: ForeignKeys.requestHash)
+        let again = hello.signed(by: node.identity, request: ForeignKeys.requestHash)
+        return .promise(
+            try Hello.verified(again, from: node.id, request: ForeignKeys.requestHash) == hello,
+            "read again it is another profile")
     }
 
     private static let spaceRefusal = ForeignParser("store-refusal") {

@@ -38,7 +38,9 @@ extension ForeignParser {
 
     private static let fabricEscrow = ForeignParser("fabric-escrow") {
         let keys = try ForeignKeys.all().owner
-        return [try FabricKeyEscrow.seal(keys.fabric, under: keys)]
+        return [
+            try FabricKeyEscrow.seal(OwnerKeys.fabricSecret(root: SecretBytes(copying: [UInt8](0..<32))), under: keys)
+        ]
     } parse: { bytes in
         let keys = try ForeignKeys.all().owner
         guard let secret = FabricKeyEscrow.open(bytes, with: keys) else { return .refused }

@@ -53,7 +53,7 @@ extension Database {
 
     /// SQLite gives its log and index files the mode of the database, so it is enough to make that one private. A file that
     /// is already there is left alone: closing a descriptor of it would drop SQLite's own locks on it.
-    private static func createPrivately(_ path: String) throws(DatabaseError) {
+    static func createPrivately(_ path: String) throws(DatabaseError) {
         let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else {
             guard errno != EEXIST else { return }
@@ -66,7 +66,7 @@ extension Database {
 
     /// Makes the names of database or log durable. SQLite syncs the folder, too, but overlooks it when that fails, so this
     /// has to come first.
-    private static func syncFolder(of path: String) throws(DatabaseError) {
+    static func syncFolder(of path: String) throws(DatabaseError) {
         let parent = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
         do {
             try FileDescriptor.open(Array(parent.utf8), O_RDONLY | O_DIRECTORY).sync()
@@ -98,17 +98,7 @@ extension Database {
         guard id == Int64(schema.applicationID) || (id == 0 && isEmpty) else {
             throw DatabaseError(.foreign, "open database \(path): not a \(schema.name) of quloud")
         }
-        let version = try formatVersion()
-        guard version <= schema.migrations.count else {
-            throw DatabaseError(
-                .newerFormat,
-                "open database \(path): \(schema.name) of format \(version), this version knows up to \(schema.migrations.count)"
-            )
-        }
-    }
-
-    private func formatVersion() throws(DatabaseError) -> Int {
-        try first("PRAGMA user_version") { $0.int(0) } ?? 0
+        try checkFormat(schema)
     }
 
     private func useWriteAheadLog(_ options: Options) throws(DatabaseError) {
@@ -125,21 +115,6 @@ extension Database {
             PRAGMA wal_autocheckpoint = \(options.checkpointPages);
             PRAGMA journal_size_limit = \(options.logBytesKept);
             """, operation: "configure")
-    }
-
-    private func migrate(to schema: Schema) throws(DatabaseError) {
-        guard try formatVersion() < schema.migrations.count else { return }
-        try transaction { () throws(DatabaseError) in
-            // Another process may have been faster.
-            let version = try formatVersion()
-            guard version < schema.migrations.count else { return }
-            for step in schema.migrations.dropFirst(max(version, 0)) { try script(step, operation: "migrate") }
-            try script(
-                """
-                PRAGMA application_id = \(schema.applicationID);
-                PRAGMA user_version = \(schema.migrations.count);
-                """, operation: "migrate")
-        }
     }
 
     /// Reads every page and compares what they say of each other; throws `.damaged` with the first contradictions.

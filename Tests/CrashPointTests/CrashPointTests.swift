@@ -25,6 +25,8 @@ import Testing
 
     @Test func catalog() async throws { try await check(CrashPoints(CatalogSubject(), budget: 25)) }
 
+    @Test func migration() async throws { try await check(CrashPoints(MigrationSubject(), budget: 60)) }
+
     @Test func logs() async throws { try await check(CrashPoints(LogSubject(), budget: 25)) }
 
     @Test func pieces() async throws { try await check(CrashPoints(PiecesSubject(), budget: 25)) }

@@ -78,6 +78,10 @@ import Testing
         try await check(CatalogSubject(), fault, budget: 5)
     }
 
+    @Test(arguments: [Fault.enospc, .eio]) func migration(fault: Fault) async throws {
+        try await check(MigrationSubject(), fault, budget: 60)
+    }
+
     @Test(arguments: Fault.allCases) func restore(fault: Fault) async throws {
         try await check(RestoreSubject(), fault, budget: 10)
     }

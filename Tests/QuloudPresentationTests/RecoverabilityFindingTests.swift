@@ -37,6 +37,14 @@ import Testing
         #expect(RecoveryGap(.brokerKey).finding(time).severity == .attention)
     }
 
+    @Test func anIncompatibleHolderIsNamedWithBothVersions() throws {
+        let later = NodeVersion(NodeProfile(version: "9.0.0", protocols: 7...9, features: []))
+        let finding = try #require(status { $0.holders[0].runs = later }.findings.first)
+        #expect(finding.name == .versionIncompatible && finding.severity == .attention && finding.level == "bad")
+        #expect(finding.text.contains("quloud 9.0.0 (protocol 7 to 9)") && finding.text.contains(ProgramVersion.text))
+        #expect(finding.hint == "upgrade quloud on this machine")
+    }
+
     @Test func eventsThatOnlyThisMachineHasNeedAttention() {
         #expect(status { $0.logProblem = "events of door are overdue" }.findings.map(\.name) == [.logsStuck])
     }

@@ -21,6 +21,7 @@ ALLOWED = {
     "QuloudCore": {"QuloudCrypto", "QuloudZstd", "QuloudErasure", "Synchronization"},
     "QuloudSQLite": ADAPTER | {"CSQLite"},
     "QuloudFiles": ADAPTER,
+    "QuloudMigration": ADAPTER,
     "QuloudNATS": ADAPTER | {"CNATS"},
     "QuloudArchive": {"CArchive", "Glibc", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudMount": {"CFuse", "Dispatch", "Glibc", "Synchronization", "QuloudSystem"},
@@ -31,9 +32,10 @@ ALLOWED = {
     "QuloudPresentation": {"CQREncode", "Glibc", "FoundationEssentials", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudPage": ADAPTER | {"CMicroHTTPD", "QuloudServices", "QuloudPresentation", "QuloudArchive"},
     "QuloudDaemon": ADAPTER | {
-        "QuloudServices", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery", "QuloudHTTP", "QuloudPage", "QuloudPresentation", "CTOML"},
+        "QuloudServices", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery", "QuloudHTTP", "QuloudPage", "QuloudPresentation", "CTOML",
+        "QuloudMigration"},
     "quloud": SYSTEM | {
-        "QuloudArchive", "QuloudMount", "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem"},
+        "CBuild", "QuloudArchive", "QuloudMount", "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem"},
     "QuloudForeignBytes": ADAPTER | {"QuloudZstd", "QuloudNATS", "QuloudServices", "QuloudDaemon"},
     "quloud-fuzz": {"Glibc", "QuloudForeignBytes"},
     "QuloudSimulation": ADAPTER | {

@@ -16,6 +16,8 @@ quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 quloud_test_packages+=(libarchive-tools rclone)
 # The household suite: routers, and the restrictions of the packaged service.
 quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3)
+# Programs whose repositories are migrated.
+quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What making a Debian package and rehearsing it needs.
 quloud_package_packages=(python3 git debhelper dpkg-dev lintian debootstrap)
 
@@ -101,12 +103,21 @@ quloud_debug_flags=(-debug-info-format none)
 # swift_clang ARGUMENTS...: the C compiler that came with Swift.
 swift_clang() { "$(dirname "$(readlink -f "$(command -v swift)")")/clang" "$@"; }
 
+# source_commit: what `quloud version` names; with "+changes" if the sources differ from it.
+source_commit() {
+    local top commit
+    top=$(dirname "${BASH_SOURCE[0]}")/../..
+    commit=$(git -C "$top" rev-parse HEAD 2>/dev/null) || return 0
+    [ -z "$(git -C "$top" status --porcelain -- Sources Package.swift)" ] || commit+=+changes
+    printf '%s\n' "$commit"
+}
+
 # quiet_build ARGUMENTS...: `swift build`, in one line when it works, with the compiler's errors when it does not.
 quiet_build() {
     local log began=$SECONDS status=0
     log=$(mktemp) || return 1
     printf 'Building (the first time takes some minutes) … '
-    swift build "$@" >"$log" 2>&1 || status=$?
+    QULOUD_COMMIT=${QULOUD_COMMIT-$(source_commit)} swift build "$@" >"$log" 2>&1 || status=$?
     if [ "$status" -eq 0 ]; then
         printf 'done in %d s.\n' $((SECONDS - began))
     else

@@ -18,7 +18,10 @@ extension CustodyEntry {
     package init(encoded: [UInt8]) throws(WireError) {
         guard encoded.count <= Self.sizeMax else { throw .outOfRange("an entry of \(encoded.count) bytes") }
         var reader = WireReader(encoded)
-        guard let kind = CustodyKind(rawValue: try reader.integer()) else { throw .unknownFormat }
+        let number = try reader.integer(UInt8.self)
+        guard let kind = CustodyKind(rawValue: number) else {
+            throw number == 0 ? .unknownFormat : .newerVersion(number)
+        }
         let moment = try reader.timestamp()
         self.init(try reader.fact(kind), at: moment)
         try reader.finish()
@@ -86,6 +89,9 @@ extension WireWriter {
             put(part.index)
             put(part.count)
             put(long: part.bytes)
+        case .extended(let name, let content):
+            put(name: name)
+            put(long: content)
         }
     }
 
@@ -188,6 +194,7 @@ extension WireReader {
         case .settingsSaved:
             .settingsSaved(
                 SettingsPart(index: try integer(), count: try integer(), bytes: try long(limit: SettingsPart.sizeMax)))
+        case .extended: .extended(name: try name(), content: try long(limit: CustodyEntry.sizeMax))
         }
     }
 

@@ -63,6 +63,8 @@ package enum CustodyFact: Hashable, Sendable {
     case keyVetoed(EntitlementID)
     /// A part of the settings that a recovery brings back.
     case settingsSaved(SettingsPart)
+    /// A record of a later version that a restore can do without. It is kept as it is, and nothing is pruned meanwhile.
+    case extended(name: String, content: [UInt8])
 }
 
 /// What the log says of a snapshot.

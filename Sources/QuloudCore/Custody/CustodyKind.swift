@@ -30,6 +30,7 @@ package enum CustodyKind: UInt8, Sendable, CaseIterable {
     case strayAdopted = 26
     case keyVetoed = 27
     case settingsSaved = 28
+    case extended = 29
 
     /// For programs: it stays.
     package var name: String {
@@ -62,6 +63,7 @@ package enum CustodyKind: UInt8, Sendable, CaseIterable {
         case .strayFound: "stray.found"
         case .strayAdopted: "stray.adopted"
         case .settingsSaved: "settings.saved"
+        case .extended: "extended"
         }
     }
 }
@@ -97,6 +99,7 @@ extension CustodyFact {
         case .strayFound: .strayFound
         case .strayAdopted: .strayAdopted
         case .settingsSaved: .settingsSaved
+        case .extended: .extended
         }
     }
 
@@ -121,6 +124,7 @@ extension CustodyFact {
         case .entitlementEnded(let id), .keyVetoed(let id), .keyGiven(let id, _, _): id.hex
         case .deedSigned(let vault, _), .vaultListed(let vault, _): vault
         case .settingsSaved: SettingsPart.subject
+        case .extended(let name, _): name
         }
     }
 }

@@ -46,6 +46,8 @@ extension CustodyFact {
             .auditCardGiven, .logTrimmed, .strayAdopted, .shareEnded, .trustMade, .entitled, .entitlementEnded,
             .deedSigned, .keyGiven, .keyVetoed, .settingsSaved:
             nil
+        // Nobody here knows what it refers to, so `Prune` refuses to run.
+        case .extended: nil
         }
     }
 }

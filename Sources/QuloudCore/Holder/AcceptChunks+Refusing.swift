@@ -1,10 +1,11 @@
 import QuloudCrypto
 
 extension AcceptChunks {
-    /// Tells owners which chunks found no space, so that they do not wait for receipts. If a refusal is lost, its owner
+    /// Tells owners which chunks found no space, so that they do not wait for receipts. An owner that gets no refusal
     /// times out instead.
     func refuse(_ refused: [(postbox: Postbox, chunk: ChunkID)]) async {
-        for (postbox, own) in Dictionary(grouping: refused, by: \.postbox) {
+        for (postbox, own) in Dictionary(grouping: refused, by: \.postbox)
+        where context.owners.member(postbox.member, has: .storeRefusal) {
             let chunks = own.map(\.chunk).prefix(SpaceRefusal.chunksMax)
             let refusal = SpaceRefusal(node: context.keys.id, chunks: Array(chunks))
             do {

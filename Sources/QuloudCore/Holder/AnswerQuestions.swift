@@ -35,7 +35,7 @@ package struct AnswerQuestions: Sendable {
             return nil
         }
         // Who is there is said at once, whatever else there is to do.
-        if question.kind == .announce || question.kind == .presence { return await work(on: question) }
+        if [.announce, .presence, .hello].contains(question.kind) { return await work(on: question) }
         guard await turns.enter(sender) else {
             context.counters.drop(.tooMany)
             return nil
@@ -60,6 +60,7 @@ package struct AnswerQuestions: Sendable {
             case .commit: return try await change(question, .storeCommit)
             case .locate: return try await locate(question)
             case .announce: return try await announce(question)
+            case .hello: return try hello(question)
             case .head: return try await KeepHeads(context).answer(question)
             case .keep: return try await keepHead(question)
             case .witness: return try await BearWitness(context).answer(question, replays: replays)
@@ -311,7 +312,7 @@ package struct AnswerQuestions: Sendable {
         }
         return Announcement(
             node: context.keys.id, time: context.time.now, agreementKey: context.keys.agreementKey,
-            version: context.settings.version,
+            version: context.settings.profile.version,
             label: context.settings.label,
             capacityBytes: context.settings.capacityBytes,
             freeBytes: try await context.room(for: question.sender, usage),

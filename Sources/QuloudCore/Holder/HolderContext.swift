@@ -28,6 +28,7 @@ package struct HolderContext: Sendable {
     package let note: @Sendable (Note) -> Void
     let changes = HoldingLocks()
     let members = MemberWatch()
+    package let owners = OwnerProfiles()
     package let watch = StoreWatch()
 
     package init(
@@ -96,7 +97,7 @@ package struct HolderSettings: Sendable {
     package var trash: Duration = .seconds(7 * 86_400)
     package var leaseMax: Duration = Limits.leaseMax
     package var label = ""
-    package var version = ""
+    package var profile = NodeProfile.own
     /// Bytes in a second that are read at most to prove what is here; nil: as many as it can.
     package var auditRate: Int64?
     /// Tickets worked on at once.

@@ -37,6 +37,8 @@ package enum MessageKind: UInt8, Sendable {
     case keyRequest = 35
     case keyAnswer = 36
     case storeRefusal = 37
+    case helloRequest = 38
+    case hello = 39
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

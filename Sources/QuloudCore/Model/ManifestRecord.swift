@@ -72,7 +72,8 @@ package enum ManifestRecord: Sendable, Equatable {
     package static func decode(_ bytes: [UInt8]) throws(WireError) -> ManifestRecord {
         var reader = WireReader(bytes)
         let record: ManifestRecord
-        switch try reader.integer(UInt8.self) {
+        let kind = try reader.integer(UInt8.self)
+        switch kind {
         case 1: record = .directory(try reader.path(), try reader.attributes())
         case 2:
             let path = try reader.path()
@@ -86,6 +87,7 @@ package enum ManifestRecord: Sendable, Equatable {
                 try reader.path(), try reader.attributes(), target: try reader.long(limit: Limits.pathSizeMax))
         case 5: record = .hardLink(try reader.path(), original: try reader.path())
         case 6: record = .special(try reader.path(), try reader.attributes(), try reader.special())
+        case (max(PieceList.kind, ReadKeyList.kind) + 1)...: throw .newerVersion(kind)
         default: throw .unknownFormat
         }
         try reader.finish()

@@ -17,6 +17,8 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
         case denied
         /// The broker cannot do what Quloud needs (JetStream off, limits too small).
         case unsuitable
+        /// Nodes of the first release use the broker, with streams of the same names.
+        case firstRelease
         case failed
     }
     package let kind: Kind
@@ -26,11 +28,13 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
         self.description = description
     }
 
+    package static let firstRelease = FabricError(.firstRelease, Failure.firstRelease("the broker").message)
+
     /// The broker is to blame, not what was asked for or who was asked: the same may succeed later.
     package var isOfBroker: Bool {
         switch kind {
         case .unreachable, .unable, .full: true
-        case .timeout, .nobody, .tooLarge, .occupied, .denied, .unsuitable, .failed: false
+        case .timeout, .nobody, .tooLarge, .occupied, .denied, .unsuitable, .firstRelease, .failed: false
         }
     }
 }
@@ -85,12 +89,14 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     case locate, announce, head
     /// Who serves as a node, asked by whoever is about to.
     case presence
+    /// Which version a node runs.
+    case hello
 
     /// Asked of every node at once.
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
-        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence: false
+        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello: false
         }
     }
 }
@@ -206,6 +212,7 @@ extension FabricError: ExplainedError {
         case .unable: "look after the broker: its disk, its log, its JetStream; nothing of this node's is wrong"
         case .denied: "check the broker's credentials and permissions; docs/operations.md lists the subjects"
         case .unsuitable: "enable JetStream on the broker and keep its max_payload at 1 MiB or more"
+        case .firstRelease: Failure.firstRelease("").hint ?? ""
         case .full: "the broker's storage is full: raise [broker] memory_max or store_max, or wait for holders"
         case .timeout, .nobody: "check that the broker and the other nodes run, then try again"
         case .tooLarge, .occupied, .failed: "quloud doctor checks the broker"

@@ -26,6 +26,8 @@ package struct NodeRecord: Sendable, Equatable {
 package protocol RecordCatalog: Sendable {
     /// Adds to the records of a day, counted since 1970-01-01 UTC. Days that are `RecordRule.days` older are forgotten.
     func note(_ records: [NodeID: NodeRecord], on day: Int) async throws(CatalogError)
+    /// Replaces what these nodes said about their versions. The summary shows it for the nodes that it lists.
+    func note(_ profiles: [NodeID: NodeProfile]) async throws(CatalogError)
     /// Summed up from that day on.
     func records(since day: Int) async throws(CatalogError) -> [NodeID: NodeRecord]
     /// The same for each day that has some.

@@ -47,10 +47,14 @@ package struct NodeSummary: Sendable, Equatable {
     package let sealedBytes: Int64
     package let oldestProof: Timestamp?
     package let silence: Silence
+    /// What it last said about its version.
+    package let profile: NodeProfile?
+    package var isIncompatible: Bool { profile?.worksWith(.own) == false }
     package init(
         node: KnownNode, replicas: ReplicaCounts, sealedBytes: Int64, oldestProof: Timestamp?,
-        silence: Silence = Silence()
+        silence: Silence = Silence(), profile: NodeProfile? = nil
     ) {
+        self.profile = profile
         self.node = node
         self.replicas = replicas
         self.sealedBytes = sealedBytes

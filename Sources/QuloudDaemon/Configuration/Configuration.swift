@@ -20,6 +20,8 @@ package struct Configuration: Sendable, Equatable {
     package var backups: [Backup] = []
     /// Who is told when something is wrong, in the order of the file.
     package var notifies: [Notify] = []
+    /// Retired keys that are still set.
+    package var warnings: [ConfigurationProblem] = []
     /// The one of each that is being read.
     var backup = Backup()
     var notify = Notify()
@@ -31,6 +33,7 @@ package struct Configuration: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var dataDirectory = "~/.local/share/quloud"
         package var label = ""
+        package var region = ""
     }
 
     /// How the node reaches the others.

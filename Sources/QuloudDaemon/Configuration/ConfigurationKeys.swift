@@ -36,6 +36,10 @@ extension ConfigurationKey {
             What this node could fail together with, such as a site or a power circuit. Owners spread the replicas of a \
             chunk over different labels, and use holders with their own label last. At most 64 characters; empty: none.
             """, check: ConfigurationCheck.label),
+        .text(
+            "node", "region", \.node.region,
+            "Roughly where this node is, for the owners who store data on it to read. At most 64 characters.",
+            check: ConfigurationCheck.label),
     ]
 
     private static let fabricKeys: [ConfigurationKey] = [

@@ -43,9 +43,9 @@ extension Configuration {
     ///   together.
     package static func resolve(
         file: ConfigurationFile? = nil, environment: [String: String] = [:], overrides: [ConfigurationOverride] = [],
-        paths: ConfigurationPaths
+        paths: ConfigurationPaths, retired: [RetiredKey] = RetiredKey.all
     ) throws(ConfigurationError) -> Configuration {
-        var resolver = ConfigurationResolver(paths: paths)
+        var resolver = ConfigurationResolver(paths: paths, retired: retired)
         if let file { resolver.read(file) }
         resolver.read(environment)
         resolver.read(overrides)
@@ -56,12 +56,13 @@ extension Configuration {
 /// Collects values and problems.
 private struct ConfigurationResolver {
     let paths: ConfigurationPaths
+    let retired: [RetiredKey]
     var configuration = Configuration()
     var origins: [String: ConfigurationProblem.Origin] = [:]
     var problems: [ConfigurationProblem] = []
 
-    init(paths: ConfigurationPaths) {
-        self.paths = paths
+    init(paths: ConfigurationPaths, retired: [RetiredKey]) {
+        (self.paths, self.retired) = (paths, retired)
         configuration.node.dataDirectory = paths.defaultDataDirectory
     }
 
@@ -85,7 +86,10 @@ private struct ConfigurationResolver {
             // What lies within something that was read or refused as a whole is not looked at again.
             guard !dots.contains(where: { skipped.contains(String(entry.path[..<$0])) }) else { continue }
             let origin = ConfigurationProblem.Origin.file(path: file.name, line: entry.line)
-            if let complaint = complaint(about: entry) {
+            if let key = retired.first(where: { $0.path == entry.path }) {
+                configuration.warnings.append(ConfigurationProblem(origin: origin, message: key.warning))
+                skipped.insert(entry.path)
+            } else if let complaint = complaint(about: entry) {
                 report(origin, complaint)
                 skipped.insert(entry.path)
             } else if let key = ConfigurationKey.named(entry.path) {
@@ -159,6 +163,9 @@ private struct ConfigurationResolver {
                     () throws(ValueProblem) in
                     try key.value(of: value)
                 }
+            } else if let key = retired.first(where: { $0.environmentName == name }) {
+                configuration.warnings.append(
+                    ConfigurationProblem(origin: .environment(name: name), message: key.warning))
             } else {
                 let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.all.map(\.environmentName))
                 report(.environment(name: name), "unknown variable" + (nearest.map { "; did you mean \($0)?" } ?? ""))

@@ -15,7 +15,9 @@ struct Doctor: Sendable {
         let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
         let sets = await examineSets()
-        return [configurationFinding] + SiteAdvice.findings(configuration) + user + keys + files + sets + disk + store
+        let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
+        return [configurationFinding] + warnings + SiteAdvice.findings(configuration) + user + keys + files + sets
+            + disk + store
             + broker
             + clock
     }

@@ -76,6 +76,10 @@ struct HolderRole: Sendable {
         status.missed = missed.sorted { $0.key < $1.key }.map {
             HolderStatus.Missed(node: $0.key.description, lastHeardAt: $0.value.lastHeard.milliseconds)
         }
+        let incompatible = context.owners.incompatible(with: context.settings.profile).sorted { $0.key < $1.key }
+        if !incompatible.isEmpty {
+            status.incompatible = incompatible.map { .init(node: $0.key.description, runs: NodeVersion($0.value)) }
+        }
         status.members = try await MemberHoldings.all(in: context).map(HeldMember.init)
         return status
     }
@@ -135,6 +139,6 @@ extension HolderSettings {
         grantBytes = configuration.holder.grant > 0 ? Int64(configuration.holder.grant) : nil
         trash = configuration.holder.trash
         label = configuration.node.label
-        version = QuloudVersion.text
+        profile.region = configuration.node.region
     }
 }

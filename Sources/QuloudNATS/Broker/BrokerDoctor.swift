@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// Looks at a broker the way a node will use it and tells what is good and what is not.
 package enum BrokerDoctor {
     package enum Level: String, Sendable {
@@ -70,6 +72,12 @@ package enum BrokerDoctor {
             let level: Level = error.kind == .permissionDenied || error.kind == .timeout ? .warning : .problem
             findings.append(Finding(subject: .jetStream, level: level, text: error.description, hint: error.hint))
             guard error.kind != .jetStreamDisabled else { return findings }
+        }
+        if await jetStream.isOfFirstRelease {
+            let failure = FabricError.firstRelease.failure
+            return findings + [
+                Finding(subject: .version, level: .problem, text: failure.message, hint: failure.hint ?? "")
+            ]
         }
         for stream in streams {
             do throws(NATSError) {

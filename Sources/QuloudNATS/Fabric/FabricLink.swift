@@ -35,6 +35,7 @@ package final class FabricLink: Sendable {
                     .unsuitable,
                     "the broker's max_payload is \(largest) bytes, Quloud needs \(FabricSettings.payloadNeeded)")
             }
+            guard await !JetStream(link.connection).isOfFirstRelease else { throw .firstRelease }
             try await link.provisioning.repair(after: link.provisioning.round)
         } catch {
             await link.connection.close()

@@ -26,6 +26,10 @@ extension HolderStatus {
                 .attention, .friendMissed, of: name, "nothing from \(SafeText.line(name)) for \(span)",
                 hint: "its owner wants to know: is the machine on, and does its node run?")
         }
+        findings += (incompatible ?? []).compactMap {
+            $0.runs.finding(
+                about: SafeText.line($0.name ?? "node \(shortID($0.node))"), effect: "it cannot back up here")
+        }
         findings += members.flatMap { $0.findings(time) }
         if damagedChunks + missingChunks > 0 {
             findings.append(

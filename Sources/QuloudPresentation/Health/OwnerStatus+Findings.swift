@@ -268,7 +268,8 @@ extension OwnerStatus {
         return keeping.flatMap { holder in
             let label = holder.label.isEmpty ? "node \(shortID(holder.node))" : holder.label
             let name = SafeText.line(holder.name ?? label)
-            var findings: [Finding] = []
+            let version = holder.runs?.finding(about: name, effect: "its copies cannot be proved or restored")
+            var findings = version.map { [$0] } ?? []
             if let end = holder.leavesAt {
                 let copies = HumanText.count(holder.valid + holder.unproved + holder.suspect, "chunk")
                 let what =

@@ -62,6 +62,7 @@ extension CustodyEntryReport {
         case .keyGiven: "node \(shortID(node ?? "")) gave its part of a key for entitlement \(shortID(about))"
         case .keyVetoed: "the owner said no to a request for a key by entitlement \(shortID(about))"
         case .settingsSaved: "the settings were saved for a recovery"
+        case .extended: "a record of a newer version of quloud: \(about)"
         case nil: kind
         }
     }

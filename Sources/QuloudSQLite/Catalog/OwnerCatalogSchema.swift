@@ -2,9 +2,18 @@ extension Schema {
     /// The owner's catalog. Nothing a call does takes longer for there being more chunks, but for the depth of the trees.
     package static let ownerCatalog = Schema(
         name: "catalog", applicationID: 0x514C_4443,
-        migrations: [
-            chunks + replicas + releases + counters + leastQuorum + snapshots + files + records + custody + witnesses
+        steps: [
+            Step(
+                format: 1,
+                chunks + replicas + releases + counters + leastQuorum + snapshots + files + records + custody
+                    + witnesses),
+            Step(format: 3, profiles),
         ])
+
+    // From this format on, the custody log may also have records of kinds 28 and 29.
+    private static let profiles = """
+        CREATE TABLE node_profiles (node BLOB PRIMARY KEY CHECK (length(node) = 32), profile BLOB NOT NULL) STRICT, WITHOUT ROWID;
+        """
 
     private static let custody = """
         -- One row: the log as the newest head leads to it. Entries from `missing_from` up to `missing_to` are in it and not here yet.

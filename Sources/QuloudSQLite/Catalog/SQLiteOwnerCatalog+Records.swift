@@ -20,6 +20,20 @@ extension SQLiteOwnerCatalog: RecordCatalog {
         }
     }
 
+    package func note(_ profiles: [NodeID: NodeProfile]) throws(CatalogError) {
+        try write { (database) throws(DatabaseError) in
+            for (node, profile) in profiles {
+                var writer = WireWriter()
+                profile.write(to: &writer)
+                try database.run(
+                    """
+                    INSERT INTO node_profiles VALUES (?, ?)
+                    ON CONFLICT (node) DO UPDATE SET profile = excluded.profile WHERE profile <> excluded.profile
+                    """, .id(node), .blob(writer.bytes))
+            }
+        }
+    }
+
     package func records(since day: Int) throws(CatalogError) -> [NodeID: NodeRecord] {
         try read { (database) throws(DatabaseError) in
             let rows = try database.rows(

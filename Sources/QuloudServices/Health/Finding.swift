@@ -13,7 +13,9 @@ package struct Finding: Codable, Sendable, Equatable {
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }
-    package var severity: Severity
+    package let severity: Severity
+    /// The severity in the first release's words: "good", "warning" for a note, or "bad".
+    package var level: String?
     /// "configuration", "keys", "broker", "disk", "clock", …
     package var subject: String
     package var text: String
@@ -29,6 +31,7 @@ package struct Finding: Codable, Sendable, Equatable {
 
     package init(_ severity: Severity, _ subject: String, _ text: String, hint: String = "") {
         self.severity = severity
+        level = severity == .good ? "good" : severity == .note ? "warning" : "bad"
         self.subject = subject
         self.text = text
         self.hint = hint

@@ -56,6 +56,7 @@ extension Finding {
         case logsStuck = "logs_stuck"
         case keepAmbiguous = "keep_ambiguous"
         case ownerMissing = "owner_missing"
+        case versionIncompatible = "version_incompatible"
     }
 }
 
@@ -123,6 +124,7 @@ extension Finding.Name {
         case .logsStuck: ("logs", "Events do not reach the holders, or the custody log is not fully recovered.")
         case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
         case .ownerMissing: ("keys", "The owner role is on, but its key is missing or a recovery did not finish.")
+        case .versionIncompatible: ("version", "Another node shares no protocol version with this one.")
         }
     }
 }

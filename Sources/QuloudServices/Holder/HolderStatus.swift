@@ -21,6 +21,16 @@ package struct HolderStatus: Codable, Sendable, Equatable {
     /// Members that have chunks here; empty when no node runs.
     package var members: [HeldMember] = []
 
+    /// Owners that speak another protocol.
+    package var incompatible: [Incompatible]?
+
+    package struct Incompatible: Codable, Sendable, Equatable {
+        package var node: String
+        package var name: String?
+        package var runs: NodeVersion
+        package init(node: String, runs: NodeVersion) { (self.node, self.runs) = (node, runs) }
+    }
+
     package struct Missed: Codable, Sendable, Equatable {
         package var node: String
         package var name: String?
@@ -33,6 +43,11 @@ extension HolderStatus {
     /// Whoever left the fabric is not missed.
     mutating func name(by friends: FriendBook) {
         members = members.map { $0.named(by: friends) }
+        incompatible = incompatible?.map { owner in
+            var named = owner
+            named.name = NodeID(hex: owner.node).flatMap { friends.name(of: $0) }
+            return named
+        }
         missed = missed.compactMap { missed in
             var missed = missed
             missed.name = NodeID(hex: missed.node).flatMap { friends.name(of: $0) }

@@ -80,6 +80,10 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var seconds: Double
     /// Nodes that take days for all that they keep: the running node goes on with them.
     package var slow: [SlowNodeReport] = []
+    /// Replicas whose holders did not answer or put the proof off; at most 10,000. `silent` has the full counts.
+    package var suspect: [ReplicaReport]?
+    /// Always 0: an audit no longer downloads a replica to compare with.
+    package var fromReplicas: Int? = 0
 }
 
 package struct SlowNodeReport: Codable, Sendable, Equatable {
@@ -118,6 +122,11 @@ package struct SilentNodeReport: Codable, Sendable, Equatable {
 extension AuditReport {
     fileprivate mutating func name(_ names: (NodeID) -> String?) {
         for index in lost.indices { lost[index].name = NodeID(hex: lost[index].node).flatMap(names) }
+        suspect = suspect?.map { replica in
+            var named = replica
+            named.name = NodeID(hex: replica.node).flatMap(names)
+            return named
+        }
         for index in slow.indices { slow[index].name = NodeID(hex: slow[index].node).flatMap(names) }
         for index in silent.indices { silent[index].name = NodeID(hex: silent[index].node).flatMap(names) }
     }
@@ -136,6 +145,11 @@ extension AuditReport {
             slow: result.slow.sorted { $0.key < $1.key }.map {
                 SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)
             })
+        suspect = result.suspect.map { finding in
+            var replica = ReplicaReport(finding, label: labels[finding.node] ?? "")
+            if case .suspect = finding.state {} else { replica.reason = "the node did not answer" }
+            return replica
+        }
     }
 }
 

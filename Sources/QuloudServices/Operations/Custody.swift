@@ -85,7 +85,9 @@ package struct CustodyEntryReport: Codable, Sendable, Equatable {
         case .shareMade(let share):
             (snapshot, files, bytes) = (share.snapshot.description, share.files, share.bytes)
             recipient = share.name
-        case .shareEnded, .entitlementEnded, .deedSigned, .vaultListed, .strayAdopted, .keyVetoed, .settingsSaved: break
+        case .shareEnded, .entitlementEnded, .deedSigned, .vaultListed, .strayAdopted, .keyVetoed, .settingsSaved,
+            .extended:
+            break
         case .trustMade(let trust): version = UInt64(trust.needed)
         case .entitled(let vault, let entitlement): (self.vault, recipient) = (vault, entitlement.name)
         case .keyGiven(_, let trustee, _): node = trustee.description

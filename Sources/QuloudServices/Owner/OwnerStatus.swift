@@ -25,6 +25,7 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var record: Record?
         /// How far it is with proving all that it keeps, if it is at it.
         package var proving: Proving?
+        package var runs: NodeVersion?
     }
     package struct Proving: Codable, Sendable, Equatable {
         /// 0 to 1.
@@ -255,7 +256,8 @@ extension OwnerStatus {
                     clockLeadSeconds: clocksOff[$0.node.id]?.inSeconds,
                     valid: $0.replicas.valid, unproved: $0.replicas.unproved, suspect: $0.replicas.suspect,
                     lost: $0.replicas.lost,
-                    sealedBytes: $0.sealedBytes, oldestProof: $0.oldestProof?.milliseconds)
+                    sealedBytes: $0.sealedBytes, oldestProof: $0.oldestProof?.milliseconds,
+                    runs: $0.profile.map(NodeVersion.init))
             }, sets: sets,
             drills: drills.map {
                 Drill(

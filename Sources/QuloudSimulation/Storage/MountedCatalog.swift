@@ -389,6 +389,10 @@ extension MountedCatalog: RecordCatalog {
         let inner = inner
         try await write { () async throws(CatalogError) in try await inner.note(records, on: day) }
     }
+    func note(_ profiles: [NodeID: NodeProfile]) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.note(profiles) }
+    }
     func records(since day: Int) async throws(CatalogError) -> [NodeID: NodeRecord] {
         try await look()
         return try await inner.records(since: day)

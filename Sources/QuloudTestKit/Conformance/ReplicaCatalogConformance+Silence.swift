@@ -40,6 +40,11 @@ extension ReplicaCatalogConformance {
     func checkSilence(_ catalog: any OwnerCatalog) async throws {
         try await OwnerCatalogReading.place([(1, [5, 6]), (2, [5]), (3, [5])], in: catalog)
         let (mute, dead) = (NodeID.numbered(5), NodeID.numbered(6))
+        var later = NodeProfile(version: "9.0.0", protocols: 7...9, features: ["rooms"])
+        later.region = "Alps"
+        try await catalog.note([mute: NodeProfile.own, .numbered(99): later])
+        try await catalog.note([mute: later])
+        try require(try await catalog.summary().byNode.map(\.profile), is: [later, nil], "what nodes said they run")
         let first = Timestamp(seconds: 1000)
         try await catalog.missed(
             [

@@ -9,6 +9,10 @@ extension InMemoryOwnerCatalog: RecordCatalog {
         }
     }
 
+    package func note(_ profiles: [NodeID: NodeProfile]) async throws(CatalogError) {
+        state.withLock { $0.profiles.merge(profiles) { $1 } }
+    }
+
     package func records(since day: Int) async throws(CatalogError) -> [NodeID: NodeRecord] {
         state.withLock { state in
             var sums: [NodeID: NodeRecord] = [:]

@@ -192,7 +192,8 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
                 let bytes = counting.reduce(Int64(0)) { $0 + Int64(state.chunks[$1.chunk]?.sealedSize ?? 0) }
                 return NodeSummary(
                     node: node, replicas: Self.counts(here, incomplete), sealedBytes: bytes,
-                    oldestProof: counting.map(\.provenAt).min(), silence: state.silences[node.id] ?? Silence())
+                    oldestProof: counting.map(\.provenAt).min(), silence: state.silences[node.id] ?? Silence(),
+                    profile: state.profiles[node.id])
             }
             return summary
         }

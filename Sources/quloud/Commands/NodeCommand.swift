@@ -58,6 +58,7 @@ struct NodeCommand: Command {
 extension NodeCommand {
     func run(_ session: Session) async throws {
         let configuration = try session.existingNode().configuration
+        for warning in configuration.warnings { session.output.side("warning: \(warning)") }
         ProcessPriority.set(nice: configuration.limits.nice, disk: configuration.limits.disk.priority)
         let logger = session.nodeLogger(configuration.log)
         let signals = await Signals.listen()

@@ -1,3 +1,4 @@
+import CBuild
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -13,16 +14,51 @@ struct VersionCommand: Command {
     static let protocolVersion = QuloudVersion.wire
 
     func run(_ session: Session) async throws {
-        let libraries = QuloudVersion.libraries
-        let fields = libraries.map { JSONValue.Field($0.library, .string($0.version)) }
-        let details = libraries.map { "\n\($0.library) \($0.version)" }.joined()
-        session.output.result(
+        session.output.result(json, text: summary + (session.options.verbosity > 0 ? details : ""))
+    }
+
+    /// nil for a build from outside a git checkout.
+    private var commit: String? {
+        let text = String(cString: quloud_commit())
+        return text.isEmpty ? nil : text
+    }
+
+    private var summary: String {
+        let read = ProgramVersion.formatsRead
+        return """
+            quloud \(Self.version), protocol \(Self.protocolVersion)
+            commit \(commit ?? "unknown")
+            writes format \(ProgramVersion.formatWritten), reads formats \(read.lowerBound) to \(read.upperBound); \
+            quloud migrate imports format 1
+            """
+    }
+
+    private var details: String {
+        let databases = QuloudVersion.databases.map {
+            "\($0.name) \($0.formats.map(String.init).joined(separator: ", "))"
+        }
+        let lines =
             [
-                "version": .string(Self.version), "protocol": .string(Self.protocolVersion),
-                "libraries": .object(fields),
-            ],
-            text: "quloud \(Self.version), protocol \(Self.protocolVersion)"
-                + (session.options.verbosity > 0 ? details : ""))
+                "features: " + NodeProfile.own.features.joined(separator: ", "),
+                "databases: " + databases.joined(separator: "; "),
+            ]
+            + QuloudVersion.libraries.map { "\($0.library) \($0.version)" }
+        return lines.map { "\n" + $0 }.joined()
+    }
+
+    private var json: JSONValue {
+        func formats(read: [Int]) -> JSONValue {
+            ["read": .array(read.map { .integer($0) }), "written": .integer(read.last ?? 0)]
+        }
+        return [
+            "version": .string(Self.version), "commit": commit.map { .string($0) } ?? .null,
+            "protocol": .string(Self.protocolVersion),
+            "protocols": .array(ProgramVersion.protocols.map { .integer(Int($0)) }),
+            "features": .array(NodeProfile.own.features.map { .string($0) }),
+            "formats": formats(read: Array(ProgramVersion.formatsRead)),
+            "databases": .object(QuloudVersion.databases.map { .init($0.name, formats(read: $0.formats)) }),
+            "libraries": .object(QuloudVersion.libraries.map { .init($0.library, .string($0.version)) }),
+        ]
     }
 
     static let definition = CommandDefinition(
@@ -31,8 +67,9 @@ struct VersionCommand: Command {
         help: """
             Usage: quloud version [options]
 
-            Tells the version of the program and of the protocol that it speaks; with --json or -v also
-            those of the libraries that it found.
+            Prints the program's version and commit, the protocol that it speaks, and the formats that it
+            reads and writes. With --json or -v, also its features, the formats of its databases, and the
+            versions of its libraries.
 
             Examples:
               quloud version

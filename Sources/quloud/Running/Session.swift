@@ -109,7 +109,9 @@ extension Session {
 
     private func configuration(in file: String?, _ overrides: [ConfigurationOverride]) throws -> Configuration {
         if let file, let loaded = try loadIfThere(file, overrides) { return loaded.configuration }
-        return try Configuration.resolve(environment: environment, overrides: overrides, paths: paths)
+        let configuration = try Configuration.resolve(environment: environment, overrides: overrides, paths: paths)
+        try configuration.refuseFirstRelease()
+        return configuration
     }
 
     /// nil when `file` is not there.
@@ -117,8 +119,10 @@ extension Session {
         _ file: String, _ overrides: [ConfigurationOverride]
     ) throws -> LoadedConfiguration? {
         do {
-            return try ConfigurationLoader.load(
+            let loaded = try ConfigurationLoader.load(
                 config: file, environment: environment, overrides: overrides, paths: paths)
+            try loaded.configuration.refuseFirstRelease()
+            return loaded
         } catch let error as FileReadError where error.path == file && error.reason == .system(ENOENT) {
             return nil
         }

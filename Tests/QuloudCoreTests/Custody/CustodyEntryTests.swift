@@ -44,6 +44,7 @@ import Testing
                     name: "ssh", number: 2, events: 3...4, times: Timestamp(seconds: 1)...Timestamp(seconds: 2),
                     root: hash, chunks: [ref])),
             .strayAdopted(name: "ssh", root: hash), .keyVetoed(EntitlementID(5)),
+            .extended(name: "rooms", content: [1, 2, 3]),
             .settingsSaved(SettingsPart(index: 1, count: 2, bytes: Array("owner.quorum = 1".utf8))),
         ]
         return facts.map { CustodyEntry($0, at: Timestamp(seconds: 1_700_000_000)) }

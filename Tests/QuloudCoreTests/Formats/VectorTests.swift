@@ -281,12 +281,33 @@ import Testing
         try file.check("trustees.txt")
     }
 
+    @Test func versions() throws {
+        let (node, request) = (try Fixture.node(), SHA256.hash([1]))
+        var profile = NodeProfile(version: "0.3.0", protocols: 2...2, features: ["store-refusal"])
+        profile.region = "Alps"
+        let context = RequestContext(
+            node: node.id, returnAddress: ReturnAddress("_INBOX.a"), nonce: entropy.bytes(16),
+            issued: Timestamp(seconds: 1_800_000_000), expires: Timestamp(seconds: 1_800_000_300))
+        var file = VectorFile()
+        file.note("messages and custody records that came with format 3")
+        let hello = HelloRequest(context: context, profile: profile).encoded
+        file.put("hello_request", hello)
+        file.put("hello", Hello(node: node.id, profile: profile).signed(by: node.identity, request: SHA256.hash(hello)))
+        file.put("mailbox", request.bytes)
+        let refusal = SpaceRefusal(node: node.id, chunks: [Fixture.chunk])
+        file.put("store_refusal", refusal.signed(by: node.identity, for: MailboxID(request)))
+        for entry in CustodyEntryTests.entries where (28...29).contains(entry.kind.rawValue) {
+            file.put("entry_kind_\(entry.kind.rawValue)", entry.encoded)
+        }
+        try file.check("versions.txt")
+    }
+
     @Test func custody() throws {
         var file = VectorFile()
         file.note("an entry of each kind; the hash of the last one as a leaf; the log with all of them")
         var log = CustodyLog()
-        // The file is released and never changes. `SettingsPartTests` fixes the bytes of the kind that came later.
-        let entries = CustodyEntryTests.entries.filter { $0.kind != .settingsSaved }
+        // The file is released and never changes. `versions.txt` has the kinds that came later.
+        let entries = CustodyEntryTests.entries.filter { $0.kind.rawValue < 28 }
         for entry in entries {
             let leaf = CustodyLeaf(index: log.size, entry)
             file.put("entry_\(log.size)", leaf.bytes)

@@ -20,9 +20,9 @@ extension Audit {
             unanswered[node] = nil
             try await single(out: replicas, at: node)
         }
-        for (node, replicas) in unanswered {
+        for replicas in unanswered.values {
             result.challenged -= replicas.count
-            result.silent[node, default: .init()].replicas += replicas.count
+            for replica in replicas { result.note(unanswered: replica) }
             let again = context.time.now.advanced(by: context.settings.retryAfter)
             try await context.catalog.apply(replicas.map { ReplicaChange($0, .postpone(to: again)) })
         }

@@ -118,7 +118,7 @@ package actor Audit {
             roll = try await rolls.run()
         }
         present = roll.present
-        silent.formUnion(roll.silent.keys)
+        silent.formUnion(roll.incompatible.union(roll.silent.keys))
         take(roll)
         try await passOver(roll.clocksOff)
     }
@@ -168,7 +168,7 @@ package actor Audit {
         for replica in replicas {
             // A node whose key is none can answer nothing, and must not keep the others from being asked.
             let isHeard = !silent.contains(replica.node) && nodes[replica.node]?.agreementKey.isUsable == true
-            if isHeard { waiting.append(replica) } else { result.silent[replica.node, default: .init()].replicas += 1 }
+            if isHeard { waiting.append(replica) } else { result.note(unanswered: replica) }
         }
         guard !waiting.isEmpty else { return }
         let chunks = try await context.catalog.chunks(Array(Set(waiting.map(\.chunk))))
@@ -341,6 +341,7 @@ package actor Audit {
     }
 
     func count(_ changed: Replica) {
+        if case .suspect = changed.state { result.note(suspect: changed) }
         guard case .lost = changed.state else { return }
         result.lost.append(AuditResult.Finding(chunk: changed.chunk, node: changed.node, state: changed.state))
     }

@@ -36,5 +36,18 @@ package struct AuditResult: Sendable, Equatable {
     package var givenUp: Int { silent.values.reduce(0) { $0 + $1.givenUp } }
     /// Replicas of nodes that were silent.
     package var unheard: Int { silent.values.reduce(0) { $0 + $1.replicas } }
+    /// Replicas that were neither proved nor lost; the first `suspectMax` of them.
+    package var suspect: [Finding] = []
+    package static let suspectMax = 10_000
     package init() {}
+
+    mutating func note(unanswered replica: Replica) {
+        silent[replica.node, default: SilentNode()].replicas += 1
+        note(suspect: replica)
+    }
+
+    mutating func note(suspect replica: Replica) {
+        guard suspect.count < Self.suspectMax else { return }
+        suspect.append(Finding(chunk: replica.chunk, node: replica.node, state: replica.state))
+    }
 }

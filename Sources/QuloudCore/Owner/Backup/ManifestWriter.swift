@@ -249,10 +249,17 @@ package enum ManifestError: Error, Sendable, Equatable {
     /// More files than one snapshot can describe.
     case tooLarge
     case damaged
+    case newerVersion
+
+    /// Manifests are authenticated, so a version or a record that is unknown here is not damage.
+    init(_ error: any Error) {
+        if case WireError.newerVersion = error { self = .newerVersion } else { self = .damaged }
+    }
 }
 
 extension ManifestError: ExplainedError {
     package var failure: Failure {
-        Failure(.failed, "the snapshot's manifest is damaged or too large", hint: "try an older snapshot")
+        guard self != .newerVersion else { return .needsNewerVersion("the snapshot") }
+        return Failure(.failed, "the snapshot's manifest is damaged or too large", hint: "try an older snapshot")
     }
 }

@@ -37,7 +37,7 @@ struct LearnCustody: Sendable {
             try Task.checkCancellation()
             var (leaves, nodes): ([CustodyLeaf], [MerkleNode: Bytes32]) = ([], [:])
             for bytes in try CustodyLeaves.decode(try await fetcher.bytes(chunks[Int(start / count)])) {
-                let leaf = CustodyLeaf(index: frontier.size, try CustodyEntry(encoded: bytes))
+                let leaf = CustodyLeaf(index: frontier.size, try Self.entry(bytes))
                 for (node, hash) in frontier.append(leaf.hash) { nodes[node] = hash }
                 leaves.append(leaf)
             }
@@ -45,6 +45,12 @@ struct LearnCustody: Sendable {
                 throw CustodyError.damaged(.subtree(wrong.key))
             }
             try await catalog.learn(leaves, nodes: nodes)
+        }
+    }
+
+    private static func entry(_ bytes: [UInt8]) throws -> CustodyEntry {
+        do { return try CustodyEntry(encoded: bytes) } catch WireError.newerVersion {
+            throw Failure.needsNewerVersion("the custody log")
         }
     }
 }

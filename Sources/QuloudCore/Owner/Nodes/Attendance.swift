@@ -15,6 +15,7 @@ package final class Attendance: Sendable {
     private let state = Mutex(State())
 
     package let space = HolderSpace()
+    let greetings = GreetingLog()
 
     package init() {}
 

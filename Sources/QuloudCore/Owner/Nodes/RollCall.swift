@@ -5,6 +5,8 @@ package struct Roll: Sendable, Equatable {
     package var silent: [NodeID: Silence] = [:]
     /// Those of them that were given up now, with how many replicas.
     package var givenUp: [NodeID: Int] = [:]
+    /// Nodes that hold chunks and speak another protocol. They are not silent, and never given up by themselves.
+    package var incompatible: Set<NodeID> = []
     /// Those that answered, hold something and whose clocks are off: by how much they are ahead.
     package var clocksOff: [NodeID: Duration] = [:]
     /// Of those that answered, have something of this owner's and want it moved away.
@@ -58,13 +60,15 @@ package struct RollCall: Sendable {
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
         let now = context.time.now
         try await context.catalog.saw(found.map { $0.known(at: now) })
+        try await Greeting(context).greet(found)
         context.attendance.space.note(found)
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
-        let silent = holding.subtracting(roll.present)
+        let silent = try await silent(among: holding.subtracting(roll.present))
         roll.silent = try await note(missed: silent, owesProof: false)
+        roll.incompatible = holding.subtracting(roll.present).subtracting(silent)
         try await context.note(
-            Dictionary(uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: roll.present.contains($0))) }))
+            Dictionary(uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: !silent.contains($0))) }))
         for (node, silence) in roll.silent where LossRule.isLost(silence, grace: context.settings.grace) {
             roll.givenUp[node] = try await giveUp(node)
         }
@@ -90,8 +94,15 @@ package struct RollCall: Sendable {
         }
         let present = heard.union(unheard.subtracting(survey.missing(of: unheard)))
         try await note(answered: present.subtracting(context.attendance.retired))
-        try await note(missed: unheard.subtracting(present), owesProof: false)
+        try await note(missed: silent(among: unheard.subtracting(present)), owesProof: false)
         return []
+    }
+
+    /// The nodes without those that only speak another protocol.
+    private func silent(among unheard: Set<NodeID>) async throws(CatalogError) -> Set<NodeID> {
+        let incompatible = try await Greeting(context).incompatible(among: unheard)
+        try await note(answered: incompatible, challenge: true)
+        return unheard.subtracting(incompatible)
     }
 
     /// Gives up replicas that were recorded after their node was retired.

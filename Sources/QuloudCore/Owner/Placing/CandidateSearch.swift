@@ -114,12 +114,17 @@ actor CandidateSearch {
         let discovery = Discovery(context, patience: patience)
         let answers = try await discovery.holders(
             expecting: patience == nil ? discovery.expected() : [], quorum: context.settings.places
-        ) { first in await self.begin(with: first) }
+        ) { [context] first in
+            // The call below reports a catalog that fails.
+            try? await Greeting(context).greet(first)
+            await self.begin(with: first)
+        }
         try context.clock.check()
         // They would take no ticket, or grant leases by a time of their own.
         let off = context.clock.off
         let all = answers.filter { off[$0.node] == nil }
         let permitted = all.filter { context.mayUpload(to: $0.node) }
+        try await Greeting(context).greet(permitted)
         candidates.update(with: permitted, needed: context.settings.places)
         full = permitted.filter { !$0.takesChunks && $0.notice == nil }
         context.attendance.space.note(permitted)

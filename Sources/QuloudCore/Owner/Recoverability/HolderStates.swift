@@ -1,6 +1,6 @@
 /// What the owner last observed of its holders.
 package struct HolderStates: Sendable, Equatable {
-    /// Holders that missed their last request, or that are assumed to be gone. Their copies protect nothing.
+    /// Holders that missed their last request, speak another protocol, or are assumed to be gone. Their copies protect nothing.
     package var offline: Set<NodeID> = []
     /// Holders with this machine's label.
     package var atThisSite: Set<NodeID> = []
@@ -13,7 +13,7 @@ package struct HolderStates: Sendable, Equatable {
         let (now, retired) = (context.time.now, context.attendance.retired)
         for holder in summary.byNode {
             let id = holder.node.id
-            let isOffline = holder.silence.missedAt != nil || retired.contains(id)
+            let isOffline = holder.silence.missedAt != nil || retired.contains(id) || holder.isIncompatible
             if isOffline { offline.insert(id) }
             let isRecent = !isOffline && now.since(holder.node.lastSeen) < Self.recent
             if context.settings.isThisSite(holder.node.label) {

@@ -13,6 +13,8 @@ package enum PruneError: Error, Sendable, Equatable {
     case unlearnt(Int)
     /// Too few nodes keep the head that tells what was forgotten: a recovery might miss the others' chunks.
     case headUnkept(by: Int, wanted: Int)
+    /// A later version wrote a record, which may need chunks that look unused.
+    case unknownRecord(String)
 }
 
 /// Lets go of chunks that no snapshot needs, one batch after the other: after a crash the next run finds what is left. Nobody may write
@@ -32,6 +34,7 @@ package struct Prune: Sendable {
         let unlearnt = try await context.catalog.unlearnt().count
         guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
         guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
+        if let name = try await unknownRecord() { throw PruneError.unknownRecord(name) }
         try await HistoryGuard(context).check()
         var wanted = WantedChunks(context)
         if let head = try await context.catalog.head() {
@@ -63,6 +66,11 @@ package struct Prune: Sendable {
         return result
     }
 
+    private func unknownRecord() async throws(CatalogError) -> String? {
+        if let name = try await context.catalog.subjects(of: .extended).first { return name }
+        return try await context.catalog.proposals(limit: .max).first { $0.entry.kind == .extended }?.entry.subject
+    }
+
     /// An older head leads to chunks that go now.
     private func spread(_ head: HeadRecord) async throws {
         let copies = try await HeadKeeper(context).spread(head).kept.count
@@ -88,6 +96,7 @@ package struct Prune: Sendable {
 extension PruneError: ExplainedError {
     package var failure: Failure {
         switch self {
+        case .unknownRecord(let name): .needsNewerVersion("pruning a history with a \"\(name)\" record")
         case .unlearnt(let count):
             Failure(
                 .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was let go",

@@ -10,8 +10,8 @@ package struct ManifestReader: Sendable {
     package func root(of snapshot: Snapshot) async throws -> ManifestRoot {
         do {
             return try ManifestRoot(encoded: Array(try await fetcher.open(snapshot.manifest).bytes))
-        } catch is WireError {
-            throw ManifestError.damaged
+        } catch let error as WireError {
+            throw ManifestError(error)
         }
     }
 
@@ -44,8 +44,8 @@ package struct ManifestReader: Sendable {
         do {
             for ref in part { records += try parser.feed(Array(try await fetcher.open(ref).bytes)) }
             try parser.finish()
-        } catch is WireError {
-            throw ManifestError.damaged
+        } catch let error as WireError {
+            throw ManifestError(error)
         }
         try await note(parser.keys, parser.pieces)
         return (records, parser.pieces)
@@ -55,7 +55,8 @@ package struct ManifestReader: Sendable {
     func part(_ chunks: [ChunkRef]) async throws -> ManifestPart {
         var bytes: [UInt8] = []
         for ref in chunks { bytes += try await fetcher.open(ref).bytes }
-        guard let part = try? ManifestPart(bytes) else { throw ManifestError.damaged }
+        let part: ManifestPart
+        do { part = try ManifestPart(bytes) } catch { throw ManifestError(error) }
         try await note(part.keys, part.pieces)
         return part
     }

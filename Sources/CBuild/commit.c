@@ -1,0 +1,3 @@
+#include "CBuild.h"
+
+const char *quloud_commit(void) { return QULOUD_COMMIT; }
