@@ -45,6 +45,9 @@ let package = Package(
         .target(name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudSystem"]),
         .target(name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudSystem", "CNATS"]),
 
+        // Reads the repositories of other backup programs, by running them.
+        .target(name: "QuloudMigration", dependencies: ["QuloudCore", "QuloudSystem"]),
+
         // Finds invitations on the local network.
         .target(name: "QuloudDiscovery", dependencies: ["CAvahi"]),
 
@@ -74,7 +77,7 @@ let package = Package(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudServices", "QuloudCore", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery",
-                "QuloudHTTP", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem",
+                "QuloudHTTP", "QuloudMigration", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem",
                 "CTOML",
             ]),
         .executableTarget(

@@ -27,7 +27,7 @@ def commands_of(machine):
     for name in re.findall(r"^  ([a-z][a-z-]*)  ", listing, re.MULTILINE):
         commands.add((name,))
         usage = machine.sudo(f"quloud help {name}").output.split("\n\n")[0]
-        for alternatives in re.findall(rf"quloud {name} ([a-z][a-z-]*(?: \| [a-z][a-z-]*)*)", usage):
+        for alternatives in re.findall(rf"quloud {name} ([a-z][a-z0-9.-]*(?: \| [a-z][a-z-]*)*)", usage):
             commands.update((name, word) for word in alternatives.split(" | "))
     return commands
 
@@ -267,6 +267,17 @@ class Tour:
         self.sudo("quloud friends lost disk")
         expect(self.json("quloud heal")[0]["stillBelow"] == 0, "every chunk has a holder again")
         self.sudo("quloud dump latest ~/films/first").says("a film")
+
+    def other_programs_histories_are_migrated(self):
+        self.garden.write("~/old/letter", "from long ago\n")
+        variables = "RESTIC_PASSWORD=secret BORG_PASSPHRASE=secret"
+        self.sudo(f"env {variables} sh -c 'cd /home/ada && restic -q -r /srv/restic init && restic -q -r /srv/restic backup old"
+                  " && borg init -e repokey /srv/borg && borg create /srv/borg::one /home/ada/old && echo secret >/srv/password'")
+        for program in "restic", "borg":
+            report = self.json(f"quloud migrate {program} /srv/{program} --set {program} --password-file /srv/password")[0]
+            expect([(one["state"], one["method"]) for one in report["snapshots"]] == [("imported", "mount")], f"{report}")
+            self.sudo(f"quloud dump {program}@latest /home/ada/old/letter").says("from long ago")
+        self.sudo("quloud migrate quloud-0.1 /etc/quloud/node.toml --program /srv/none", 10).says("build-release")
 
     def the_words_are_shown_split_and_joined(self):
         shown = self._asks_for_words("quloud key show").ends().text

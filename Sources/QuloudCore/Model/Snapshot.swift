@@ -57,7 +57,7 @@ package struct SnapshotNotes: Sendable, Equatable {
 /// One backed-up state of some folders.
 package struct Snapshot: Sendable, Equatable {
     package let id: SnapshotID
-    /// Its place in the history, which is the order of snapshots: clocks may jump.
+    /// Its place in the history, by which `inHistoryOrder` goes: clocks may jump.
     package private(set) var number: UInt64
     package let createdAt: Timestamp
     package let label: String
@@ -113,11 +113,11 @@ package struct Snapshot: Sendable, Equatable {
 extension [Snapshot] {
     /// The last one of each backup set; of those without one, the last of each choice of folders.
     package var newestOfEach: [Snapshot] {
-        var newest: [[[UInt8]]: Snapshot] = [:]
-        for snapshot in self {
+        var newest: [[[UInt8]]: Int] = [:]
+        for (index, snapshot) in enumerated() {
             let set = snapshot.notes.set
-            newest[set.isEmpty ? [snapshot.base] + snapshot.roots.map(\.bytes) : [[UInt8](set.utf8)]] = snapshot
+            newest[set.isEmpty ? [snapshot.base] + snapshot.roots.map(\.bytes) : [[UInt8](set.utf8)]] = index
         }
-        return newest.values.sorted { $0.number < $1.number }
+        return newest.values.sorted().map { self[$0] }
     }
 }

@@ -97,7 +97,7 @@ package protocol SnapshotCatalog: Sendable {
     ) async throws(CatalogError) -> Bool
     /// Snapshots that were forgotten, in order of their numbers. After a lease's longest time nobody remembers them.
     func forgotten() async throws(CatalogError) -> [ForgottenSnapshot]
-    /// In order of their numbers.
+    /// `inHistoryOrder`.
     func snapshots() async throws(CatalogError) -> [Snapshot]
     func head() async throws(CatalogError) -> HeadRecord?
     /// Every head of this owner's history, the newest included; in order.

@@ -24,7 +24,8 @@ struct RestoreHold: Sendable {
 
     func heldSets(among snapshots: [Snapshot]) throws -> Set<String> {
         guard let (recovered, sets) = try read() else { return [] }
-        return Set(sets).subtracting(snapshots.filter { $0.number > recovered }.map(\.notes.set))
+        return Set(sets).subtracting(
+            snapshots.filter { $0.number > recovered && $0.notes.importMark == nil }.map(\.notes.set))
     }
 
     /// Whether this machine was recovered and has not backed anything up since.

@@ -157,7 +157,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
 
     package func snapshots() throws(CatalogError) -> [Snapshot] {
         try read { (database) throws(DatabaseError) in
-            try Self.snapshots("forgotten_at IS NULL", database).map(\.snapshot)
+            try Self.snapshots("forgotten_at IS NULL", database).map(\.snapshot).inHistoryOrder
         }
     }
 

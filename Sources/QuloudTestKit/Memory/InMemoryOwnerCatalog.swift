@@ -26,6 +26,7 @@ package final class InMemoryOwnerCatalog: Sendable {
         }
         var nodes: [NodeID: KnownNode] = [:]
         var silences: [NodeID: Silence] = [:]
+        var profiles: [NodeID: NodeProfile] = [:]
         var records: [Int: [NodeID: NodeRecord]] = [:]
         var numbers: [ChunkID: Int] = [:]
         var lastNumber = 0
@@ -251,7 +252,7 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
     }
 
     package func snapshots() async throws(CatalogError) -> [Snapshot] {
-        state.withLock { $0.snapshots.values.sorted { ($0.number, $0.id) < ($1.number, $1.id) } }
+        state.withLock { Array($0.snapshots.values).inHistoryOrder }
     }
 
     package func head() async throws(CatalogError) -> HeadRecord? { state.withLock(\.head) }

@@ -29,7 +29,7 @@ struct CommandDefinition: Sendable {
         NotifyCommand.definition, CustodyCommand.definition, PointerCommand.definition,
         HoldingsCommand.definition,
         ScrubCommand.definition, ReloadCommand.definition,
-        ExportCommand.definition, ImportCommand.definition,
+        ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
         DoctorCommand.definition,
         VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition,
     ]

@@ -73,6 +73,7 @@ enum Reference {
         ("resume", [PauseReport.self]), ("status", [StatusReport.self]), ("page", [PageInvitation.self]),
         ("events", [JournalEvent.self]), ("notify test", [NotifyTestReport.self]), ("holdings", [HoldingsReport.self]),
         ("scrub", [ScrubReport.self]), ("node drain", [DrainReport.self]), ("reload", [ReloadReport.self]),
+        ("migrate", [MigrationReport.self]),
         ("export", [BackupReport.self]), ("import", [ImportReport.self]), ("doctor", [Finding.self]),
         ("custody log", [CustodyEntryReport.self]), ("custody verify", [CustodyReport.self]),
         ("pointer show", [PointerReport.self]),

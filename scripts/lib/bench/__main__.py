@@ -13,6 +13,7 @@ import corpora
 import databases
 import growth
 import logs
+import migration
 import proofs
 import rounds
 import tables
@@ -24,7 +25,7 @@ from rows import ROWS
 UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
-ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views}
+ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration}
 
 
 def size(text):
@@ -68,6 +69,7 @@ def show_names():
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")
+    print("  migration      ten snapshots of restic and of Borg: bytes stored, memory; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():

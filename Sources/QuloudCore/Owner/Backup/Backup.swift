@@ -49,6 +49,9 @@ package struct BackupTask: Sendable {
     package var copiesDatabases = true
     /// Looks ahead of what is read, so that progress knows a total.
     package var countsAhead = false
+    /// When another program made the snapshot that is imported. Its files are old, so they bypass the file cache, and
+    /// are read a second time to verify the snapshot before it is recorded.
+    package var importedFrom: Timestamp?
     /// Judges what was read, before it becomes a snapshot. Throws to prevent the snapshot.
     package var accept: @Sendable (BackupProgress) throws -> Void = { _ in }
 
@@ -81,7 +84,8 @@ package struct Backup: Sendable {
         let manifest = ManifestWriter(stage: stage, catalog: context.catalog)
         let exceptions = TreeWalk.Exceptions(
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
-            forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases)
+            forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases,
+            usesCache: task.importedFrom == nil)
         let walk = TreeWalk(
             context, tree: tree, stage: stage, manifest: manifest,
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
@@ -93,7 +97,7 @@ package struct Backup: Sendable {
         // Chunks that are known already are to be on as many nodes as those of this run.
         try await context.catalog.setQuorum(to: context.settings.usualQuorum ?? context.settings.quorum)
         let previous = try await context.catalog.snapshots()
-        let createdAt = try await context.retentionTime()
+        let createdAt = if let made = task.importedFrom { made } else { try await context.retentionTime() }
         let id = SnapshotID(context.entropy.bytes32())
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let made = try await beside(history, run) {
@@ -106,6 +110,10 @@ package struct Backup: Sendable {
                 base: [], roots: survey.roots.map(\.path), manifest: root,
                 files: counts.files, directories: counts.directories, bytes: counts.bytes, problems: counts.problems,
                 notes: task.notes)
+            guard task.importedFrom == nil else {
+                try await SourceComparison(context, tree: tree).run(snapshot)
+                return try await writer.draft(.add(snapshot), through: stage)
+            }
             try await markShrunkFolders(of: &snapshot, after: previous, survey, progress)
             let pointers = pointers(of: task, to: root, await manifest.digest, await walk.newVersions)
             return try await writer.draft(.add(snapshot, moving: pointers), through: stage)

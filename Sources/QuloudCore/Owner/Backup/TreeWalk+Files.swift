@@ -134,7 +134,7 @@ extension TreeWalk {
     // MARK: - Cache
 
     func cachedFiles(in directory: SystemPath, listed: Set<[UInt8]>?) async throws -> [[UInt8]: CachedFile] {
-        let cached = try await context.catalog.cached(in: directory)
+        let cached = exceptions.usesCache ? try await context.catalog.cached(in: directory) : []
         guard !cached.isEmpty else { return [:] }
         if let listed {
             let gone = cached.map(\.name).filter { !listed.contains($0) }
@@ -160,7 +160,7 @@ extension TreeWalk {
 
     /// A file that changed a moment before it was looked at may have changed again without its times telling: it is read again next time.
     private func cacheTarget(_ taken: TakenFile, of file: File) -> ManifestWriter.CacheTarget? {
-        guard let stamp = taken.stamp else { return nil }
+        guard exceptions.usesCache, let stamp = taken.stamp else { return nil }
         let coarse = stamp.modifiedNanoseconds == 0 && stamp.changedNanoseconds == 0
         let newest = max(
             Self.moment(stamp.modifiedSeconds, stamp.modifiedNanoseconds),

@@ -19,6 +19,8 @@ actor TreeWalk {
         var forcesReading = false
         /// Databases are taken from a copy of one moment.
         var copiesDatabases = true
+        /// The files are this machine's, and are remembered for the next backup.
+        var usesCache = true
 
         func isUnchanged(_ entry: SourceEntry, _ cached: CachedFile?, on volumes: VolumeTable) -> Bool {
             guard let cached, !forcesReading else { return false }

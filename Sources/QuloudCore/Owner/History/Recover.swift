@@ -147,7 +147,7 @@ package struct Recover: Sendable {
         _ branches: [Branch], without unread: [HeadSurvey.Found], after newest: HeadSurvey.Found, known: Set<HeadMark>,
         learner: ChunkLearner
     ) async throws -> RecoverResult {
-        let found = SnapshotList.joining(branches.map(\.list.snapshots))
+        let found = SnapshotList.joining(branches.map(\.list.snapshots)).inHistoryOrder
         try await early(found)
         var unlearnt: Set<SnapshotID> = []
         // What newer ones say of a chunk is what holds.

@@ -1,0 +1,167 @@
+import QuloudCore
+
+/// `quloud migrate`: imports another program's snapshots, oldest first. It runs in the command's process, with the rights
+/// and passwords of whoever typed it; the node sees only a folder.
+package struct Migration: Sendable {
+    package struct Options: Sendable, Equatable {
+        package var set = ""
+        /// Only snapshots of this host.
+        package var host: String?
+        /// Only snapshots that have this path.
+        package var path: RawText?
+        /// nil: whichever loses nothing.
+        package var method: ImportRule.Method?
+        package var pins = true
+        package var isDry = false
+        package init() {}
+    }
+
+    private let source: any ForeignRepository
+    private let node: any OperationRunner
+    private let options: Options
+    private let emit: Emit
+
+    package init(
+        from source: any ForeignRepository, to node: any OperationRunner, _ options: Options, emit: @escaping Emit
+    ) {
+        (self.source, self.node, self.options, self.emit) = (source, node, options, emit)
+    }
+
+    package func run() async throws -> MigrationReport {
+        var known = Set(try await node.perform(ImportMarksRequest(set: options.set), emit: emit))
+        let all = try await chosen()
+        var report = MigrationReport(
+            program: source.program, set: options.set, isDry: options.isDry, isPinned: options.pins)
+        for (index, snapshot) in all.enumerated() {
+            var item = MigrationReport.Item(
+                source: snapshot.name, createdAt: snapshot.createdAt.milliseconds, host: snapshot.host, state: .skipped)
+            if known.insert(mark(of: snapshot).tag).inserted {
+                if !options.isDry { tell(snapshot, "importing (\(index + 1) of \(all.count))", isWarning: false) }
+                try await take(snapshot, &item, scratchBytes: &report.scratchBytes)
+            }
+            report.snapshots.append(item)
+        }
+        if !options.pins, !options.isDry { report.toBeForgotten = try await toBeForgotten() }
+        return report
+    }
+
+    private func chosen() async throws -> [ForeignSnapshot] {
+        let all = try await source.snapshots()
+        var chosen: [ForeignSnapshot] = []
+        for snapshot in all where options.host ?? snapshot.host == snapshot.host {
+            if let path = options.path {
+                let paths = snapshot.paths.isEmpty ? try await source.contents(of: snapshot).paths : snapshot.paths
+                guard paths.contains(.normalised(path.bytes)) else { continue }
+            }
+            chosen.append(snapshot)
+        }
+        guard !chosen.isEmpty else {
+            throw all.isEmpty
+                ? Failure(.notFound, "the repository has no snapshots", hint: "check that it is the right one")
+                : Failure(.notFound, "none of the \(all.count) snapshots matches", hint: "check --host and --path")
+        }
+        return chosen.sorted { $0.createdAt < $1.createdAt }
+    }
+
+    /// A snapshot that cannot be read does not keep the others out. Trouble on Quloud's side ends the migration.
+    private func take(_ snapshot: ForeignSnapshot, _ item: inout MigrationReport.Item, scratchBytes: inout Int64)
+        async throws
+    {
+        do {
+            let contents = try await source.contents(of: snapshot)
+            let method = ImportRule.method(for: contents, wanted: options.method)
+            (item.state, item.bytes, item.method) = (.planned, contents.bytes, method)
+            if method == .extract { scratchBytes = max(scratchBytes, ImportRule.scratchBytes(for: contents)) }
+            guard !options.isDry else { return }
+            let (folder, used) = try await show(snapshot, contents, by: method)
+            let made = try await node.perform(request(for: snapshot, contents, in: folder), emit: emit)
+            (item.state, item.method, item.snapshot) = (.imported, used, made.snapshot)
+            (item.newSealedBytes, item.isProtected) = (made.newSealedBytes, made.isProtected)
+        } catch {
+            try? await source.release()
+            try Task.checkCancellation()
+            let failure = Failure(explaining: error)
+            guard failure.kind == .failed, !(error is ScratchTooSmall) else { throw failure }
+            (item.state, item.problem) = (.failed, failure.message)
+            tell(snapshot, "not imported: \(failure.message)")
+        }
+        try await source.release()
+    }
+
+    private func show(
+        _ snapshot: ForeignSnapshot, _ contents: ForeignContents, by method: ImportRule.Method
+    ) async throws -> (SystemPath, ImportRule.Method) {
+        var reason = "a mount would lose its " + contents.hiddenByMount.sorted().joined(separator: " and ")
+        if method == .mount {
+            switch try await source.mount(snapshot) {
+            case .success(let folder):
+                if !contents.hiddenByMount.isEmpty { tell(snapshot, reason.replacing("would lose", with: "loses")) }
+                return (folder, .mount)
+            case .failure(let failure):
+                guard options.method == nil else { throw Failure(.usage, failure.message, hint: "drop --method mount") }
+                reason = failure.message
+                tell(snapshot, "extracting it, because \(reason)", isWarning: false)
+            }
+        } else if contents.hiddenByMount.isEmpty {
+            reason = contents.canBeMounted ? "--method says so" : "the program cannot mount"
+        }
+        let (needed, (folder, free)) = (ImportRule.scratchBytes(for: contents), try await source.scratchSpace())
+        guard needed <= free else {
+            throw ScratchTooSmall(snapshot: snapshot.name, reason: reason, folder: folder, needed: needed, free: free)
+        }
+        if contents.hasOtherOwners {
+            tell(snapshot, "its files will belong to you, because only root can extract them with their owners")
+        }
+        return (try await source.extract(snapshot), .extract)
+    }
+
+    private func request(
+        for snapshot: ForeignSnapshot, _ contents: ForeignContents, in folder: SystemPath
+    ) -> ImportSnapshotRequest {
+        let (tags, dropped) = ImportRule.tags(of: snapshot, beside: mark(of: snapshot))
+        if !dropped.isEmpty { tell(snapshot, "these tags cannot be stored: \(dropped.joined(separator: ", "))") }
+        if snapshot.label.utf8.count > UInt8.max { tell(snapshot, "its label is cut to 255 bytes") }
+        return ImportSnapshotRequest(
+            folder: RawText(bytes: folder), paths: contents.paths.map { RawText(bytes: $0) },
+            recordsParents: source.recordsParents, set: options.set, createdAt: snapshot.createdAt.milliseconds,
+            host: ImportRule.storable(snapshot.host), label: ImportRule.storable(snapshot.label), tags: tags,
+            isPinned: options.pins)
+    }
+
+    private func toBeForgotten() async throws -> Int {
+        let sets = try await node.perform(ForgetByRuleRequest(isDry: true)) { _ in }.sets
+        return sets.filter { $0.name == options.set }.flatMap(\.snapshots).count { judged in
+            judged.reasons.isEmpty && judged.snapshot.tags.contains { ImportMark(tag: $0) != nil }
+        }
+    }
+
+    private func mark(of snapshot: ForeignSnapshot) -> ImportMark {
+        ImportMark(program: source.program, id: snapshot.id)
+    }
+
+    private func tell(_ snapshot: ForeignSnapshot, _ text: String, isWarning: Bool = true) {
+        emit(.note(NoteReport(isWarning: isWarning, isNews: true, subject: snapshot.shownName, text: text)))
+    }
+}
+
+extension ForeignSnapshot {
+    fileprivate var shownName: String {
+        name.count == 64 && name.allSatisfy(\.isHexDigit) ? String(name.prefix(8)) : name
+    }
+}
+
+private struct ScratchTooSmall: ExplainedError {
+    let snapshot: String
+    let reason: String
+    let folder: SystemPath
+    let needed: Int64
+    let free: Int64
+
+    var failure: Failure {
+        Failure(
+            .failed,
+            "snapshot \(snapshot) has to be extracted (\(reason)), which needs \(needed >> 20 + 1) MiB; "
+                + "\(PathText.text(folder)) has \(max(free, 0) >> 20) MiB to spare",
+            hint: "name a folder on a larger disk with --scratch, and run the command again: it resumes here")
+    }
+}
