@@ -3,6 +3,7 @@ struct PlacingRun: Sendable {
     let stage: SealingStage
     private let placer: Placer
     private let releaseLock: ReleaseLock
+    private static let sealers = 2
 
     /// - Parameters:
     ///   - vault: what is placed is sealed for it.
@@ -34,24 +35,26 @@ struct PlacingRun: Sendable {
     ) async throws -> (Value, PlacementSummary) {
         try await withThrowingTaskGroup(of: Part<Value>.self) { group in
             group.addTask { [placer, releaseLock] in .placed(try await releaseLock.uploading(placer.run)) }
-            for _ in 0..<2 {
+            for _ in 0..<Self.sealers {
                 group.addTask { [stage] in
                     try await stage.work()
                     return .sealed
                 }
             }
-            group.addTask { [stage, placer] in
+            group.addTask { [stage] in
                 let value = try await produce()
                 stage.close()
-                await placer.close()
                 return .produced(value)
             }
-            var (produced, summary) = (Value?.none, PlacementSummary())
+            var (produced, summary, sealing) = (Value?.none, PlacementSummary(), Self.sealers)
             for try await part in group {
                 switch part {
                 case .produced(let value): produced = value
                 case .placed(let placed): summary = placed
-                case .sealed: break
+                case .sealed:
+                    // Not when `produce` ends: it does not wait for the chunks of a file that it gave up.
+                    sealing -= 1
+                    if sealing == 0 { await placer.close() }
                 }
             }
             guard let produced else { throw CancellationError() }
