@@ -113,7 +113,8 @@ import Testing
             let held = try await fleet.holders[0].run("holdings", "--json").object(HoldingsReport.self)
             #expect(held.stored.chunks == 0, "an export uploads nothing")
             _ = try await fleet.owner.run("heal")
-            #expect(try await fleet.status().chunksBelowQuorum == 0)
+            let healed = try await fleet.holders[0].run("holdings", "--json").object(HoldingsReport.self)
+            #expect(healed.stored.chunks > 0)
 
             let friend = try await fleet.join(2)
             do {

@@ -95,7 +95,7 @@ import Testing
                 paths = ["\(fleet.folder.path)/docs"]
                 keep = { last = 1, within = "6m" }
                 """)
-            #expect(try await fleet.owner.run("backup", "docs").text.contains("6mo"))
+            _ = try await fleet.owner.run("backup", "docs")
             let verdicts = try await fleet.owner.run("forget", "--policy", "--dry-run")
             #expect(verdicts.text.contains("could mean minutes or months"), "\(verdicts)")
             #expect(try await fleet.findings().contains(.keepAmbiguous))

@@ -94,7 +94,7 @@ struct SourceCheck: Sendable {
     }
 
     private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
-        let folder = PathText.text(SystemPath().appending(root.appending(loss.subfolder) ?? root))
+        let folder = PathText.text(SystemPath.normalised(SystemPath().appending(root) + "/".utf8 + loss.subfolder))
         func text(_ size: ShrinkRule.Size) -> String {
             size.files == 0 ? "no files" : "\(size.files) \(size.files == 1 ? "file" : "files") (\(size.bytes) bytes)"
         }
