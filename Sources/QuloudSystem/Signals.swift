@@ -61,6 +61,7 @@ package final class Signals: @unchecked Sendable {
 
     /// Ends the process at once, as the second signal does: nothing is flushed, no handler runs.
     package static func exitInterrupted() -> Never {
+        Terminal.restoreEcho()
         _exit(130)
     }
 }

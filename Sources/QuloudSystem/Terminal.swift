@@ -1,4 +1,5 @@
 import Glibc
+import Synchronization
 
 /// Why the controlling terminal gave no answer.
 package enum TerminalError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -61,16 +62,26 @@ package enum Terminal {
         defer { close(descriptor) }
         var before = termios()
         let canHide = isSecret && tcgetattr(descriptor, &before) == 0
+        var hidden = before
         if canHide {
-            var hidden = before
             hidden.c_lflag &= ~tcflag_t(ECHO)
             hidden.c_lflag |= tcflag_t(ECHONL)
-            // TCSAFLUSH drops what was typed before the question.
-            guard tcsetattr(descriptor, TCSAFLUSH, &hidden) == 0 else { throw .failed(errno) }
+            toRestore.withLock { [before] in $0 = (descriptor, before) }
+            atexit { Terminal.restoreEcho() }
         }
-        defer { if canHide { tcsetattr(descriptor, TCSAFLUSH, &before) } }
+        defer { restoreEcho() }
+        // TCSAFLUSH drops what was typed before the question.
+        guard !canHide || tcsetattr(descriptor, TCSAFLUSH, &hidden) == 0 else { throw .failed(errno) }
         writeAll(question, to: descriptor)
         return try line(from: descriptor)
+    }
+
+    /// An interrupted command exits while its question still waits for a line.
+    private static let toRestore = Mutex<(descriptor: CInt, modes: termios)?>(nil)
+
+    static func restoreEcho() {
+        guard var saved = toRestore.withLock({ $0.take() }) else { return }
+        tcsetattr(saved.descriptor, TCSAFLUSH, &saved.modes)
     }
 
     private static func writeAll(_ text: String, to descriptor: CInt) {
