@@ -52,11 +52,12 @@ package struct BorgRepository: ForeignRepository {
         struct List: Decodable { let archives: [Archive] }
         struct Archive: Decodable { let id, name, start, hostname, comment: String }
         if let folder, isLocked(folder) { throw RepositoryError.locked(remedy: "borg break-lock") }
-        let output = try await run("list", "--json", "--format", "{hostname}{comment}")
+        let output = try await run("list", "--json", "--consider-checkpoints", "--format", "{hostname}{comment}")
         return try JSONObjects.all(output, as: List.self).flatMap(\.archives).map { archive in
             let time = try (try? Timestamp(foreign: archive.start)) ?? Timestamp(foreign: archive.start + "Z")
             var snapshot = ForeignSnapshot(id: archive.id, name: archive.name, createdAt: time, host: archive.hostname)
             snapshot.label = archive.comment.isEmpty ? archive.name : "\(archive.name): \(archive.comment)"
+            snapshot.isPartial = archive.name.contains(".checkpoint")
             return snapshot
         }
     }
@@ -108,9 +109,10 @@ package struct BorgRepository: ForeignRepository {
             let name = String(decoding: name, as: UTF8.self)
             if !name.hasPrefix("lock.") { symlink("\(folder)/\(name)", "\(view)/\(name)") }
         }
-        // Borg would otherwise remember the view as the repository's new location.
+        // Borg records a repository's location in both folders, and must not take the view for its new one.
         reader.environment.merge([
-            "BORG_REPO": view, "BORG_SECURITY_DIR": workspace.path + "/security",
+            "BORG_REPO": view, "BORG_CACHE_DIR": workspace.path + "/cache",
+            "BORG_SECURITY_DIR": workspace.path + "/security",
             "BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK": "yes",
         ]) { $1 }
         let (arguments, key) = (
@@ -157,6 +159,11 @@ package struct BorgRepository: ForeignRepository {
     private func explaining<Value>(_ work: () async throws -> Value) async throws -> Value {
         do { return try await work() } catch let failed as ForeignProgram.Failed {
             if failed.mentions("is incorrect") { throw RepositoryError.wrongPassword(variables: Self.variables) }
+            if failed.mentions("previously unknown", "previously located") {
+                throw Failure(
+                    .failed, "Borg wants you to confirm that this is the right repository: \(failed.complaint)",
+                    hint: "run borg list on it once, as the same user, and answer its question")
+            }
             if failed.mentions("does not exist", "not a valid repository", "invalid location") {
                 throw RepositoryError.missing(failed.complaint)
             }

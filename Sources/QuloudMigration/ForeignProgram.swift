@@ -25,7 +25,8 @@ struct ForeignProgram: Sendable {
             $0.hasPrefix("/")
         }
         let candidates: [String] = path.map { [$0] } ?? folders.map { "\($0)/\(name)" }
-        guard let found = candidates.first(where: { FileAccess.permits(X_OK, $0) }) else {
+        guard let found = candidates.first(where: { FileAccess.permits(X_OK, $0) && !FileAccess.exists($0 + "/.") })
+        else {
             throw Failure(.notFound, path.map { "\($0) is not a program" } ?? "\(name) is not installed", hint: advice)
         }
         (self.name, self.path) = (name, found)
@@ -89,9 +90,15 @@ struct ForeignProgram: Sendable {
             let size = try? file.status().size, let bytes = try? file.read(at: max(0, size - 8192), count: 8192)
         else { return "" }
         let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
-        // Borg prints a traceback after its message.
-        let said = lines.prefix { !$0.hasPrefix("Traceback") && !$0.hasPrefix("Platform:") }
-        return Self.withoutPasswords((said.isEmpty ? Array(lines) : Array(said)).suffix(4).joined(separator: " "))
+        return Self.withoutPasswords(Self.gist(of: lines))
+    }
+
+    /// Borg prints a traceback after its message. If that is only "Local Exception", the traceback ends with the reason.
+    static func gist(of lines: [Substring]) -> String {
+        let report = lines.prefix { !$0.hasPrefix("Platform:") }
+        let said = report.prefix { !$0.hasPrefix("Traceback") }
+        if said.last?.hasSuffix("Exception") == true, let reason = report.last { return String(reason) }
+        return (said.isEmpty ? Array(lines) : Array(said)).suffix(4).joined(separator: " ")
     }
 
     /// A repository's address may have a password in it.

@@ -9,6 +9,7 @@ package struct ResticRepository: ForeignRepository {
     private let restic: ForeignProgram
     private let workspace: Workspace
     private let isShared: Bool
+    private let options: [String]
     private static let passwords = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"]
     private static let variables = passwords.joined(separator: " or ")
 
@@ -18,12 +19,18 @@ package struct ResticRepository: ForeignRepository {
         if let location = access.location {
             (restic.environment["RESTIC_REPOSITORY"], restic.environment["RESTIC_REPOSITORY_FILE"]) = (location, nil)
         }
+        var options = ["--no-lock"]
         if Self.passwords.allSatisfy({ restic.environment[$0, default: ""].isEmpty }) {
-            guard let typed = try await access.askPassword() else {
+            // Since version 0.17, a repository may have no password.
+            if (try? await restic.run(options + ["--insecure-no-password", "cat", "config"], in: workspace)) != nil {
+                options.append("--insecure-no-password")
+            } else if let typed = try await access.askPassword() {
+                restic.environment["RESTIC_PASSWORD"] = typed
+            } else {
                 throw RepositoryError.noPassword(variables: Self.variables)
             }
-            restic.environment["RESTIC_PASSWORD"] = typed
         }
+        self.options = options
         (self.restic, self.workspace, isShared) = (restic, workspace, access.isShared)
     }
 
@@ -76,10 +83,11 @@ package struct ResticRepository: ForeignRepository {
             let uid: UInt32?
             let size: Int64?
             let links: Int?
+            let mtime: String?
         }
         // Of Go's FileMode.
         let (sticky, user): (UInt32, UInt32) = (1 << 20, geteuid())
-        let arguments = ["--no-lock", "find", "--json", "--snapshot", snapshot.name, "*"]
+        let arguments = options + ["find", "--json", "--snapshot", snapshot.name, "*"]
         let start = (objects: JSONObjects(depth: 2), contents: ForeignContents(paths: snapshot.paths))
         let contents = try await explaining {
             try await restic.run(arguments, in: workspace, into: start) { state, bytes in
@@ -89,6 +97,9 @@ package struct ResticRepository: ForeignRepository {
                     if node.type == "file", node.links ?? 1 > 1 { state.contents.hiddenByMount.insert("hard links") }
                     if node.type.hasSuffix("dev") { state.contents.hiddenByMount.insert("device numbers") }
                     if (node.mode ?? 0) & sticky != 0 { state.contents.hiddenByMount.insert("sticky bits") }
+                    let year = node.mtime.flatMap { Int($0.prefix(4)) } ?? 1970
+                    if year < 1970 { state.contents.hiddenByMount.insert("times before 1970") }
+                    if year > 2261 { state.contents.misread.insert("times after 2261") }
                     if user != 0, node.type != "dir", node.uid ?? 0 != user { state.contents.hasOtherOwners = true }
                 }
             }.contents
@@ -102,7 +113,7 @@ package struct ResticRepository: ForeignRepository {
 
     package func mount(_ snapshot: ForeignSnapshot) async throws -> Result<SystemPath, Failure> {
         let sharing = isShared ? ["--allow-other", "--no-default-permissions"] : []
-        return try await workspace.mount(restic, ["--no-lock", "mount"] + sharing).map {
+        return try await workspace.mount(restic, options + ["mount"] + sharing).map {
             Array("\($0)/ids/\(snapshot.name.prefix(8))".utf8)
         }
     }
@@ -118,7 +129,7 @@ package struct ResticRepository: ForeignRepository {
 
     @discardableResult
     private func run(_ arguments: String...) async throws -> [UInt8] {
-        try await explaining { try await restic.run(["--no-lock"] + arguments, in: workspace) }
+        try await explaining { try await restic.run(options + arguments, in: workspace) }
     }
 
     /// Before version 0.17, restic exits with 1 whatever went wrong.

@@ -14,7 +14,7 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 
 import fabric
-from fabric import Node, listing, noise, same, scratch, until, write
+from fabric import Node, Wrong, listing, noise, same, scratch, until, write
 
 
 def found(root, host_program, member_programs):
@@ -170,7 +170,7 @@ if __name__ == "__main__":
         try:
             story()
             print("passed", story.__name__, flush=True)
-        except Exception:
+        except (Wrong, LookupError, OSError, subprocess.SubprocessError):
             failed += 1
             print("failed", story.__name__, traceback.format_exc(), flush=True)
         fabric.stop_all()

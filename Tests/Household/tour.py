@@ -275,7 +275,8 @@ class Tour:
                   " && borg init -e repokey /srv/borg && borg create /srv/borg::one /home/ada/old && echo secret >/srv/password'")
         for program in "restic", "borg":
             report = self.json(f"quloud migrate {program} /srv/{program} --set {program} --password-file /srv/password")[0]
-            expect([(one["state"], one["method"]) for one in report["snapshots"]] == [("imported", "mount")], f"{report}")
+            # The service has mounts of its own here, as in a container, so it does not see the command's.
+            expect([(one["state"], one["method"]) for one in report["snapshots"]] == [("imported", "extract")], f"{report}")
             self.sudo(f"quloud dump {program}@latest /home/ada/old/letter").says("from long ago")
         self.sudo("quloud migrate quloud-0.1 /etc/quloud/node.toml --program /srv/none", 10).says("build-release")
 

@@ -9,15 +9,16 @@ import signal
 import subprocess
 import sys
 import tarfile
+import termios
 import traceback
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "Compatibility"))
 
-import fabric  # noqa: E402
-import sources  # noqa: E402
-from fabric import Node, Wrong, listing, read, same, scratch, until, write  # noqa: E402
+import fabric
+import sources
+from fabric import Node, Wrong, listing, read, same, scratch, until, write
 
 
 class Skipped(Exception):
@@ -120,7 +121,24 @@ def restic_mounted_from_a_relative_path():
     check_history(owner, source)
     same("new chunks of the first own backup", owner.one("backup", "photos")["newSealedBytes"] < 100_000, True)
     source.add(1)
+    owner.extra = source.environment
+    owner.one("migrate", "restic", source.path, "--set", "archive")
+    parts = owner.one("restore", "--all", "--to", scratch(), ok=(0, 3))["parts"]
+    same("what restore --all takes", [part["name"] for part in parts], ["photos"])
     same("announced", migrate(owner, source, "--no-pin")["toBeForgotten"], 1)
+
+
+def borg_is_left_as_it_was():
+    root = scratch()
+    write(f"{root}/files/letter", "Dear Mia")
+    source = sources.Borg(root, "repository", f"{root}/files")
+    source.add(1)
+    source.run("borg", "create", f"{source.path}::broken.checkpoint", source.top)
+    owner = pair(root)
+    owner.extra = {**source.environment, "BORG_RELOCATED_REPO_ACCESS_IS_OK": "yes"}
+    done = owner.run("migrate", "borg", source.path, "--set", "photos", "--dry-run")
+    same(f"the checkpoint is named: {done.stderr}", (done.returncode, "broken.checkpoint" in done.stderr), (0, True))
+    source.run("borg", "list", source.path, stdin=subprocess.DEVNULL)
 
 
 def refused(owner, status, words, *arguments, **variables):
@@ -146,6 +164,7 @@ def each_error_has_its_own_message():
         refused(owner, 10, "no repository", source.program, f"{root}/nowhere")
         refused(owner, 10, "is not installed", *name, PATH="/nowhere")
         owner.extra = source.environment
+        refused(owner, 10, "is not a program", *name, "--program", root)
         locker = lock(source)
         refused(owner, 11, "is locked", *name)
         source.run(*locker)
@@ -157,6 +176,24 @@ def each_error_has_its_own_message():
         for method in "extract", "mount" if os.access("/dev/fuse", os.W_OK) else "extract":
             refused(owner, 3, "damaged", *name, "--method", method)
     same("snapshots", owner.all("snapshots"), [])
+
+
+def an_interrupted_password_prompt_restores_the_terminal():
+    root = scratch()
+    write(f"{root}/files/letter", "Dear Mia")
+    source = sources.Restic(root, "repository", f"{root}/files")
+    source.add(1)
+    owner = pair(root)
+    owner.extra = {key: value for key, value in source.environment.items() if key != "RESTIC_PASSWORD"}
+    ours, theirs = os.openpty()
+    command = ["setsid", "--ctty", "--wait", PROGRAM, "migrate", "restic", source.path, "--set", "photos", "--config", owner.config]
+    asking = subprocess.Popen(command, env=owner.environment(), stdin=theirs, stdout=theirs, stderr=theirs)
+    try:
+        until("the prompt hides the input", lambda: not termios.tcgetattr(theirs)[3] & termios.ECHO)
+        until("it ends", lambda: os.write(ours, b"\x03") and asking.poll() is not None)
+        same("echo", bool(termios.tcgetattr(theirs)[3] & termios.ECHO), True)
+    finally:
+        asking.kill()
 
 
 def lock(source):
@@ -250,7 +287,7 @@ def main():
             result, details = "passed", ""
         except Skipped as reason:
             result, details = "skipped", f": {reason}"
-        except Exception:
+        except (Wrong, LookupError, OSError, subprocess.SubprocessError):
             result, details = "failed", "\n" + traceback.format_exc(-3)
         fabric.stop_all()
         counts[result] += 1
@@ -260,7 +297,9 @@ def main():
 
 
 STORIES = [
-    restic_history, borg_history, restic_mounted_from_a_relative_path, each_error_has_its_own_message,
+    restic_history, borg_history, borg_is_left_as_it_was,
+    restic_mounted_from_a_relative_path, each_error_has_its_own_message,
+    an_interrupted_password_prompt_restores_the_terminal,
     the_first_release_is_recognised_and_left_alone, the_first_release_arrives_whole,
 ]
 

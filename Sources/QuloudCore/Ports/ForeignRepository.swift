@@ -8,6 +8,8 @@ package struct ForeignSnapshot: Sendable, Equatable {
     package var host: String
     package var label = ""
     package var tags: [String] = []
+    /// What an interrupted backup left.
+    package var isPartial = false
     /// Empty if only its contents tell.
     package var paths: [SystemPath] = []
     /// Of all its files, if the list says.
@@ -26,6 +28,8 @@ package struct ForeignContents: Sendable, Equatable {
     package var canBeMounted = true
     /// What it has, or may have, that a mount would not show, such as "hard links".
     package var hiddenByMount: Set<String> = []
+    /// What the program gets wrong with either method.
+    package var misread: Set<String> = []
     /// Its files belong to users that this process cannot give files to.
     package var hasOtherOwners = false
 

@@ -20,9 +20,14 @@ package struct ImportSnapshotRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
         let owner = try node.owner()
-        let (folder, moment) = (try await owner.tree.resolve(folder.bytes), Timestamp(milliseconds: createdAt))
+        let (folder, moment) = (await owner.tree.resolvePresent(folder.bytes), Timestamp(milliseconds: createdAt))
+        // From another mount namespace a mount point looks empty, and would make an empty snapshot.
+        guard (try? await owner.tree.names(in: folder))?.names.isEmpty == false else {
+            throw Failure(
+                .notFound, "the node sees nothing in \(self.folder)",
+                hint: "name a folder that the node can read with --scratch")
+        }
         let layout = try await ImportLayout.find(paths.map(\.bytes), in: folder, of: owner.tree)
-        guard !layout.roots.isEmpty else { throw Failure(.failed, "it has no files") }
         if !layout.fitsPaths {
             let text = "its files do not match its paths, so they keep the paths that the program restores them to"
             emit(.note(NoteReport(isWarning: true, text: text)))

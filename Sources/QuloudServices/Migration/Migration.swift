@@ -53,6 +53,11 @@ package struct Migration: Sendable {
                 let paths = snapshot.paths.isEmpty ? try await source.contents(of: snapshot).paths : snapshot.paths
                 guard paths.contains(.normalised(path.bytes)) else { continue }
             }
+            guard !snapshot.isPartial else {
+                tell(
+                    snapshot, "left out: it is an interrupted backup. To import it, give it a name without .checkpoint")
+                continue
+            }
             chosen.append(snapshot)
         }
         guard !chosen.isEmpty else {
@@ -72,9 +77,15 @@ package struct Migration: Sendable {
             let method = ImportRule.method(for: contents, wanted: options.method)
             (item.state, item.bytes, item.method) = (.planned, contents.bytes, method)
             if method == .extract { scratchBytes = max(scratchBytes, ImportRule.scratchBytes(for: contents)) }
-            guard !options.isDry else { return }
-            let (folder, used) = try await show(snapshot, contents, by: method)
-            let made = try await node.perform(request(for: snapshot, contents, in: folder), emit: emit)
+            for what in contents.misread.sorted() { tell(snapshot, "\(source.program) cannot bring back its \(what)") }
+            guard !options.isDry else {
+                if method == .extract, let obstacle = try await obstacleToExtracting(snapshot, contents) {
+                    tell(snapshot, Failure(explaining: obstacle).message)
+                }
+                return
+            }
+            guard contents.entries > 0 || !contents.canBeMounted else { throw Failure(.failed, "it is empty") }
+            let (made, used) = try await store(snapshot, contents, by: method)
             (item.state, item.method, item.snapshot) = (.imported, used, made.snapshot)
             (item.newSealedBytes, item.isProtected) = (made.newSealedBytes, made.isProtected)
         } catch {
@@ -88,31 +99,59 @@ package struct Migration: Sendable {
         try await source.release()
     }
 
-    private func show(
+    /// Falls back from mounting to extracting, unless the method was named.
+    private func store(
         _ snapshot: ForeignSnapshot, _ contents: ForeignContents, by method: ImportRule.Method
-    ) async throws -> (SystemPath, ImportRule.Method) {
-        var reason = "a mount would lose its " + contents.hiddenByMount.sorted().joined(separator: " and ")
-        if method == .mount {
-            switch try await source.mount(snapshot) {
-            case .success(let folder):
-                if !contents.hiddenByMount.isEmpty { tell(snapshot, reason.replacing("would lose", with: "loses")) }
-                return (folder, .mount)
-            case .failure(let failure):
-                guard options.method == nil else { throw Failure(.usage, failure.message, hint: "drop --method mount") }
-                reason = failure.message
-                tell(snapshot, "extracting it, because \(reason)", isWarning: false)
+    ) async throws -> (BackupReport, ImportRule.Method) {
+        guard method == .mount else { return (try await extract(snapshot, contents), .extract) }
+        let hidden = contents.hiddenByMount.sorted().joined(separator: " and ")
+        let obstacle: Failure
+        switch try await source.mount(snapshot) {
+        case .failure(let failure): obstacle = failure
+        case .success(let folder):
+            if !hidden.isEmpty { tell(snapshot, "the mount loses its \(hidden)") }
+            do {
+                return (try await node.perform(request(for: snapshot, contents, in: folder), emit: emit), .mount)
+            } catch let failure as Failure where failure.kind == .notFound {
+                obstacle = failure
             }
-        } else if contents.hiddenByMount.isEmpty {
-            reason = contents.canBeMounted ? "--method says so" : "the program cannot mount"
+        }
+        guard options.method == nil else { throw Failure(.usage, obstacle.message, hint: "drop --method mount") }
+        tell(snapshot, "extracting it, because \(obstacle.message)", isWarning: false)
+        try await source.release()
+        return (try await extract(snapshot, contents, because: obstacle.message), .extract)
+    }
+
+    /// - Parameter cause: why it cannot be mounted, if that was tried.
+    private func obstacleToExtracting(
+        _ snapshot: ForeignSnapshot, _ contents: ForeignContents, because cause: String? = nil
+    ) async throws -> (any Error)? {
+        let hidden = contents.hiddenByMount.sorted().joined(separator: " and ")
+        let reason =
+            cause
+            ?? (!contents.canBeMounted
+                ? "no mount exists" : hidden.isEmpty ? "--method" : "a mount would lose its \(hidden)")
+        // A later run skips what is imported, so it could not put the owners right.
+        if contents.hasOtherOwners, options.method == nil {
+            return Failure(
+                .failed,
+                "it has to be extracted (\(reason)), and only root can extract other users' files with their owners. "
+                    + "Run migrate as root, or add --method extract to record them as yours")
         }
         let (needed, (folder, free)) = (ImportRule.scratchBytes(for: contents), try await source.scratchSpace())
-        guard needed <= free else {
-            throw ScratchTooSmall(snapshot: snapshot.name, reason: reason, folder: folder, needed: needed, free: free)
-        }
+        guard needed > free else { return nil }
+        return ScratchTooSmall(snapshot: snapshot.shownName, reason: reason, folder: folder, needed: needed, free: free)
+    }
+
+    private func extract(_ snapshot: ForeignSnapshot, _ contents: ForeignContents, because cause: String? = nil)
+        async throws -> BackupReport
+    {
+        if let obstacle = try await obstacleToExtracting(snapshot, contents, because: cause) { throw obstacle }
         if contents.hasOtherOwners {
             tell(snapshot, "its files will belong to you, because only root can extract them with their owners")
         }
-        return (try await source.extract(snapshot), .extract)
+        return try await node.perform(
+            request(for: snapshot, contents, in: try await source.extract(snapshot)), emit: emit)
     }
 
     private func request(

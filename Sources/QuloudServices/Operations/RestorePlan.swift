@@ -14,7 +14,14 @@ enum RestorePlan {
     /// inside another one keeps its own step, because the outer backup may have excluded it.
     static func everything(in snapshots: [Snapshot]) -> [Step] {
         var covered: Set<SystemPath> = []
-        return snapshots.newestOfEach.reversed().compactMap { snapshot in
+        let newest = snapshots.newestOfEach
+        let own = newest.filter { $0.notes.importMark == nil }.flatMap(\.roots)
+        return newest.reversed().compactMap { snapshot in
+            // An archive of folders that Quloud backs up today would bring back files that were deleted years ago.
+            let isArchive =
+                snapshot.notes.importMark != nil
+                && snapshot.roots.allSatisfy { root in own.contains { $0.contains(root) } }
+            guard !isArchive else { return nil }
             let fresh = snapshot.roots.filter { covered.insert(snapshot.base.appending($0)).inserted }
             if !snapshot.notes.set.isEmpty || fresh.count == snapshot.roots.count {
                 return Step(snapshot: snapshot, paths: [])

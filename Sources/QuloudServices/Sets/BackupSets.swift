@@ -92,7 +92,7 @@ package final class BackupSets: Sendable {
             let own = snapshots.filter { $0.notes.set == set.name }
             var report = SetReport(
                 name: set.name, schedule: set.schedule?.text, snapshots: own.count,
-                firstAt: (own.first { $0.notes.importMark == nil } ?? own.first)?.createdAt.milliseconds,
+                firstAt: own.first { $0.notes.importMark == nil }?.createdAt.milliseconds,
                 lastAt: own.last?.createdAt.milliseconds,
                 dueAt: set.schedule.map { schedule in
                     own.last.map { schedule.next(after: min($0.createdAt, now)) } ?? now
@@ -115,7 +115,7 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var name: String
     package var schedule: String?
     package var snapshots: Int
-    /// Imported snapshots count only while there are no others.
+    /// Imported snapshots do not count.
     package var firstAt: Int64?
     package var lastAt: Int64?
     /// The last one all of which was on as many holders as wanted; nil where nobody knows of one.

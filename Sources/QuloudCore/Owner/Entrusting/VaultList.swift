@@ -13,7 +13,7 @@ struct VaultList: Sendable {
     static func encode(_ vault: String, of ring: KeyRing, _ snapshots: [Snapshot]) -> [UInt8] {
         let ids = ring.epochs(of: vault)
         let epochs = ring.epochs.filter { ids.contains($0.id) }
-        let own = snapshots.filter { ids.contains($0.manifest.epoch) }.sorted { $0.number < $1.number }
+        let own = snapshots.filter { ids.contains($0.manifest.epoch) }.inHistoryOrder
         var writer = WireWriter(capacity: 1024 + epochs.count * 64 + own.count * 512)
         writer.put(version)
         writer.put(UInt16(clamping: epochs.count))

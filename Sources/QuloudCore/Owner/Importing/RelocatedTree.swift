@@ -14,8 +14,7 @@ package struct RelocatedTree: SourceTree {
     ) {
         (self.tree, self.folder, self.layout, self.hasParents) = (tree, folder, layout, hasParents)
         invented = EntryAttributes(
-            mode: 0o755, user: EntryAttributes.anybody, group: EntryAttributes.anybody, modifiedSeconds: moment.seconds,
-            modifiedNanoseconds: 0)
+            mode: 0o755, user: 0, group: 0, modifiedSeconds: moment.seconds, modifiedNanoseconds: 0)
     }
 
     private func actual(_ path: SystemPath) -> SystemPath {
@@ -31,7 +30,13 @@ package struct RelocatedTree: SourceTree {
             path.count > layout.base.count && (hasParents || layout.roots.contains { path.isAt(orBelow: $0) })
         guard !isRecorded else { return entry }
         let name = Array(path.dropFirst(TreeWalk.parent(of: path).count + 1))
-        return SourceEntry(name: name, kind: entry.kind, attributes: invented, stamp: entry.stamp)
+        var attributes = invented
+        // A backup of "." has no record of the folder itself, whose files say best whose it was.
+        if layout.roots.contains(path), let first = try await names(in: path).names.first {
+            let inner = try await tree.entry(at: TreeWalk.join(actual(path), first.bytes)).attributes
+            (attributes.user, attributes.group) = (inner.user, inner.group)
+        }
+        return SourceEntry(name: name, kind: entry.kind, attributes: attributes, stamp: entry.stamp)
     }
 
     package func names(in directory: SystemPath) async throws(TreeError) -> DirectoryNames {

@@ -32,7 +32,7 @@ package struct ReadVault: Sendable {
         }
         let list = try VaultList(encoded: try await ChunkFetcher(reader).bytes(pointer.list))
         for epoch in list.epochs { await reader.vaults.take(epoch) }
-        return (pointer.number, list.snapshots.inHistoryOrder)
+        return (pointer.number, list.snapshots)
     }
 
     package func restore(
