@@ -27,7 +27,7 @@ import Testing
                 ("false | quloud backup --stdin x", "the input is empty"),
                 ("quloud backup --stdin x < /", "cannot read standard input"),
                 ("\(command) true", "the input is empty"),
-                ("\(command) sh -c 'seq 1 100000; exit 7'", "exited with status 7"),
+                ("\(command) sh -c 'seq 1 1500000; exit 7'", "exited with status 7"),
                 ("\(command) sh -c 'seq 1 100; kill -KILL $$'", "was killed by signal 9"),
                 ("\(command) ./missing", "cannot start ./missing"),
             ] {
