@@ -55,7 +55,7 @@ def plant(bug: Bug, build: Build) -> tuple[bool, str]:
     with tempfile.TemporaryDirectory(dir=ROOT / ".build") as name:
         folder = Path(name)
         try:
-            build.make(bug.patch, [SIMULATOR] if bug.is_simulated else [BUNDLE, "quloud"], folder)
+            build.make(bug.patch, [SIMULATOR] if bug.is_simulated else [BUNDLE, "quloud", SIMULATOR], folder)
         except NotBuiltError as error:
             return False, f"does not build: {error}"
         if bug.is_simulated:
