@@ -252,10 +252,16 @@ extension TestHolder {
                         answer, from: keys.id, request: SHA256.hash(question.request))
                 else { return await honest(question) }
                 let offers = read.offers.map { offer in
-                    KeyOffer(
+                    // Well formed and well sealed, so that only its proof gives it away.
+                    let part = Point.generator.encoded.bytes + [UInt8](repeating: 3, count: 64)
+                    let sealed = (try? VaultTrust.verified(offer.trust))?.place(of: keys.id).flatMap { place in
+                        let transcript = KeyRequest.transcript(
+                            request: SHA256.hash(question.request), trust: offer.trust, place: place)
+                        return try? HPKE.seal(part, to: request.answerKey, info: transcript)
+                    }
+                    return KeyOffer(
                         trust: offer.trust, entitlement: offer.entitlement, state: offer.state,
-                        contribution: (try? HPKE.seal(
-                            [UInt8](repeating: 3, count: 96), to: request.answerKey, info: [])) ?? [])
+                        contribution: sealed ?? [])
                 }
                 return KeyAnswer(node: read.node, time: read.time, offers: offers).signed(
                     by: keys.identity, request: SHA256.hash(question.request))

@@ -101,6 +101,25 @@ extension SystemTests {
             }
         }
 
+        @Test func aLongerForkIsNotSignedEither() async throws {
+            try await World.with(holders: 3) { world, holders in
+                let (owner, log) = try await owner(of: world, knowing: holders)
+                let other = log.copy()
+                log.append(5..<9)
+                other.append(100..<110)
+                _ = try await AskWitnesses(owner.context, log: log).run()
+                let thief = try world.owner()
+                try await thief.know(holders)
+                let refused = try await AskWitnesses(thief.context, log: other).run()
+                #expect(refused.cosigned.isEmpty && !refused.evidence.isEmpty)
+                // An honest owner stops at the difference. A thief sends a proof all the same.
+                let key = owner.context.keys.headKey
+                let seen = try Checkpoint.verified(try #require(try await log.newestCheckpoint()), by: key)
+                let fork = try Checkpoint.verified(try #require(try await other.newestCheckpoint()), by: key)
+                #expect(WitnessRule.step(for: fork, from: seen.size, proof: [seen.root], seen: seen) == .refused)
+            }
+        }
+
         @Test func aWitnessThatLostItsStateHasAnotherKey() async throws {
             try await World.with(holders: 1) { world, holders in
                 let (owner, log) = try await owner(of: world, knowing: holders)
