@@ -54,9 +54,10 @@ def restores(node, top):
     same(f"what {node.name} restores", listing(target + top), listing(top))
 
 
-def is_proved(node):
+def prove(node):
     report = node.one("audit", ok=(0, 3, 4))
-    return node.status == 0 and report["valid"] == report["challenged"] > 0
+    if node.status != 0 or not report["valid"] == report["challenged"] > 0:
+        raise Wrong(f"{node.name}'s audit ends with {node.status}: {report}")
 
 
 def exercise(nodes):
@@ -65,14 +66,16 @@ def exercise(nodes):
         if not os.path.exists(files_of(owner)):
             fill(owner)
         same(f"{owner.name} is protected", owner.one("backup", files_of(owner))["isProtected"], True)
-        same(f"{owner.name}'s audit", is_proved(owner), True)
+        prove(owner)
 
-    for blob in glob.glob(f"{nodes[2].data}/blobs/??/*"):
+    # From 32 missing blobs on, a holder suspects its volume and admits no loss.
+    for blob in glob.glob(f"{nodes[2].data}/blobs/??/*")[:24]:
         os.unlink(blob)
     for owner in owners:
         owner.one("audit", ok=(0, 4))
         healing = owner.run("heal")
-        same(f"{owner.name} heals: {healing.stdout}{healing.stderr}", (healing.returncode, is_proved(owner)), (0, True))
+        same(f"{owner.name} heals: {healing.stdout}{healing.stderr}", healing.returncode, 0)
+        prove(owner)
         restores(owner, files_of(owner))
         names = {finding.get("name") for finding in owner.one("status", ok=(0, 3))["findings"]}
         same(f"findings of {owner.name}", names & {"holder_silent", "version_incompatible", "chunks_lost"}, set())
