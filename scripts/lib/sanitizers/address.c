@@ -11,5 +11,7 @@ const char *__asan_default_suppressions(void) {
 
 const char *__lsan_default_suppressions(void) {
     // FoundationEssentials loses its buffer whenever it reads an empty file. Only tests read files through it.
-    return "leak:readBytesFromFile\n";
+    return "leak:readBytesFromFile\n"
+           // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
+           "leak:formWeakReference\n";
 }
