@@ -15,3 +15,6 @@ const char *__lsan_default_suppressions(void) {
            // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
            "leak:formWeakReference\n";
 }
+
+/// Tests compare what commands print.
+const char *__lsan_default_options(void) { return "print_suppressions=0"; }
