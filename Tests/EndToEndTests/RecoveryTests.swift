@@ -99,6 +99,26 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func aHolderThatFailsToReadOnceIsAskedAgain() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
+            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            await fleet.owner.stop()
+            // A link to itself cannot be opened, even by root, and is not a missing file.
+            let blobs = fleet.holders[0].blobs
+            for blob in blobs { #expect(rename(blob, blob + ".away") == 0 && symlink(blob, blob) == 0) }
+            try fleet.folder.write("words", fleet.words.joined(separator: " "))
+            let new = Node("new", in: fleet.folder, fleet.login.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
+            let recovering = try await new.begin(
+                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
+                new.data, "--wait", "5m")
+            try await eventually("it has failed once") { try recovering.soFar().text.contains("waiting for more") }
+            for blob in blobs { #expect(rename(blob + ".away", blob) == 0) }
+            let recovered = await recovering.outcome()
+            #expect(recovered.exit == .code(0) && recovered.text.contains("1 snapshot"), "\(recovered)")
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func theHostComesBackWithItsSettings() async throws {
         let homes = try await Households()
         let (papers, photos) = (try homes.source("papers"), try homes.source("photos"))

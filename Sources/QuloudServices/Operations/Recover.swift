@@ -47,7 +47,7 @@ package struct RecoverRequest: Operation {
                 report.keptUntil = try await owner.context.firstLeaseEnd()?.milliseconds
                 return report
             } catch let error as RecoverError where error != .replaced {
-                guard try await wait.untilAnotherCame() else { throw error }
+                guard try await wait.untilWorthRetrying() else { throw error }
             }
         }
     }
@@ -84,6 +84,7 @@ private struct HolderWait: Sendable {
     private static let pause: Duration = .seconds(3)
     /// When the last attempt began.
     private var here: Set<NodeID> = []
+    private var retryAfter: Duration = .seconds(10)
 
     init(_ context: OwnerContext, _ friends: FriendBook, for seconds: Double, emit: @escaping Emit) {
         self.context = context
@@ -97,8 +98,15 @@ private struct HolderWait: Sendable {
         here = Set(try await Discovery(context).holders().map(\.node))
     }
 
+    /// After an attempt that failed. A holder that is here may only have been slow, so it is asked again at growing intervals.
+    mutating func untilWorthRetrying() async throws -> Bool {
+        guard !here.isEmpty else { return try await untilAnotherCame() }
+        defer { retryAfter *= 2 }
+        return try await untilAnotherCame(orUntil: context.time.uptime + retryAfter)
+    }
+
     /// False when the time is over and nobody came since the last look around.
-    func untilAnotherCame() async throws -> Bool {
+    func untilAnotherCame(orUntil retry: Duration? = nil) async throws -> Bool {
         guard context.time.uptime < end else { return false }
         switch here.count {
         case 0: tell("no holder is here yet; waiting for them")
@@ -106,6 +114,7 @@ private struct HolderWait: Sendable {
         default: tell("\(here.count) holders are here; waiting for more")
         }
         while context.time.uptime < end {
+            if let retry, context.time.uptime >= retry { return true }
             let new = try await Discovery(context).holders().filter { !here.contains($0.node) }
             guard new.isEmpty else {
                 for holder in new {
