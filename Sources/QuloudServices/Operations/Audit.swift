@@ -82,7 +82,7 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var slow: [SlowNodeReport] = []
     /// Replicas whose holders did not answer or put the proof off; at most 10,000. `silent` has the full counts.
     package var suspect: [ReplicaReport]?
-    /// Always 0: an audit no longer downloads a replica to compare with.
+    /// Always 0. It exists for scripts written against the first release.
     package var fromReplicas: Int? = 0
 }
 
