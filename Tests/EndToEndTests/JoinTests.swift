@@ -228,7 +228,10 @@ import Testing
         try await Self.withHub(try #require(NATSServers.all.first)) { hub, folder in
             var friends: [Node] = []
             for name in ["garden", "shed"] {
-                let friend = Node(name, in: folder, Self.everywhere)
+                // However fast the machine, the garden's backup is still running when the garden is removed.
+                let friend = Node(
+                    name, in: folder,
+                    Self.everywhere.merging(name == "garden" ? ["QULOUD_LIMITS_UP": "2 Mbit/s"] : [:]) { $1 })
                 let invitation = try await invite(name, at: hub)
                 _ = try await friend.run(
                     "join", invitation.address, invitation.code, "--data-dir", friend.data, "--quorum", "1")

@@ -96,6 +96,13 @@ import Testing
         #expect(tick(30) == .giveUp)
     }
 
+    @Test func aHolderThatTurnsUpAfterTheOpenCallGetsATicket() {
+        var placement = placement(target: 1)
+        _ = placement.begin(candidates: nodes(1..<2), now: .zero)
+        #expect(placement.tick(now: .seconds(18), candidates: nodes(1..<2), quietSince: .zero) == .openCall(slots: [0]))
+        #expect(placement.tick(now: .seconds(24), candidates: nodes(1..<3), quietSince: .zero) == .direct(nodes(2..<3)))
+    }
+
     @Test func othersReceiptsKeepItFromGivingUp() {
         var placement = placement()
         _ = placement.begin(candidates: [], now: .zero)

@@ -95,6 +95,32 @@ extension SystemTests {
             }
         }
 
+        /// No timeout can help here: only the removal tells the run to look for the holder that it does not know yet.
+        @Test(.timeLimit(.minutes(5))) func aHolderThatIsRemovedDuringARunIsReplacedAtOnce() async throws {
+            try await World.with(holders: 1) { world, holders in
+                let owner = try world.owner {
+                    $0.quorum = 1
+                    ($0.placement.askOthersAfter, $0.placement.giveUpAfter) = (.seconds(9_000_000), .seconds(9_000_000))
+                }
+                await holders[0].stopAccepting()
+                let progress = ProgressMeter(BackupProgress(), time: world.time) { _ in }
+                let run = try await PlacingRun(owner.context, vault: owner.context.keys.own, progress: progress)
+                let (chunk, summary) = try await run.placing {
+                    let slot = try await run.stage.submit(testBytes(1000)[...], source: [], purpose: .data)
+                    let chunk = try await slot.value().ref.id
+                    while try await owner.catalog.chunks([chunk]).isEmpty {
+                        try await Task.sleep(for: .milliseconds(10))
+                    }
+                    await holders[0].stop()
+                    _ = try await world.join(2)
+                    _ = try await RollCall(owner.context).expel([holders[0].id])
+                    return chunk
+                }
+                let replicas = try await owner.catalog.replicas(of: [chunk])[chunk, default: []]
+                #expect(summary.complete == 1 && replicas.count == 1 && replicas.first?.node != holders[0].id)
+            }
+        }
+
         @Test func aReceiptThatArrivesAfterItsHolderWasRemovedDoesNotCount() async throws {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner { $0.quorum = 1 }

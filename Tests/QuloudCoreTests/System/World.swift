@@ -120,6 +120,12 @@ final class TestHolder: Sendable {
         for task in tasks.value { await task.value }
     }
 
+    /// Goes on answering, and takes no more chunks.
+    func stopAccepting() async {
+        tasks.value[0].cancel()
+        await tasks.value[0].value
+    }
+
     func holdings() async throws -> [Holding] { try await index.holdings(after: nil, limit: 100_000) }
 
     /// Loses all blobs and goes on answering.

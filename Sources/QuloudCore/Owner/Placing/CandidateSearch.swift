@@ -24,6 +24,8 @@ actor CandidateSearch {
     private var patience: Duration = .zero
 
     private var candidates: Candidates
+    /// Removed members for which no other holder was found.
+    private var irreplaceable: Set<NodeID> = []
 
     /// Holders with room, best first.
     var found: [Candidates.Holder] { candidates.withRoom }
@@ -102,15 +104,34 @@ actor CandidateSearch {
         try await look(within: nil)
     }
 
+    /// Looks for holders to stand in for those that were removed from the fabric during the run.
+    /// - Returns: the nodes that are no longer candidates. While there is no other they stay, so that chunks wait for one.
+    func replaceRetired() async throws -> Set<NodeID> {
+        let retired = context.attendance.retired.intersection(candidates.holders.map(\.node)).subtracting(irreplaceable)
+        guard !retired.isEmpty else { return [] }
+        var others: Int { found.count { !retired.contains($0.node) } }
+        if others < context.settings.places { patience = .zero }
+        while others < context.settings.places, try await lookLonger(most: others == 0 ? 4 : 2) {}
+        guard others > 0 else {
+            irreplaceable.formUnion(retired)
+            return []
+        }
+        let gone = retired.intersection(context.attendance.retired)
+        candidates.remove(gone)
+        return gone
+    }
+
     /// A quorum has answered. The word of it may come late, when all are known.
     private func begin(with first: [Announcement]) {
         let off = context.clock.off
         candidates.meet(first.filter { off[$0.node] == nil && context.mayUpload(to: $0.node) })
-        enough.fulfil(.success(()))
+        // Chunks get as many copies as there are candidates when they set out.
+        if found.count >= context.settings.places { enough.fulfil(.success(())) }
     }
 
     private func look(within patience: Duration?) async throws {
-        lastLook = context.time.uptime
+        let askedAt = context.time.uptime
+        lastLook = askedAt
         let discovery = Discovery(context, patience: patience)
         let answers = try await discovery.holders(
             expecting: patience == nil ? discovery.expected() : [], quorum: context.settings.places
@@ -120,6 +141,7 @@ actor CandidateSearch {
             await self.begin(with: first)
         }
         try context.clock.check()
+        context.attendance.reinstate(Set(answers.map(\.node)), askedAt: askedAt)
         // They would take no ticket, or grant leases by a time of their own.
         let off = context.clock.off
         let all = answers.filter { off[$0.node] == nil }

@@ -52,6 +52,8 @@ struct Candidates: Sendable {
         holders += first.filter { !known.contains($0.node) }.map { Holder($0, needsLittle: needsLittle) }
     }
 
+    mutating func remove(_ nodes: Set<NodeID>) { holders.removeAll { nodes.contains($0.node) } }
+
     /// - Parameters:
     ///   - answers: most free space first. When nobody has room, those that are known have to do.
     ///   - needed: how many with room a chunk needs.

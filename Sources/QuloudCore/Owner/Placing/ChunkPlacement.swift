@@ -100,8 +100,7 @@ package struct ChunkPlacement: Sendable {
     /// Asks new nodes in place of those that refused. Gives up when there are none and no answer is outstanding.
     package mutating func replaceRefusers(from candidates: [NodeID], now: Duration) -> Step {
         guard !refused.isEmpty, asked.count < missing else { return .wait }
-        let untried = candidates.filter { !nodesTried.contains($0) && !holders.contains($0) && !excluded.contains($0) }
-        let chosen = Array(untried.prefix(missing - asked.count))
+        let chosen = Array(untried(candidates).prefix(missing - asked.count))
         guard !chosen.isEmpty else { return asked.isEmpty ? .giveUp : .wait }
         nodesTried.formUnion(chosen)
         asked.formUnion(chosen)
@@ -123,7 +122,9 @@ package struct ChunkPlacement: Sendable {
         guard now - max(lastStep, quietSince) >= policy.askOthersAfter + allowance.asking else { return .wait }
         lastStep = now
         round += 1
-        guard now - start >= policy.openCallAfter else { return direct(candidates) }
+        // A holder that turned up late still gets a ticket of its own; the open call stays in the lanes meanwhile.
+        let hasNewcomer = isCalledOut && !untried(candidates).isEmpty
+        guard now - start >= policy.openCallAfter, !hasNewcomer else { return direct(candidates) }
         isCalledOut = true
         return callOut()
     }
@@ -134,6 +135,10 @@ package struct ChunkPlacement: Sendable {
         lastStep = now
         if isCalledOut { return callOut() }
         return asked.isEmpty ? .wait : .direct(asked.sorted())
+    }
+
+    private func untried(_ candidates: [NodeID]) -> [NodeID] {
+        candidates.filter { !nodesTried.contains($0) && !holders.contains($0) && !excluded.contains($0) }
     }
 
     private func callOut() -> Step {

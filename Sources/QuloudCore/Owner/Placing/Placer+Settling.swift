@@ -5,6 +5,7 @@ extension Placer {
         guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
         if context.broker.mended != mended { try await repeatCalls(now: now) }
+        withdrawTickets(from: try await search.replaceRetired())
         let candidates = await search.found
         var outstanding = outstanding()
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
@@ -19,6 +20,17 @@ extension Placer {
         // Giving up needs no new candidates, and chunks that were refused must not wait for a search.
         if refusing.isEmpty || steps.contains(where: { $0.1 != .giveUp }) { try await search.renew() }
         for (id, step) in steps { try await retry(step, on: id) }
+    }
+
+    /// A removed member will never answer, so its tickets count as refused and other holders are asked at once.
+    private func withdrawTickets(from nodes: Set<NodeID>) {
+        for node in nodes {
+            for flight in flights.values where flight.placement.refuse(node) {
+                if let passage = flight.passages.removeValue(forKey: node) {
+                    context.paces.taking.forget(passage, at: node)
+                }
+            }
+        }
     }
 
     /// The broker was away, and may have lost tickets, or a server of a cluster what it was about to deliver. That it took long
