@@ -29,7 +29,7 @@ private final class Estate: Sendable {
     let entitlement: Entitlement
     private let running: [Task<Void, Never>]
 
-    init(delay: Duration = .zero) async throws {
+    init(delay: Duration = .zero, adjusting adjust: (inout OwnerSettings) -> Void = { _ in }) async throws {
         let fabric = SimulatedFabric(time: time)
         var (nodes, running) = ([NodeID](), [Task<Void, Never>]())
         for number: UInt8 in 1...4 {
@@ -58,7 +58,7 @@ private final class Estate: Sendable {
         (self.nodes, self.running) = (nodes, running)
         let tree = InMemoryTree()
         tree.write("/home/will", SeededEntropy(seed: 1).bytes(2000))
-        service = OwnerService(try Self.context(8, fabric, time), tree: tree)
+        service = OwnerService(try Self.context(8, fabric, time, adjust), tree: tree)
         heir = try Self.context(9, fabric, time)
         entitlement = Entitlement(
             id: EntitlementID(7), to: "Mia", key: heir.keys.contact.card(of: "Mia").card.signingKey, from: time.now,
@@ -72,8 +72,11 @@ private final class Estate: Sendable {
 
     deinit { for task in running { task.cancel() } }
 
-    private static func context(_ root: UInt8, _ fabric: SimulatedFabric, _ time: TestTime) throws -> OwnerContext {
+    private static func context(
+        _ root: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ adjust: (inout OwnerSettings) -> Void = { _ in }
+    ) throws -> OwnerContext {
         var settings = OwnerSettings()
+        adjust(&settings)
         settings.placement.giveUpAfter = .seconds(2000)
         settings.placement.headPatience = .seconds(40)
         return OwnerContext(
@@ -92,6 +95,10 @@ private final class Estate: Sendable {
     }
 
     func trustees() async throws -> [NodeID] { try await service.requiredTrust(of: "papers").record.trustees }
+    func listHolders() async throws -> Set<NodeID> {
+        let record = try await service.requiredTrust(of: "papers").record
+        return try #require(try await ListVault(service.context).holders(record))
+    }
     func access() async throws -> KeyAccess { try #require(try await service.keyAccess().first) }
 }
 
@@ -154,6 +161,46 @@ private final class Estate: Sendable {
 
         _ = try await service.giveUp([estate.nodes[1]])
         #expect(try await estate.access().available == 1)
+        #expect(try await !estate.access().isObtainable)
+    }
+
+    @Test func theListOfAVaultHasAsManyCopiesAsTheStrongestSet() async throws {
+        let estate = try await Estate { $0.quorum = 1 }
+        var settings = estate.service.context.settings
+        settings.strongestCopies = 3
+        let context = estate.service.context.with(settings)
+        func wantedCopies(_ fact: CustodyFact?) async throws -> [Int] {
+            try await context.catalog.chunks(fact?.reference?.chunks.map(\.id) ?? []).values.map(\.quorum)
+        }
+        let published = try await context.catalog.lastLeaf(of: .vaultListed, about: "papers")?.entry().fact
+        #expect(try await wantedCopies(published) == [1])
+        try await RaiseRedundancy(context).runForHistory()
+        #expect(try await wantedCopies(published) == [3])
+
+        var task = BackupTask([InMemoryTree.path("/home")])
+        task.vault = "papers"
+        _ = try await estate.service.backup(task) { _ in }
+        let record = try await estate.service.requiredTrust(of: "papers").record
+        let next = try await ListVault(context).place(record)
+        #expect(next != published)
+        #expect(try await wantedCopies(next) == [3])
+    }
+
+    @Test func aKeyIsUnobtainableWhileTheListOfItsVaultCannotBeFound() async throws {
+        let estate = try await Estate { $0.quorum = 1 }
+        let (service, holder) = (estate.service, try #require(try await estate.listHolders().first))
+        var saved = try #require(service.trusts.confirmation(of: "papers"))
+        #expect(saved.pointerKeepers == [holder])
+
+        saved.pointerKeepers = []
+        service.resume(["papers": saved]) { _ in }
+        #expect(try await estate.access().problem?.contains("readers can find") == true)
+        try await service.tendTrusts()
+        #expect(try await estate.access().isObtainable)
+
+        let other = try #require(estate.nodes[..<3].first { $0 != holder })
+        _ = try await service.entrust("papers", to: [other], needed: 1, as: "Ada")
+        _ = try await service.giveUp(try await estate.listHolders())
         #expect(try await !estate.access().isObtainable)
     }
 

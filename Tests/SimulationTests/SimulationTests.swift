@@ -43,6 +43,12 @@ import Testing
         #expect(reached.contains("green: recovered from the words"), "\(run.output)")
     }
 
+    /// Sets in pieces, a quorum of one, and the holder of the vault's list switched off.
+    @Test(arguments: [12918, 14047]) func theHeirFindsTheVaultWhileStatusIsGreen(seed: Int) async throws {
+        let run = try await simulate("--green", "--seed", "\(seed)")
+        #expect(run.exit == .code(0), "\(run.output)")
+    }
+
     @Test func aSeedOfGreenIsTrueReplaysAfterOthers() async throws {
         let alone = try await simulate("--green", "--seed", "3")
         let digest = alone.output.split(separator: "\n").first { $0.hasPrefix("digest:") }?.split(separator: " ").last

@@ -4,12 +4,14 @@ import QuloudServices
 import QuloudSystem
 
 /// `trustees`: the last confirmations from trustees, so that status knows them after a restart. Each line has the hash
-/// of a deed, the time in milliseconds, the confirming nodes with commas between them, and the vault's name.
+/// of a deed, the time in milliseconds, the confirming nodes with commas between them, and the vault's name. Nodes that
+/// confirmed the pointer to the vault's list, rather than a part of its key, have the prefix `list:`.
 ///
 /// The next round replaces the content, so a file that cannot be read or written is reported and stops nothing.
 struct TrusteeFile: Sendable {
     private let path: String
     private let logger: Logger
+    private static let keeper = "list:"
 
     init(_ directory: DataDirectory, logger: Logger) { (path, self.logger) = (directory.trustees, logger) }
 
@@ -26,7 +28,8 @@ struct TrusteeFile: Sendable {
 
     func write(_ confirmations: [String: TrusteeConfirmation]) {
         let lines = confirmations.sorted { $0.key < $1.key }.map { vault, one in
-            let nodes = one.trustees.sorted().map(\.description).joined(separator: ",")
+            let keepers = one.pointerKeepers.sorted().map { Self.keeper + $0.description }
+            let nodes = (one.trustees.sorted().map(\.description) + keepers).joined(separator: ",")
             return "\(one.deed) \(one.at.milliseconds) \(nodes) \(vault)\n"
         }
         do {
@@ -45,9 +48,13 @@ struct TrusteeFile: Sendable {
     private static func parse(_ line: Substring) throws(Failure) -> (String, TrusteeConfirmation) {
         let fields = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false).map(String.init)
         guard fields.count == 4, let time = Int64(fields[1]) else { throw Failure(.failed, "a line is malformed") }
-        let nodes = fields[2].split(separator: ",").compactMap { NodeID(hex: String($0)) }
-        return (
-            fields[3], TrusteeConfirmation(deed: fields[0], trustees: Set(nodes), at: Timestamp(milliseconds: time))
-        )
+        func nodes(after prefix: String) -> Set<NodeID> {
+            let marked = fields[2].split(separator: ",").filter { $0.hasPrefix(prefix) }
+            return Set(marked.compactMap { NodeID(hex: String($0.dropFirst(prefix.count))) })
+        }
+        let confirmation = TrusteeConfirmation(
+            deed: fields[0], trustees: nodes(after: ""), at: Timestamp(milliseconds: time),
+            pointerKeepers: nodes(after: keeper))
+        return (fields[3], confirmation)
     }
 }

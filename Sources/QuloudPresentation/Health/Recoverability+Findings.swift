@@ -16,7 +16,7 @@ extension Recoverability {
                 .attention, .keyUnobtainable, of: vault,
                 "\(people) could not obtain the key to vault \(name): \(keys.first?.problem ?? "")",
                 hint:
-                    "start the trustees' nodes and run quloud requests, or name others: quloud vault trust \(name) FRIEND..."
+                    "start the offline nodes and run quloud requests, or name other trustees: quloud vault trust \(name) FRIEND..."
             )
         }
     }

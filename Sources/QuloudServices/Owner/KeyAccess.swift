@@ -27,8 +27,8 @@ enum KeyAccessRule {
         var silences: [NodeID: Silence]
         /// The vault has newer keys than the deed leads to.
         var isOutdated: Bool
-        /// The deed's key leads to a published list of snapshots.
-        var isListed: Bool
+        /// The online holders of the list of snapshots that the deed's key opens; `nil` until one is published.
+        var listHolders: Set<NodeID>?
     }
 
     static func access(_ facts: Facts, now: Timestamp) -> [KeyAccess] {
@@ -57,7 +57,10 @@ enum KeyAccessRule {
             return "\(available) of \(record.trustees.count) trustees are online with their part of the key, "
                 + "and it takes \(record.needed)"
         }
-        return facts.isListed ? nil : "the vault's list of snapshots has not been published yet"
+        guard let holders = facts.listHolders else { return "the vault's list of snapshots has not been published yet" }
+        guard !holders.isEmpty else { return "no holder of the vault's list of snapshots is online" }
+        guard holders.isDisjoint(with: facts.confirmation?.pointerKeepers ?? []) else { return nil }
+        return "no online holder has confirmed that readers can find the vault's list of snapshots"
     }
 }
 
@@ -73,7 +76,7 @@ extension OwnerService {
             let facts = KeyAccessRule.Facts(
                 state: state, deed: try await deeds.hash(of: state), confirmation: trusts.confirmation(of: vault),
                 silences: try await context.catalog.silences(), isOutdated: try await deeds.isOutdated(state.record),
-                isListed: try await listedEpoch(of: vault) == state.record.epoch)
+                listHolders: try await ListVault(context).holders(state.record))
             access += KeyAccessRule.access(facts, now: context.time.now)
         }
         return access

@@ -127,9 +127,10 @@ extension OwnerService {
             try await writeCustody()
             let asked = context.time.now
             var round = TrustRound(state, try await deeds.run(state))
-            trusts.confirm(
-                TrusteeConfirmation(deed: try await deeds.hash(of: state), trustees: round.informed, at: asked),
-                of: vault)
+            var confirmation = TrusteeConfirmation(
+                deed: try await deeds.hash(of: state), trustees: round.informed, at: asked,
+                pointerKeepers: trusts.confirmation(of: vault)?.pointerKeepers ?? [])
+            trusts.confirm(confirmation, of: vault)
             // Trustees that saw a longer log, which was lost since, take the deed again once it stands behind that.
             if round.answers.contains(where: { $0.outcome == .older }) {
                 try await propose([try await deeds.fact(of: state)])
@@ -138,9 +139,10 @@ extension OwnerService {
             try await noteParts(givenIn: round, of: vault)
             // Until enough new trustees have confirmed, the old ones keep their parts and their key keeps its list.
             let keepsOld = try await isHandingOver(to: state.record) && round.informed.count < state.record.needed
-            if !keepsOld { try await list(state.record) }
+            if !keepsOld, try await list(state.record) { confirmation.pointerKeepers = [] }
             try await writeCustody()
-            try await ListVault(context).spread(state.record)
+            confirmation.pointerKeepers.formUnion(try await ListVault(context).spread(state.record))
+            trusts.confirm(confirmation, of: vault)
             try await learn(from: round, try await deeds.trust(state))
             round.untold =
                 keepsOld
@@ -167,15 +169,16 @@ extension OwnerService {
         return TrustState(record: next, entitlements: state.entitlements.filter { !over.contains($0) })
     }
 
-    private func list(_ record: TrustRecord) async throws {
+    /// Returns whether the vault has a new list.
+    private func list(_ record: TrustRecord) async throws -> Bool {
         let lister = ListVault(context.forNewWork())
         let now = try await lister.state(of: record)
-        if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return }
+        if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return false }
         let fact = try await changingHistory({ _ in }) { try await lister.place(record) }
-        if try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault)?.entry().fact != fact {
-            try await propose([fact])
-        }
+        let isNew = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault)?.entry().fact != fact
+        if isNew { try await propose([fact]) }
         trusts.note(listed: now, record)
+        return isNew
     }
 
     /// Adds the parts that trustees have given out to the custody log, and reports keys that are complete by them.

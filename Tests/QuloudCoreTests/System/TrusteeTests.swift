@@ -27,7 +27,7 @@ extension SystemTests {
                 try await propose([try await GiveDeeds(context).unlogged(state)].compactMap(\.self))
                 let written = try await HistoryWriter(context).write(.keep)
                 try await HeadKeeper(context).spread(written.head)
-                #expect(try await ListVault(context).spread(state.record) > 0)
+                #expect(try await !ListVault(context).spread(state.record).isEmpty)
                 return try await GiveDeeds(context).run(state)
             }
 

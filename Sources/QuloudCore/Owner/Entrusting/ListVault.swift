@@ -4,10 +4,12 @@ import QuloudCrypto
 package struct ListVault: Sendable {
     private let context: OwnerContext
 
-    /// No guard keeps a list once there is a newer one.
+    /// No guard keeps a list once there is a newer one. It leads to every set in its vault, so it has as many copies as
+    /// the strongest.
     package init(_ context: OwnerContext) {
         var settings = context.settings
         settings.guardFor = .zero
+        settings.quorum = settings.historyCopies
         self.context = context.with(settings)
     }
 
@@ -31,17 +33,31 @@ package struct ListVault: Sendable {
         return .vaultListed(vault: record.vault, start)
     }
 
-    /// Leaves what leads to the newest list with the nodes that keep it. Returns how many do.
+    /// Leaves what leads to the newest list with the nodes that keep it. Returns those that confirmed it.
     @discardableResult
-    package func spread(_ record: TrustRecord) async throws -> Int {
-        guard let leaf = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault),
-            case .vaultListed(_, let list) = try leaf.entry().fact, list.epoch == record.epoch
-        else { return 0 }
+    package func spread(_ record: TrustRecord) async throws -> Set<NodeID> {
+        guard let pointer = try await pointer(record) else { return [] }
         let epoch = try await context.vaults.epoch(record.epoch)
-        let (pointer, signing) = (VaultPointer(number: leaf.index, list: list), try epoch.readerHead())
+        let signing = try epoch.readerHead()
         return try await ReaderHeads(context).spread(
             pointer.signed(by: context.keys.contact),
-            sealedBy: VaultPointer.sealing(HeadKey(signing.publicKey), epoch.secret), signedBy: signing, with: list)
+            sealedBy: VaultPointer.sealing(HeadKey(signing.publicKey), epoch.secret), signedBy: signing,
+            with: pointer.list)
+    }
+
+    /// The online holders that have a copy of the newest list; `nil` if the record's key has no list yet.
+    package func holders(_ record: TrustRecord) async throws -> Set<NodeID>? {
+        guard let list = try await pointer(record)?.list else { return nil }
+        let offline = HolderStates(try await context.catalog.summary(), in: context).offline
+        let replicas = try await context.catalog.replicas(of: [list.id])[list.id, default: []]
+        return Set(replicas.filter(\.state.counts).map(\.node)).subtracting(offline)
+    }
+
+    private func pointer(_ record: TrustRecord) async throws -> VaultPointer? {
+        guard let leaf = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault),
+            case .vaultListed(_, let list) = try leaf.entry().fact, list.epoch == record.epoch
+        else { return nil }
+        return VaultPointer(number: leaf.index, list: list)
     }
 }
 

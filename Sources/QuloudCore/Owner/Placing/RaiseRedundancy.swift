@@ -27,9 +27,10 @@ package struct RaiseRedundancy: Sendable {
         }
     }
 
-    /// The same for the snapshot list and the custody log.
+    /// The same for the snapshot list, the custody log and the lists that lead readers into vaults.
     package func runForHistory() async throws {
         guard context.settings.historyCopies > context.settings.usualQuorum ?? context.settings.quorum else { return }
-        try await context.catalog.raiseQuorum(of: context.historyChunks().map(\.id), to: context.settings.historyCopies)
+        let chunks = try await context.historyChunks() + context.catalog.vaultLists()
+        try await context.catalog.raiseQuorum(of: chunks.map(\.id), to: context.settings.historyCopies)
     }
 }

@@ -7,16 +7,16 @@ struct ReaderHeads: Sendable {
 
     init(_ context: OwnerContext) { self.context = context }
 
-    /// Returns how many nodes keep it now.
+    /// Returns the nodes that keep it now.
     func spread(
         _ content: [UInt8], sealedBy sealing: HeadSealing, signedBy keys: Ed25519.KeyPair, with chunk: ChunkRef
-    ) async throws -> Int {
+    ) async throws -> Set<NodeID> {
         let replicas = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
-        return try await withThrowingTaskGroup(of: Bool.self) { group in
+        return try await withThrowingTaskGroup(of: NodeID?.self) { group in
             for node in replicas.filter(\.state.counts).map(\.node) {
-                group.addTask { try await put(content, sealing, keys, chunk.handle, at: node) }
+                group.addTask { try await put(content, sealing, keys, chunk.handle, at: node) ? node : nil }
             }
-            return try await group.reduce(0) { $0 + ($1 ? 1 : 0) }
+            return try await group.compactMap { $0 }.reduce(into: []) { $0.insert($1) }
         }
     }
 

@@ -13,6 +13,7 @@ package struct ShareHeads: Sendable {
         let content = ShareContent(epoch: epoch.id, secret: epoch.secret, start: share.start)
         let keys = try content.code.keys()
         return try await ReaderHeads(context).spread(
-            content.encoded, sealedBy: keys.sealingHeads, signedBy: keys.head, with: share.start)
+            content.encoded, sealedBy: keys.sealingHeads, signedBy: keys.head, with: share.start
+        ).count
     }
 }
