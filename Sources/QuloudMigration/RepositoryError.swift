@@ -4,6 +4,7 @@ import QuloudCore
 enum RepositoryError: ExplainedError, Equatable {
     case noPassword(variables: String)
     case wrongPassword(variables: String)
+    case unreadablePassword(String, variables: String)
     case missing(String)
     case locked(remedy: String)
     case damaged(String, remedy: String)
@@ -17,6 +18,8 @@ enum RepositoryError: ExplainedError, Equatable {
             )
         case .wrongPassword(let variables):
             Failure(.wrongKey, "the repository's password is wrong", hint: "type it again, or check \(variables)")
+        case .unreadablePassword(let complaint, let variables):
+            Failure(.wrongKey, "cannot get the repository's password: \(complaint)", hint: "check \(variables)")
         case .missing(let complaint):
             Failure(.notFound, "there is no repository at that place: \(complaint)", hint: "check the path or address")
         case .locked(let remedy):

@@ -136,6 +136,9 @@ package struct ResticRepository: ForeignRepository {
     private func explaining<Value>(_ work: () async throws -> Value) async throws -> Value {
         do { return try await work() } catch let failed as ForeignProgram.Failed {
             if failed.mentions("wrong password") { throw RepositoryError.wrongPassword(variables: Self.variables) }
+            if failed.mentions("resolving password failed") {
+                throw RepositoryError.unreadablePassword(failed.complaint, variables: Self.variables)
+            }
             if failed.exit == .code(10) || failed.mentions("is there a repository", "specify repository") {
                 throw RepositoryError.missing(failed.complaint)
             }

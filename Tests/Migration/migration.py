@@ -141,6 +141,17 @@ def borg_is_left_as_it_was():
     source.run("borg", "list", source.path, stdin=subprocess.DEVNULL)
 
 
+def a_resumed_migration_reports_missing_copies():
+    root = scratch()
+    write(f"{root}/files/letter", "Dear Mia")
+    source = sources.Restic(root, "repository", f"{root}/files")
+    source.add(1)
+    owner = pair(root, f'[[backup]]\nname = "photos"\npaths = ["{source.top}"]\nquorum = 2')
+    for state in "imported", "skipped":
+        report = migrate(owner, source, ok=(3,))
+        same("with one holder of two", [(one["state"], one["isProtected"]) for one in report["snapshots"]], [(state, False)])
+
+
 def refused(owner, status, words, *arguments, **variables):
     owner.extra = {**owner.extra, **variables}
     done = owner.run("migrate", *arguments, "--set", "photos")
@@ -160,6 +171,8 @@ def each_error_has_its_own_message():
         owner.extra = {key: value for key, value in source.environment.items() if key != password}
         refused(owner, 12, "needs a password", *name)
         refused(owner, 12, "password is wrong", *name, **{password: "another one"})
+        if kind is sources.Restic:
+            refused(owner, 12, "cannot get the repository's password", *name, RESTIC_PASSWORD_FILE="/nonexistent")
         owner.extra = source.environment
         refused(owner, 10, "no repository", source.program, f"{root}/nowhere")
         refused(owner, 10, "is not installed", *name, PATH="/nowhere")
@@ -298,7 +311,7 @@ def main():
 
 STORIES = [
     restic_history, borg_history, borg_is_left_as_it_was,
-    restic_mounted_from_a_relative_path, each_error_has_its_own_message,
+    restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies, each_error_has_its_own_message,
     an_interrupted_password_prompt_restores_the_terminal,
     the_first_release_is_recognised_and_left_alone, the_first_release_arrives_whole,
 ]

@@ -41,6 +41,13 @@ package struct Migration: Sendable {
             }
             report.snapshots.append(item)
         }
+        // Exit status 0 invites deleting the repository, so it must hold for the imports of earlier runs too.
+        if !options.isDry, report.snapshots.contains(where: { $0.state == .skipped }) {
+            let weak = Set(try await node.perform(UnprotectedImportsRequest(set: options.set), emit: emit))
+            for (index, snapshot) in all.enumerated() where weak.contains(mark(of: snapshot).tag) {
+                report.snapshots[index].isProtected = false
+            }
+        }
         if !options.pins, !options.isDry { report.toBeForgotten = try await toBeForgotten() }
         return report
     }

@@ -34,7 +34,7 @@ package typealias Emit = @Sendable (OperationEvent) -> Void
 package enum Operations {
     package static let all: [any Operation.Type] = [
         BackupRequest.self, SnapshotsRequest.self, ListRequest.self, RestoreRequest.self, AuditRequest.self,
-        ImportSnapshotRequest.self, ImportMarksRequest.self,
+        ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
         AcceptRequest.self, DeclareLostRequest.self, IfLostRequest.self,
         HealRequest.self, StatusRequest.self, ForgetRequest.self, PruneRequest.self, UndeleteRequest.self,
         VaultsRequest.self, RotateRequest.self, ForgetByRuleRequest.self, PinRequest.self,
