@@ -81,8 +81,8 @@ enum WordsTerminal {
             return try work()
         } catch let error as TerminalError {
             throw Failure(
-                .failed, "recovery words: \(error)",
-                hint: "they are shown on a terminal only: log in on this machine and run the command there")
+                .failed, "this command needs a terminal: \(error)",
+                hint: "secret words are shown and typed on a terminal only; run the command there, or see its --help")
         }
     }
 }
