@@ -5,7 +5,7 @@ import PackageDescription
 let commit = Context.environment["QULOUD_COMMIT"] ?? Context.gitInformation?.currentCommit ?? ""
 
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
-// docs/architecture.md tells what lives where.
+// docs/internals/architecture.md tells what lives where.
 let package = Package(
     name: "quloud",
     products: [.executable(name: "quloud", targets: ["quloud"])],
@@ -184,8 +184,8 @@ for target in package.targets where [.regular, .executable, .test].contains(targ
         .enableUpcomingFeature("MemberImportVisibility"),
         .treatAllWarnings(as: .error),
     ]
-    // Across blocks, LLVM's dead-store elimination loses results of async functions: docs/decisions/0021. scripts/lost-stores
-    // looks at what it would do.
+    // Across blocks, LLVM's dead-store elimination loses results of async functions: docs/internals/toolchain.md.
+    // scripts/lost-stores looks at what it would do.
     if Context.environment["QULOUD_LOST_STORES"] == nil {
         target.swiftSettings?.append(.unsafeFlags(["-Xllvm", "-dse-memoryssa-otherbb-cost=1000000"]))
     }

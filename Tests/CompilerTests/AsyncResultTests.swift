@@ -1,6 +1,6 @@
 import Testing
 
-/// Shapes of async code whose results a release build loses when LLVM's dead-store elimination runs (decision 21). Right
+/// Shapes of async code whose results a release build loses when LLVM's dead-store elimination runs. Right
 /// here by the flag at the end of Package.swift; `scripts/lost-stores` tells whether the compiler still needs it.
 struct AsyncResultTests {
     @Test func aTupleComesWholeOutOfATask() async {

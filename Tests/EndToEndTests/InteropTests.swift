@@ -3,7 +3,7 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
-/// A member written in another language, from docs/protocol.md alone, in one fabric with nodes of ours.
+/// A member written in another language, from docs/protocol alone, in one fabric with nodes of ours.
 @Suite struct InteropTests {
     @Test(.timeLimit(.minutes(5))) func aPythonMemberBacksUpHoldsAndRecovers() async throws {
         let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

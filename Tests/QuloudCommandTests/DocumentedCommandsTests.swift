@@ -9,19 +9,30 @@ import Testing
 @Suite struct DocumentedCommandsTests {
     private static let root = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined()
 
-    @Test(arguments: ["README.md", "docs/guide.md", "docs/operations.md"])
-    func commandsInBlocksParse(name: String) throws {
-        let text = try String(contentsOfFile: "\(Self.root)/\(name)", encoding: .utf8)
-        var (isInBlock, count) = (false, 0)
-        for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
-            if line.hasPrefix("```") { isInBlock.toggle() }
-            guard isInBlock, let words = Self.command(in: line) else { continue }
-            count += 1
-            #expect(throws: Never.self, "\(name): \(line)") {
-                try CommandLineParser.parse(words.map { RawText($0) }).get()
+    /// The pages for users, with their text.
+    private static func pages() throws -> [(name: String, text: String)] {
+        let names = try ["docs", "docs/guide"].flatMap { folder in
+            try FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)").map { "\(folder)/\($0)" }
+        }
+        return try (["README.md"] + names.filter { $0.hasSuffix(".md") }).map {
+            ($0, try String(contentsOfFile: "\(root)/\($0)", encoding: .utf8))
+        }
+    }
+
+    @Test func commandsInBlocksParse() throws {
+        var count = 0
+        for (name, text) in try Self.pages() {
+            var isInBlock = false
+            for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
+                if line.hasPrefix("```") { isInBlock.toggle() }
+                guard isInBlock, let words = Self.command(in: line) else { continue }
+                count += 1
+                #expect(throws: Never.self, "\(name): \(line)") {
+                    try CommandLineParser.parse(words.map { RawText($0) }).get()
+                }
             }
         }
-        #expect(count > 5)
+        #expect(count > 50)
     }
 
     /// The words behind `quloud` where a line calls it.
@@ -33,14 +44,17 @@ import Testing
         }
     }
 
-    @Test func setsInTheGuideAreReadAsTheyStand() throws {
-        let text = try String(contentsOfFile: "\(Self.root)/docs/guide.md", encoding: .utf8)
-        let blocks = text.split(separator: "```\n").filter { $0.hasPrefix("[") }
-        #expect(blocks.count == 2)
-        for block in blocks {
-            let file = ConfigurationFile(name: "guide.md", directory: "/", bytes: Array(block.utf8))
-            let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isOfMachine: true)
-            #expect(throws: Never.self, "\(block)") { try Configuration.resolve(file: file, paths: paths) }
+    @Test func configurationBlocksAreReadAsTheyStand() throws {
+        var count = 0
+        for (name, text) in try Self.pages() {
+            for rest in text.split(separator: "```toml\n").dropFirst() {
+                let block = try #require(rest.split(separator: "```").first)
+                let file = ConfigurationFile(name: name, directory: "/", bytes: Array(block.utf8))
+                let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isOfMachine: true)
+                count += 1
+                #expect(throws: Never.self, "\(name): \(block)") { try Configuration.resolve(file: file, paths: paths) }
+            }
         }
+        #expect(count > 5)
     }
 }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import QuloudNATS
 
-/// What the broker lets a member do to others' things, role by role. The table in docs/threat-model.md has the same lines.
+/// What the broker lets a member do to others' things, role by role. docs/protocol/permissions.md has the same lines.
 @Suite(.timeLimit(.minutes(10))) struct MemberFenceTests {
     struct Line: Sendable {
         let what: String
@@ -183,8 +183,8 @@ import Testing
         }
         let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
-        let text = try String(contentsOf: folder.appending(path: "docs/threat-model.md"), encoding: .utf8)
-        for line in table { #expect(text.contains(line), "docs/threat-model.md lacks:\n\(line)") }
+        let text = try String(contentsOf: folder.appending(path: "docs/protocol/permissions.md"), encoding: .utf8)
+        for line in table { #expect(text.contains(line), "docs/protocol/permissions.md lacks:\n\(line)") }
     }
 
     /// Permissions do not make a subject true: the server itself can be had to publish to it.

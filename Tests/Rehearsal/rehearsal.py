@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What README.md, docs/guide.md and docs/operations.md say, done: friends join, back up, move the broker, lose machines, and go on.
+"""What README.md and the guides say, done: friends join, back up, move the broker, lose machines, and go on.
 
 Usage: rehearsal.py PATH-OF-QULOUD
 
@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "Tests/Interop"))
 from fleet import Failed, Fleet, check, make_files, perform, same  # noqa: E402
 
-DOCUMENTS = [(ROOT / name).read_text() for name in ("README.md", "docs/operations.md", "docs/guide.md")]
+DOCUMENTS = [page.read_text() for page in (ROOT / "README.md", ROOT / "docs/getting-started.md", *ROOT.glob("docs/guide/*.md"))]
 SWITCH = "ip link add lan type bridge && ip link set lan up && echo up && exec sleep infinity"
 # From the switch. A new machine with an old address has the old card, too: the others remember it for half a minute.
 CABLE = """

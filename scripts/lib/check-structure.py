@@ -240,7 +240,7 @@ def check_flags():
     for target in json.loads(manifest)["targets"]:
         folder = os.path.join("Tests" if target["type"] == "test" else "Sources", target["name"])
         if any(True for _ in files(folder, ".swift")) and SAFE_STORES not in json.dumps(target["settings"]):
-            find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/decisions/0021")
+            find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/internals/toolchain.md")
 
 
 def check_testable():

@@ -210,7 +210,7 @@ extension FabricError: ExplainedError {
         switch kind {
         case .unreachable: "check [fabric] broker in the configuration and that the broker runs"
         case .unable: "look after the broker: its disk, its log, its JetStream; nothing of this node's is wrong"
-        case .denied: "check the broker's credentials and permissions; docs/operations.md lists the subjects"
+        case .denied: "check the broker's credentials and permissions; docs/guide/external-broker.md lists the subjects"
         case .unsuitable: "enable JetStream on the broker and keep its max_payload at 1 MiB or more"
         case .firstRelease: Failure.firstRelease("").hint ?? ""
         case .full: "the broker's storage is full: raise [broker] memory_max or store_max, or wait for holders"

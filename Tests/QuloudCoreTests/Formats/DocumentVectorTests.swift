@@ -10,13 +10,13 @@ import Testing
         var value: String
     }
 
-    private static let document = "../../../docs/protocol.md"
+    private static let document = "../../../docs/protocol/vectors.md"
     private static let indent = "          "
 
     /// What the last section shows, and whatever it shows that cannot be read as a vector.
     private func shown() throws -> (vectors: [Shown], strange: [String], headings: [String]) {
         let text = try VectorFile.read(Self.document)
-        let start = try #require(text.firstRange(of: "\n## 21. Test vectors\n"), "the section is gone")
+        let start = try #require(text.firstRange(of: "# 21. Test vectors\n"), "the section is gone")
         var vectors: [Shown] = []
         var (strange, headings): ([String], [String]) = ([], [])
         var isCode = false

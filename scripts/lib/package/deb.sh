@@ -29,7 +29,7 @@ make_deb() {
         "$(shipped_folder "$root")/quloud" "$tree/program/quloud"
     cp -r "$here/debian" "$tree/debian"
     cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
-    cp -r "$root/docs/"{formats.md,guide.md,migration.md,operations.md,recoverability.md,threat-model.md,reference} "$tree/docs/"
+    cp -r "$root/docs/." "$tree/docs/"
     local program=$tree/program/quloud page
     for page in $("$program" help --json | python3 -c 'import json, sys; print(*json.load(sys.stdin)["manuals"])'); do
         "$program" help --man "$page" >"$tree/man/$page"

@@ -1,5 +1,5 @@
 /// When a node takes stock by the schedule, and what waits for that. Only a proof puts a copy's challenge off: what is due stays so
-/// meanwhile, and is asked for in a list when the node did not prove it, whatever the reason was (decision 60).
+/// meanwhile, and is asked for in a list when the node did not prove it, whatever the reason was.
 struct StockSchedule: Sendable {
     let cover: Duration
 
