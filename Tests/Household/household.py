@@ -21,6 +21,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
 import disasters
+import getting_started
 import service
 import tour
 from fleet import Failed
@@ -28,7 +29,7 @@ from network import Internet
 from story import transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
-STORIES = {"tour": tour.story, "service": service.story, **disasters.STORIES}
+STORIES = {"tour": tour.story, "service": service.story, "getting-started": getting_started.story, **disasters.STORIES}
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 SECONDS_MAX = 1200
 AT_ONCE = 4

@@ -262,7 +262,7 @@ def main():
         check_imports(path, code)
         check_constructs(path, text, code)
         warn_of_length(path, code)
-    for path in [name for name in ("README.md", "CONTRIBUTING.md") if os.path.exists(name)] + list(files("docs", ".md")):
+    for path in [name for name in ("README.md", "CONTRIBUTING.md", "CHANGELOG.md") if os.path.exists(name)] + list(files("docs", ".md")):
         check_links(path)
     for finding in warnings + findings:
         print(finding, file=sys.stderr)
