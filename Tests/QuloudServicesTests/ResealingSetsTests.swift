@@ -70,6 +70,30 @@ import Testing
         #expect(try await new.recoverability().item(ofSet: "photos")?.isProtected == true)
     }
 
+    @Test func aRecoveredMachineKnowsThatAResealIsOver() async throws {
+        let running = try await holder(1)
+        defer { running.cancel() }
+        let tree = InMemoryTree()
+        tree.write("/home/letter", SeededEntropy(seed: 1).bytes(2000))
+        func machine(_ seed: UInt64) throws -> OwnerService {
+            var settings = OwnerSettings()
+            settings.quorum = 1
+            let context = OwnerContext(
+                keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
+                catalog: InMemoryOwnerCatalog(), fabric: fabric.owner(), time: time, entropy: SeededEntropy(seed: seed),
+                settings: settings, ownNode: nil)
+            return OwnerService(context, tree: tree)
+        }
+        let (lost, new) = (try machine(9), try machine(10))
+        _ = try await lost.backup(BackupTask([InMemoryTree.path("/home")])) { _ in }
+        try await lost.rotate(KeyRing.usual, takingEarlier: true) { _ in }
+        _ = try await lost.reseal(KeyRing.usual) { _ in }
+
+        _ = try await new.recover(observer: { _ in })
+        try await new.rotate(KeyRing.usual, takingEarlier: true) { _ in }
+        #expect(try await new.context.vaults.all().epochs(of: KeyRing.usual).count == 3)
+    }
+
     @Test func aSetInPiecesStaysSoWhenItIsSealedAnew() async throws {
         var holders: [Task<Void, Never>] = []
         for number: UInt8 in 1...5 { holders.append(try await holder(number)) }

@@ -180,7 +180,11 @@ package struct OwnerService: Sendable {
     package func reseal(_ vault: String, observer: @escaping Observer) async throws -> ResealResult {
         let result = try await taking(.backup, observer) { _ in
             try await history.watching {
-                try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
+                let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
+                let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
+                // A recovered machine would take the move for unfinished, and its next rotation would make no new keys.
+                if isAnnounced { try await HeadKeeper(context).spread(HistoryWriter(context).write(.keep).head) }
+                return result
             }
         }
         logger.tell(
