@@ -19,7 +19,8 @@ package enum Base64 {
     /// `nil` for anything that `encode` does not write.
     package static func decode(_ text: some StringProtocol) -> [UInt8]? {
         let characters = text.utf8.map { CChar(bitPattern: $0) }
-        guard characters.count % 4 == 0 else { return nil }
+        // libsodium 1.0.18 takes bytes above 127 for digits.
+        guard characters.count % 4 == 0, text.utf8.allSatisfy({ $0 < 0x80 }) else { return nil }
         var (count, isWhole) = (0, true)
         let bytes = [UInt8](unsafeUninitializedCapacity: characters.count / 4 * 3) { buffer, initialised in
             if let start = buffer.baseAddress {
