@@ -1,7 +1,7 @@
 import Synchronization
 
-/// What the holder's services work with.
-package struct HolderContext: Sendable {
+/// What the holder's services work with. It is immutable, and a class so that each service holds one reference to it.
+package final class HolderContext: Sendable {
     package let keys: NodeKeys
     package let index: any ChunkIndex
     package let heads: any HeadStore

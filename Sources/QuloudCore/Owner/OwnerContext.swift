@@ -1,13 +1,13 @@
 import QuloudCrypto
 
-/// What the owner's services work with.
-package struct OwnerContext: Sendable {
+/// What the owner's services work with. It is immutable, and a class so that each service holds one reference to it.
+package final class OwnerContext: Sendable {
     package let keys: OwnerKeys
     /// Keys that seal, find and fetch.
     package let vaults: Vaults
     package let catalog: any OwnerCatalog
     /// Waits for a broker that is away, so that nothing built upon it has to.
-    package private(set) var fabric: any OwnerFabric
+    package let fabric: any OwnerFabric
     /// Tells of a broker that is waited for.
     package let broker: BrokerWatch
     /// What is known of the links of nodes.
@@ -17,9 +17,9 @@ package struct OwnerContext: Sendable {
     package let settings: OwnerSettings
     /// This daemon's own holder role, which never counts as a place for the owner's chunks.
     package let ownNode: NodeID?
-    package private(set) var limits: LinkLimits
+    package let limits: LinkLimits
     /// During an export, the only holder that is uploaded to.
-    private var destination: NodeID?
+    private let destination: NodeID?
     /// Shared by all who fetch for one piece of work.
     package let silence: NodeSilence
     let told: ToldPieces
@@ -42,6 +42,7 @@ package struct OwnerContext: Sendable {
     ) {
         self.databases = databases
         isReader = false
+        destination = nil
         releaseLock = ReleaseLock()
         censuses = CensusCache()
         self.keys = keys
@@ -65,7 +66,7 @@ package struct OwnerContext: Sendable {
     /// - Parameter scratch: of one that reads what somebody else shares.
     private init(
         _ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil,
-        over scratch: (any OwnerCatalog)? = nil
+        over scratch: (any OwnerCatalog)? = nil, export: (node: NodeID, fabric: any OwnerFabric)? = nil
     ) {
         self.keys = keys ?? other.keys
         let catalog = scratch ?? other.catalog
@@ -74,10 +75,10 @@ package struct OwnerContext: Sendable {
         isReader = scratch != nil || other.isReader
         releaseLock = other.releaseLock
         censuses = scratch == nil ? other.censuses : CensusCache()
-        fabric = other.fabric
+        fabric = export?.fabric ?? other.fabric
         broker = other.broker
-        limits = other.limits
-        destination = other.destination
+        limits = export == nil ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
+        destination = export?.node ?? other.destination
         paces = other.paces
         self.silence = silence
         told = scratch == nil ? other.told : ToldPieces()
@@ -113,10 +114,7 @@ package struct OwnerContext: Sendable {
 
     /// For an export: the limit on uploads is meant for the line, which `fabric` does not use for them.
     func uploading(onlyTo node: NodeID, over fabric: any OwnerFabric) -> OwnerContext {
-        var context = forNewWork()
-        (context.destination, context.fabric) = (node, fabric)
-        context.limits = LinkLimits(up: LinkLimits.none(time).up, down: limits.down)
-        return context
+        OwnerContext(self, settings, silence: NodeSilence(time), export: (node, fabric))
     }
 
     package var isExporting: Bool { destination != nil }
