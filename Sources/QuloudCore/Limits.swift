@@ -2,6 +2,8 @@
 package enum Limits {
     /// A sealed chunk with its NATS headers fits the default `max_payload` (1 MiB) of every server.
     package static let sealedChunkSizeMax = 960 * 1024
+    /// A holder takes a few chunks of up to this size beyond a quota.
+    package static let smallChunkSizeMax = 256 << 10
     /// Any control message but an answer that carries a sealed chunk.
     package static let messageSizeMax = 512 * 1024
     package static let lanes = 8

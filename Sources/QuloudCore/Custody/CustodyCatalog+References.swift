@@ -24,15 +24,6 @@ extension CustodyCatalog {
     }
 }
 
-extension OwnerContext {
-    /// The chunks that hold the entries of the custody log. A long log is indexed by chunks that have to be fetched.
-    /// - Throws: `CatalogError`, `ChunkUnavailable`.
-    package func custodyLogReference() async throws -> CustodyReference {
-        let content = try await catalog.custody().log.shelf.content(open: ChunkFetcher(self).bytes)
-        return CustodyReference(subject: .custodyLog, chunks: content.leaves + content.references)
-    }
-}
-
 /// Decides which references a later entry has ended.
 private struct ReferenceLiveness {
     private var firstEvents: [String: UInt64] = [:]

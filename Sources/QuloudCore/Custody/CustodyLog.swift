@@ -45,3 +45,10 @@ package struct CustodyLog: Hashable, Sendable {
         self.frontier = frontier
     }
 }
+
+extension CustodyLog {
+    /// What the owner says of it.
+    func checkpoint(by keys: OwnerKeys) -> SignedNote {
+        Checkpoint(of: keys.headKey, size: size, root: root).signed(by: keys.head)
+    }
+}

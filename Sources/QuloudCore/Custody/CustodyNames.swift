@@ -31,10 +31,3 @@ extension CustodyRun {
         return hashes
     }
 }
-
-extension AuditCard {
-    /// What the custody log says of it.
-    package var isGiven: CustodyFact {
-        .auditCardGiven(SHA256.hash(encoded), chunks: UInt64(clamping: chunks.count))
-    }
-}

@@ -20,14 +20,6 @@ package struct CustodyReference: Hashable, Sendable {
         case .custodyLog, .share, .vaultList: .metadata
         }
     }
-
-    /// The snapshot that the chunks lead on to, if any.
-    func snapshot(_ fetcher: ChunkFetcher) async throws -> Snapshot? {
-        switch subject {
-        case .share(let share): try await fetcher.sharedSnapshot(at: share.start)
-        case .custodyLog, .eventLog, .orphanedBatch, .vaultList: nil
-        }
-    }
 }
 
 extension CustodyFact {

@@ -52,7 +52,7 @@ package enum TicketRule {
     }
 
     /// Small chunks are taken beyond a grant, up to so much in all.
-    static let smallSizeMax = 256 << 10
+    static let smallSizeMax = Limits.smallChunkSizeMax
     private static let smallReserve: Int64 = 8 << 20
 
     package enum Decision: Sendable, Equatable {

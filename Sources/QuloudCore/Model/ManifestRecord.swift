@@ -204,3 +204,8 @@ package struct ManifestParser {
         guard pending.isEmpty else { throw .truncated }
     }
 }
+
+extension Segment {
+    /// In the file.
+    var range: Range<Int64> { fileOffset..<fileOffset + Int64(length) }
+}

@@ -39,12 +39,6 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
     }
 }
 
-/// Where a store request waits: in the lane of its slot for whoever comes first, or for one node.
-package enum TicketAddress: Hashable, Sendable {
-    case lane(Int)
-    case node(NodeID)
-}
-
 package struct Ticket: Sendable {
     package let address: TicketAddress
     package let chunk: ChunkID
@@ -83,49 +77,11 @@ package enum Settlement: Sendable, Equatable {
     case working
 }
 
-/// What can be asked of nodes. The names are those of the protocol.
-package enum QuestionKind: String, Sendable, CaseIterable {
-    case retrieve, prove, renew, release, commit, keep, witness, trust
-    case locate, announce, head
-    /// Who serves as a node, asked by whoever is about to.
-    case presence
-    /// Which version a node runs.
-    case hello
-
-    /// Asked of every node at once.
-    package var isBroadcast: Bool {
-        switch self {
-        case .locate, .announce, .head: true
-        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello: false
-        }
-    }
-}
-
 /// A mailbox, and the member whose it is.
 package struct Postbox: Hashable, Sendable {
     package let member: NodeID
     package let mailbox: MailboxID
     package init(_ member: NodeID, _ mailbox: MailboxID) { (self.member, self.mailbox) = (member, mailbox) }
-}
-
-/// Where an answer goes: opaque, made by the fabric, and part of every signed request.
-package struct ReturnAddress: Hashable, Sendable {
-    package let text: String
-    package init(_ text: String) { self.text = text }
-}
-
-package struct Question: Sendable {
-    package let kind: QuestionKind
-    package let request: [UInt8]
-    package let returnAddress: ReturnAddress
-    /// The member who signed it for this node, or for all; nil when nobody did.
-    package let sender: NodeID?
-    package init(kind: QuestionKind, request: [UInt8], returnAddress: ReturnAddress, sender: NodeID?) {
-        self.sender = sender
-        self.kind = kind
-        self.request = request
-        self.returnAddress = returnAddress
-    }
 }
 
 /// What an owner needs of the fabric. Nothing here is durable: the broker is a mailbox that may forget, and only signed

@@ -18,9 +18,6 @@ package struct TreeError: Error, Sendable, Equatable, CustomStringConvertible {
     package static let isChanged = TreeError(.changed, "read: the file changed meanwhile")
 }
 
-/// An absolute path of the owner's own system, as raw bytes without a trailing slash (`/` itself is empty).
-package typealias SystemPath = [UInt8]
-
 /// Reads the owner's folders. Never follows a symbolic link below a root, never changes an access time where the system
 /// lets it, and reports rather than hangs on what it cannot read.
 package protocol SourceTree: Sendable {

@@ -100,3 +100,10 @@ package struct AuditCard: Sendable {
         self.chunks = chunks
     }
 }
+
+extension AuditCard {
+    /// What the custody log says of it.
+    package var isGiven: CustodyFact {
+        .auditCardGiven(SHA256.hash(encoded), chunks: UInt64(clamping: chunks.count))
+    }
+}

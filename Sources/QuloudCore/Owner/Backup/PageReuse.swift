@@ -96,8 +96,3 @@ struct PageReuse: Sendable {
         return made
     }
 }
-
-extension Segment {
-    /// In the file.
-    var range: Range<Int64> { fileOffset..<fileOffset + Int64(length) }
-}

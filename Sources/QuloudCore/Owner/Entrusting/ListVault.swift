@@ -60,14 +60,3 @@ package struct ListVault: Sendable {
         return VaultPointer(number: leaf.index, list: list)
     }
 }
-
-extension CustodyCatalog {
-    /// The newest list of each vault to which others hold the key.
-    func vaultLists() async throws -> [ChunkRef] {
-        var lists: [ChunkRef] = []
-        for vault in try await trustedVaults() where try await trust(of: vault) != nil {
-            if let leaf = try await lastLeaf(of: .vaultListed, about: vault) { lists += try leaf.entry().chunks }
-        }
-        return lists
-    }
-}

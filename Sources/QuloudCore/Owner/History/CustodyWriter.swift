@@ -105,10 +105,3 @@ struct CustodyWriter: Sendable {
         return linked
     }
 }
-
-extension CustodyLog {
-    /// What the owner says of it.
-    func checkpoint(by keys: OwnerKeys) -> SignedNote {
-        Checkpoint(of: keys.headKey, size: size, root: root).signed(by: keys.head)
-    }
-}

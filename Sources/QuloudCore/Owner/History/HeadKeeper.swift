@@ -243,11 +243,3 @@ enum HeadPutRule {
         return .again(replacing: held.hash)
     }
 }
-
-extension OwnerContext {
-    /// Nodes that count as places of this owner's chunks.
-    func holdingNodes() async throws(CatalogError) -> Set<NodeID> {
-        let nodes = try await catalog.summary().byNode.filter { $0.replicas.counting > 0 }
-        return Set(nodes.map(\.node.id)).subtracting([ownNode].compactMap(\.self))
-    }
-}

@@ -1,3 +1,5 @@
+import QuloudCrypto
+
 /// Who answered a look around.
 package struct Roll: Sendable, Equatable {
     package var present: Set<NodeID> = []
@@ -181,5 +183,13 @@ extension NodeRecord {
     fileprivate init(wasThere: Bool) {
         self.init()
         if wasThere { answered = 1 } else { missed = 1 }
+    }
+}
+
+extension OwnerContext {
+    /// Nodes that count as places of this owner's chunks.
+    func holdingNodes() async throws(CatalogError) -> Set<NodeID> {
+        let nodes = try await catalog.summary().byNode.filter { $0.replicas.counting > 0 }
+        return Set(nodes.map(\.node.id)).subtracting([ownNode].compactMap(\.self))
     }
 }

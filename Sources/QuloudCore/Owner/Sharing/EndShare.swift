@@ -33,13 +33,3 @@ package struct EndShare: Sendable {
         return found
     }
 }
-
-extension ChunkFetcher {
-    /// What a share has.
-    func sharedSnapshot(at start: ChunkRef) async throws -> Snapshot {
-        var reader = WireReader(try await bytes(start))
-        let snapshot = try reader.snapshot()
-        try reader.finish()
-        return snapshot
-    }
-}
