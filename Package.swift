@@ -115,7 +115,9 @@ let package = Package(
             name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"]),
         .testTarget(
             name: "QuloudCryptoTests", dependencies: ["QuloudCrypto", "QuloudZstd", "QuloudErasure", "CSodium"]),
-        .testTarget(name: "QuloudCoreTests", dependencies: ["QuloudCore", "QuloudTestKit"], exclude: ["Vectors"]),
+        .testTarget(
+            name: "QuloudCoreTests", dependencies: ["QuloudCore", "QuloudServices", "QuloudTestKit"],
+            exclude: ["Vectors"]),
         .testTarget(name: "QuloudSQLiteTests", dependencies: ["QuloudSQLite", "QuloudTestKit"]),
         .testTarget(name: "QuloudFilesTests", dependencies: ["QuloudFiles", "QuloudTestKit"]),
         .testTarget(name: "QuloudNATSTests", dependencies: ["QuloudNATS", "QuloudTestKit"]),

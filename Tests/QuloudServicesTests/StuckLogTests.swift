@@ -12,11 +12,12 @@ import Testing
             keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
             catalog: InMemoryOwnerCatalog(), fabric: SimulatedFabric(time: time).owner(), time: time,
             entropy: SeededEntropy(seed: 9), settings: OwnerSettings(), ownNode: nil)
-        var owner = OwnerService(context, tree: InMemoryTree(), sets: BackupSets([]))
-        owner.logs = .success(EventLogs(spool, LogRules(), time: time))
-        _ = try await owner.append(LogPart(log: try LogName("door"), key: 1, texts: [try EventText("{}".utf8)]))
-        #expect(try await owner.logProblem() == nil)
+        let logs = EventLogExtension(.success(EventLogs(spool, LogRules(), time: time)))
+        let owner = OwnerService(context, tree: InMemoryTree(), sets: BackupSets([]), extensions: ExtensionList([logs]))
+        _ = try await LogService(owner).append(
+            LogPart(log: try LogName("door"), key: 1, texts: [try EventText("{}".utf8)]))
+        #expect(try await owner.status().logProblem == nil)
         time.pass(.seconds(2 * 86_400))
-        #expect(try await owner.logProblem()?.contains("events of door are overdue") == true)
+        #expect(try await owner.status().logProblem?.contains("events of door are overdue") == true)
     }
 }

@@ -40,7 +40,9 @@ private final class Estate: Sendable {
             let context = HolderContext(
                 keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: time,
                 entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false },
-                trustee: number == 4 ? nil : Trustee(keys, over: InMemoryDeedStore()) { _ in }, note: { _ in })
+                requestHandlers: SharingExtension(
+                    trustee: number == 4 ? nil : Trustee(keys, over: InMemoryDeedStore()) { _ in }
+                ).requestHandlers, note: { _ in })
             let answers = AnswerQuestions(context)
             running.append(Task { await AcceptChunks(context).run() })
             running.append(
@@ -58,7 +60,8 @@ private final class Estate: Sendable {
         (self.nodes, self.running) = (nodes, running)
         let tree = InMemoryTree()
         tree.write("/home/will", SeededEntropy(seed: 1).bytes(2000))
-        service = OwnerService(try Self.context(8, fabric, time, adjust), tree: tree)
+        service = OwnerService(
+            try Self.context(8, fabric, time, adjust), tree: tree, extensions: ExtensionList([SharingExtension()]))
         heir = try Self.context(9, fabric, time)
         entitlement = Entitlement(
             id: EntitlementID(7), to: "Mia", key: heir.keys.contact.card(of: "Mia").card.signingKey, from: time.now,
@@ -66,8 +69,8 @@ private final class Estate: Sendable {
         var task = BackupTask([InMemoryTree.path("/home")])
         task.vault = "papers"
         _ = try await service.backup(task) { _ in }
-        _ = try await service.entrust("papers", to: [nodes[0], nodes[1]], needed: 2, as: "Ada")
-        _ = try await service.entitle(entitlement, to: "papers")
+        _ = try await TrustService(service).entrust("papers", to: [nodes[0], nodes[1]], needed: 2, as: "Ada")
+        _ = try await TrustService(service).entitle(entitlement, to: "papers")
     }
 
     deinit { for task in running { task.cancel() } }
@@ -94,22 +97,25 @@ private final class Estate: Sendable {
         return try await ReadVault(heir, offer, over: InMemoryOwnerCatalog()).find().snapshots.count == 1
     }
 
-    func trustees() async throws -> [NodeID] { try await service.requiredTrust(of: "papers").record.trustees }
+    func trustees() async throws -> [NodeID] {
+        try await TrustService(service).requiredTrust(of: "papers").record.trustees
+    }
     func listHolders() async throws -> Set<NodeID> {
-        let record = try await service.requiredTrust(of: "papers").record
+        let record = try await TrustService(service).requiredTrust(of: "papers").record
         return try #require(try await ListVault(service.context).holders(record))
     }
-    func access() async throws -> KeyAccess { try #require(try await service.keyAccess().first) }
+    func access() async throws -> KeyAccess { try #require(try await TrustService(service).keyAccess().first) }
 }
 
 @Suite struct TrusteeHandoverTests {
     @Test func aNodeThatIsNoTrusteeReplacesNobody() async throws {
         let estate = try await Estate()
-        let before = try await estate.service.requiredTrust(of: "papers")
+        let before = try await TrustService(estate.service).requiredTrust(of: "papers")
         await #expect(throws: HandoverError.self) {
-            try await estate.service.entrust("papers", to: [estate.nodes[0], estate.nodes[3]], needed: 2, as: "Ada")
+            try await TrustService(estate.service).entrust(
+                "papers", to: [estate.nodes[0], estate.nodes[3]], needed: 2, as: "Ada")
         }
-        #expect(try await estate.service.requiredTrust(of: "papers") == before)
+        #expect(try await TrustService(estate.service).requiredTrust(of: "papers") == before)
         #expect(try await estate.heirOpens())
         #expect(try await estate.access().isObtainable)
     }
@@ -118,7 +124,8 @@ private final class Estate: Sendable {
         let estate = try await Estate()
         estate.failing.value = [estate.nodes[2]]
         await #expect(throws: HandoverError.self) {
-            try await estate.service.entrust("papers", to: [estate.nodes[0], estate.nodes[2]], needed: 2, as: "Ada")
+            try await TrustService(estate.service).entrust(
+                "papers", to: [estate.nodes[0], estate.nodes[2]], needed: 2, as: "Ada")
         }
         #expect(try await estate.trustees() == [estate.nodes[0], estate.nodes[1]])
         #expect(try await estate.heirOpens())
@@ -131,13 +138,13 @@ private final class Estate: Sendable {
         estate.deaf.value = [next]
         let record = try await GiveDeeds(service.context).newTrust(of: "papers", to: [next], needed: 1, as: "Ada")
         try await service.propose([.trustMade(record)])
-        #expect(try await service.tend("papers").untold == [estate.nodes[0], estate.nodes[1]])
+        #expect(try await TrustService(service).tend("papers").untold == [estate.nodes[0], estate.nodes[1]])
         _ = try await service.prune(isDry: false) { _ in }
         _ = try await service.release()
         #expect(try await estate.heirOpens())
 
         estate.deaf.value = []
-        #expect(try await service.tend("papers").untold.isEmpty)
+        #expect(try await TrustService(service).tend("papers").untold.isEmpty)
         #expect(try await estate.heirOpens())
         estate.deaf.value = [next]
         #expect(try await !estate.heirOpens())
@@ -147,16 +154,17 @@ private final class Estate: Sendable {
         let estate = try await Estate()
         let service = estate.service
         #expect(
-            try await service.keyAccess() == [
+            try await TrustService(service).keyAccess() == [
                 KeyAccess(vault: "papers", person: "Mia", needed: 2, available: 2, problem: nil)
             ])
         // A recovered machine has the same custody log, and has heard from no trustee.
-        let recovered = OwnerService(service.context, tree: service.tree)
-        #expect(try await recovered.keyAccess().map(\.isObtainable) == [false])
+        let recovered = OwnerService(
+            service.context, tree: service.tree, extensions: ExtensionList([SharingExtension()]))
+        #expect(try await TrustService(recovered).keyAccess().map(\.isObtainable) == [false])
 
         try await service.rotate("papers") { _ in }
         #expect(try await !estate.access().isObtainable)
-        try await service.tendTrusts()
+        try await TrustService(service).tendTrusts()
         #expect(try await estate.access().isObtainable)
 
         _ = try await service.giveUp([estate.nodes[1]])
@@ -180,7 +188,7 @@ private final class Estate: Sendable {
         var task = BackupTask([InMemoryTree.path("/home")])
         task.vault = "papers"
         _ = try await estate.service.backup(task) { _ in }
-        let record = try await estate.service.requiredTrust(of: "papers").record
+        let record = try await TrustService(estate.service).requiredTrust(of: "papers").record
         let next = try await ListVault(context).place(record)
         #expect(next != published)
         #expect(try await wantedCopies(next) == [3])
@@ -189,45 +197,45 @@ private final class Estate: Sendable {
     @Test func aKeyIsUnobtainableWhileTheListOfItsVaultCannotBeFound() async throws {
         let estate = try await Estate { $0.quorum = 1 }
         let (service, holder) = (estate.service, try #require(try await estate.listHolders().first))
-        var saved = try #require(service.trusts.confirmation(of: "papers"))
+        var saved = try #require(try TrustService(service).trusts.confirmation(of: "papers"))
         #expect(saved.pointerKeepers == [holder])
 
         saved.pointerKeepers = []
-        service.resume(["papers": saved]) { _ in }
+        try TrustService(service).trusts.resume(["papers": saved]) { _ in }
         #expect(try await estate.access().problem?.contains("readers can find") == true)
-        try await service.tendTrusts()
+        try await TrustService(service).tendTrusts()
         #expect(try await estate.access().isObtainable)
 
         let other = try #require(estate.nodes[..<3].first { $0 != holder })
-        _ = try await service.entrust("papers", to: [other], needed: 1, as: "Ada")
+        _ = try await TrustService(service).entrust("papers", to: [other], needed: 1, as: "Ada")
         _ = try await service.giveUp(try await estate.listHolders())
         #expect(try await !estate.access().isObtainable)
     }
 
     @Test func confirmationsDoNotSurviveARootRotation() async throws {
         let estate = try await Estate()
-        let (old, saved) = (estate.service.context, estate.service.trusts.confirmation(of: "papers"))
+        let (old, saved) = try (estate.service.context, TrustService(estate.service).trusts.confirmation(of: "papers"))
         let keys = try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 5, count: OwnerKeys.rootCount)))
         _ = try await estate.service.changeRoot(to: keys) { _ in }
         let context = OwnerContext(
             keys: keys, catalog: old.catalog, fabric: old.fabric, time: old.time, entropy: old.entropy,
             settings: old.settings, ownNode: nil)
-        let service = OwnerService(context, tree: estate.service.tree)
-        service.resume(["papers": try #require(saved)]) { _ in }
-        #expect(try await service.keyAccess().map(\.isObtainable) == [false])
-        try await service.tendTrusts()
-        #expect(try await service.keyAccess().map(\.isObtainable) == [true])
+        let service = OwnerService(context, tree: estate.service.tree, extensions: ExtensionList([SharingExtension()]))
+        try TrustService(service).trusts.resume(["papers": try #require(saved)]) { _ in }
+        #expect(try await TrustService(service).keyAccess().map(\.isObtainable) == [false])
+        try await TrustService(service).tendTrusts()
+        #expect(try await TrustService(service).keyAccess().map(\.isObtainable) == [true])
         #expect(try await estate.heirOpens())
     }
 
     @Test func aRequestStaysKnownWhileItsTrusteesAreSilent() async throws {
         let estate = try await Estate(delay: .seconds(86_400))
         #expect(try await !estate.heirOpens())
-        try await estate.service.tendTrusts()
+        try await TrustService(estate.service).tendTrusts()
         estate.deaf.value = Set(estate.nodes)
-        try await estate.service.tendTrusts()
-        #expect(estate.service.trusts.requests.map(\.entitlement.name) == ["Mia"])
-        #expect(estate.service.trusts.silent.count == 2)
+        try await TrustService(estate.service).tendTrusts()
+        #expect(try TrustService(estate.service).trusts.requests.map(\.entitlement.name) == ["Mia"])
+        #expect(try TrustService(estate.service).trusts.silent.count == 2)
         #expect(try await estate.access().available == 0)
     }
 
@@ -238,7 +246,7 @@ private final class Estate: Sendable {
         var vetoed = estate.entitlement
         vetoed.changes += 1
         try await estate.service.propose([.entitled(vault: "papers", vetoed)])
-        try await estate.service.tendTrusts()
-        #expect(try await estate.service.keyDisclosures().map(\.person) == ["Mia"])
+        try await TrustService(estate.service).tendTrusts()
+        #expect(try await TrustService(estate.service).keyDisclosures().map(\.person) == ["Mia"])
     }
 }

@@ -2,12 +2,14 @@ import QuloudCrypto
 
 /// Keeps parts of the keys to others' vaults, and gives them to whom their owners named, on their terms. What a node does by itself here, as many as are
 /// needed have to do before anybody gets a key.
-struct ActAsTrustee: Sendable {
+package struct ActAsTrustee: Sendable {
     let context: HolderContext
+    /// `nil` for a node that is no trustee.
+    let trustee: Trustee?
 
-    init(_ context: HolderContext) { self.context = context }
+    package init(_ context: HolderContext, _ trustee: Trustee?) { (self.context, self.trustee) = (context, trustee) }
 
-    func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+    package func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
         guard (try? WireReader(question.request, expecting: .deedPut)) != nil else {
             return try await give(question, replays)
         }
@@ -19,7 +21,7 @@ struct ActAsTrustee: Sendable {
     private func keep(_ question: Question, _ replays: ReplayCache) async throws -> [UInt8]? {
         let put = try DeedPut.verified(question.request)
         try admit(put.context, by: put.owner, question, replays)
-        guard let trustee = context.trustee, let member = question.sender.map(context.keys.memberTag) else {
+        guard let trustee, let member = question.sender.map(context.keys.memberTag) else {
             return respond(.unwilling, [], to: question)
         }
         let name = HeldDeed.name(put.vault, of: put.owner)
@@ -82,7 +84,7 @@ struct ActAsTrustee: Sendable {
         let request = try KeyRequest.verified(question.request)
         try admit(request.context, by: request.person, question, replays)
         var offers: [KeyOffer] = []
-        for (name, held) in try await context.trustee?.all() ?? [:] where request.means(held.deed.trust) {
+        for (name, held) in try await trustee?.all() ?? [:] where request.means(held.deed.trust) {
             // A deed names nobody twice.
             guard offers.count < KeyOffer.countMax,
                 let one = held.deed.entitlements.first(where: { $0.key == request.person.signingKey })
@@ -97,7 +99,7 @@ struct ActAsTrustee: Sendable {
     private func offer(
         _ id: EntitlementID, of name: Bytes32, _ request: KeyRequest, _ question: Question
     ) async throws -> KeyOffer? {
-        guard let trustee = context.trustee else { return nil }
+        guard let trustee else { return nil }
         return try await context.changes.changing([HoldingKey(name)]) { () -> KeyOffer? in
             // The deed may have changed since.
             guard var held = try await trustee.all()[name],

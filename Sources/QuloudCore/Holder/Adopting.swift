@@ -126,7 +126,7 @@ extension HolderContext {
         for start in stride(from: 0, to: names.count, by: 4) {
             await withTaskGroup(of: (HoldingKey, LoneBlob).self) { group in
                 for name in names[start..<min(start + 4, names.count)] {
-                    group.addTask { (name, await look(at: name)) }
+                    group.addTask { (name, await self.look(at: name)) }
                 }
                 for await one in group { found.append(one) }
             }

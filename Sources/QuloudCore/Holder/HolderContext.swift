@@ -7,8 +7,8 @@ package final class HolderContext: Sendable {
     package let heads: any HeadStore
     /// `nil` for a node that is no witness.
     package let witnessing: (any WitnessStore)?
-    /// `nil` for a node that is no trustee.
-    package let trustee: Trustee?
+    /// For the kinds of request that extensions answer.
+    let requestHandlers: [QuestionKind: RequestHandler]
     package let blobs: any BlobStore
     package let fabric: any HolderFabric
     package let time: any TimeSource
@@ -36,14 +36,15 @@ package final class HolderContext: Sendable {
         time: any TimeSource, entropy: any Entropy, settings: HolderSettings,
         isOwn: @escaping @Sendable (MailboxID) async -> Bool, counters: HolderCounters = HolderCounters(),
         limits: LinkLimits? = nil, departure: Departure = Departure(), grants: Grants = Grants(),
-        absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil, trustee: Trustee? = nil,
+        absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil,
+        requestHandlers: [QuestionKind: RequestHandler] = [:],
         note: @escaping @Sendable (Note) -> Void
     ) {
         self.keys = keys
         self.index = index
         self.heads = heads
         self.witnessing = witnessing
-        self.trustee = trustee
+        self.requestHandlers = requestHandlers
         self.blobs = blobs
         self.fabric = fabric
         self.time = time
@@ -87,6 +88,9 @@ package final class HolderContext: Sendable {
         }
     }
 }
+
+/// Returns the response to a request, or `nil` for silence.
+package typealias RequestHandler = @Sendable (Question, HolderContext, ReplayCache) async throws -> [UInt8]?
 
 package struct HolderSettings: Sendable {
     package var capacityBytes: Int64 = 100 << 30

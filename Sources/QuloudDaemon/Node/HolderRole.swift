@@ -18,7 +18,7 @@ struct HolderRole: Sendable {
 
     static func open(
         _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, provider: NATSProvider,
-        limits: LinkLimits, logger: Logger,
+        limits: LinkLimits, extensions: ExtensionList, logger: Logger,
         isOwn: @escaping @Sendable (MailboxID) async -> Bool
     ) async throws -> HolderRole {
         let log = logger.noting
@@ -38,8 +38,7 @@ struct HolderRole: Sendable {
                 departure: try DepartureMark(directory).departure(), grants: try GrantFile(directory).grants(),
                 absences: try ExpectedFile(directory).absences(),
                 witnessing: configuration.holder.witness ? index : nil,
-                trustee: configuration.holder.trustee
-                    ? Trustee(keys, over: FileDeedStore(directory.deeds), note: log) : nil,
+                requestHandlers: extensions.requestHandlers,
                 note: log)
             let role = HolderRole(
                 service: HolderService(context, scrubWithin: configuration.holder.scrubWithin, logger: logger),

@@ -4,8 +4,8 @@ import QuloudFiles
 import QuloudServices
 import QuloudSystem
 
-/// A node put together: the lock on its data directory, its broker, its roles. Everything is wired here and in the two
-/// role files, and nowhere else.
+/// A node put together: the lock on its data directory, its broker, its roles. Everything is wired here, in the two
+/// role files and in `OpenExtensions`, and nowhere else.
 struct NodeAssembly: Sendable {
     enum Purpose: Sendable {
         /// With what is to be told while the broker is waited for.
@@ -24,6 +24,7 @@ struct NodeAssembly: Sendable {
     let holder: HolderRole?
     let hub: HubRole?
     let friends: FriendBook
+    private let extensions: OpenExtensions
     private let hold: DirectoryHold
     /// Unless whoever opened it holds the directory.
     private let isOwnHold: Bool
@@ -48,12 +49,18 @@ struct NodeAssembly: Sendable {
             }
         let limits = LinkLimits(configuration.limits)
         var owner: OwnerRole?
+        var opened: OpenExtensions?
         do {
             if case .daemon(let wait) = purpose, let provider { try await wait.run(provider) }
-            if configuration.owner.enabled, directory.hasOwner, purpose.isRecovery || !directory.isRecovering {
+            let hasOwner =
+                configuration.owner.enabled && directory.hasOwner && (purpose.isRecovery || !directory.isRecovering)
+            let extensions = await OpenExtensions.open(
+                configuration, directory: directory, keys: keys, hasOwner: hasOwner, logger: logger)
+            opened = extensions
+            if hasOwner {
                 owner = try await OwnerRole.open(
                     configuration, directory: directory, node: keys.id, provider: provider, limits: limits,
-                    logger: logger)
+                    extensions: extensions.list, logger: logger)
             }
             if case .daemon = purpose { _ = owner?.service.context.broker.listen(log) }
             var holder: HolderRole?
@@ -61,7 +68,7 @@ struct NodeAssembly: Sendable {
                 let own = owner.map { owner in OwnMailboxes { try await owner.mailboxes.map(\.id) } }
                 holder = try await HolderRole.open(
                     configuration, directory: directory, keys: keys, provider: provider, limits: limits,
-                    logger: logger, isOwn: { await own?.contains($0) ?? false })
+                    extensions: extensions.list, logger: logger, isOwn: { await own?.contains($0) ?? false })
             }
             var hub: HubRole?
             if !purpose.isOfCommand, let provider {
@@ -74,10 +81,12 @@ struct NodeAssembly: Sendable {
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, owner: owner,
                 holder: holder, hub: hub,
-                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), hold: hold,
+                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), extensions: extensions,
+                hold: hold,
                 isOwnHold: held == nil)
         } catch {
             await owner?.close()
+            await opened?.close()
             await provider?.close()
             throw error
         }
@@ -102,6 +111,7 @@ struct NodeAssembly: Sendable {
     func close() async {
         await holder?.close()
         await owner?.close()
+        await extensions.close()
         await provider?.close()
         if isOwnHold { hold.close() }
     }
@@ -145,7 +155,7 @@ struct NodeAssembly: Sendable {
             try await DiskNode(folder: $0.text).openForExport(by: node, besides: configuration, note: $1)
         }
         services.openCatalog = { [directory] in try await directory.scratchCatalog() }
-        services.openTexts = { [directory] in try await directory.texts(of: $0) }
+        services.extensions = extensions.list
         return services
     }
 

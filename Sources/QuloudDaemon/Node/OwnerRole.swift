@@ -10,14 +10,13 @@ import QuloudSystem
 struct OwnerRole: Sendable {
     let service: OwnerService
     private let catalog: SQLiteOwnerCatalog
-    private let spool: SQLiteLogSpool?
     private let fabric: ConnectedFabric<any OwnerFabric>?
     private let closed: ClosedMark
 
     /// - Parameter provider: nil opens the catalog only.
     static func open(
         _ configuration: Configuration, directory: DataDirectory, node: NodeID?, provider: NATSProvider?,
-        limits: LinkLimits, logger: Logger
+        limits: LinkLimits, extensions: ExtensionList, logger: Logger
     ) async throws -> OwnerRole {
         let log = logger.noting
         let mustCheck = try !directory.catalogClosed.take() && directory.hasCatalog
@@ -48,15 +47,12 @@ struct OwnerRole: Sendable {
             let all = configuration.backups.map(BackupSet.init)
             let sets = BackupSets(
                 all, commands: ShellCommands(), afterCommands: AfterCommandFile(directory).open(for: all))
-            var service = OwnerService(
+            let service = OwnerService(
                 context, tree: tree, folders: folders, sets: sets, plan: .init(configuration),
-                onlyIf: configuration.limits.onlyIf, logger: logger, resting: Allocator.givesBackFreedMemory)
-            let (spool, logs) = await openLogs(configuration.log.rules, directory)
-            service.logs = logs
-            let trustees = TrusteeFile(directory, logger: logger)
-            service.resume(trustees.read()) { trustees.write($0) }
+                onlyIf: configuration.limits.onlyIf, extensions: extensions, logger: logger,
+                resting: Allocator.givesBackFreedMemory)
             return OwnerRole(
-                service: service, catalog: catalog, spool: spool, fabric: fabric, closed: directory.catalogClosed)
+                service: service, catalog: catalog, fabric: fabric, closed: directory.catalogClosed)
         } catch {
             try? await catalog.close()
             throw error
@@ -74,23 +70,6 @@ struct OwnerRole: Sendable {
     func close() async {
         await fabric?.close()
         await closed.closing { try await catalog.close() }
-        try? await spool?.close()
-    }
-
-    /// Backups go on without event logs.
-    private static func openLogs(
-        _ rules: LogRules, _ directory: DataDirectory
-    ) async -> (SQLiteLogSpool?, Result<EventLogs, Failure>) {
-        do throws(CatalogError) {
-            let spool = try await SQLiteLogSpool.open(at: directory.logs)
-            return (spool, .success(EventLogs(spool, rules, time: SystemTime())))
-        } catch {
-            let hint =
-                error.kind == .damaged
-                ? "move it away: what holders have comes back by itself, what only it had is lost"
-                : "see to that, and restart the node"
-            return (nil, .failure(Failure(.failed, "the event logs cannot be used: \(error)", hint: hint)))
-        }
     }
 
     /// A catalog made with other keys would mix two owners' histories.

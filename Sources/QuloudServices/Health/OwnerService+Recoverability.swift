@@ -24,10 +24,11 @@ extension OwnerService {
             let list = survey.facts(content: [:], index: references.vaults[vault] ?? [:])
             vaults[vault, default: RecoverabilityFacts(.vault, vault, list, context.settings)].include(whole)
         }
-        facts += try await logFacts(references.logs, survey)
+        let added = try await extensionFacts()
+        facts += logFacts(references.logs, waiting: added.unsentLogs, survey)
         facts += vaults.values.sorted { $0.name < $1.name }
         return Recoverability(
-            facts, keys: try await keyAccess(), keptUntil: try await context.firstLeaseEnd(),
+            facts, keys: added.keys, keptUntil: try await context.firstLeaseEnd(),
             site: context.settings.site)
     }
 
@@ -57,7 +58,7 @@ extension OwnerService {
 
     func custodyCensus(_ survey: RestoreSurvey) async throws -> CustodyCensus {
         var census = CustodyCensus()
-        // A log that a recovery has not read completely yet cannot be listed. `logProblem` reports that.
+        // A log that a recovery has not read completely yet cannot be listed. `custodyProblem` reports that.
         guard try await context.catalog.custody().isLearnt else { return census }
         try await context.catalog.liveReferences { references in
             var logs: [String: [LogBatch]] = [:]
@@ -80,40 +81,18 @@ extension OwnerService {
     }
 
     private func logFacts(
-        _ stored: [String: (copies: CopyCensus, newest: Timestamp)], _ survey: RestoreSurvey
-    ) async throws -> [RecoverabilityFacts] {
-        let waiting = try await unsentLogs()
-        return stored.sorted { $0.key < $1.key }.map { name, log in
+        _ stored: [String: (copies: CopyCensus, newest: Timestamp)], waiting: Set<String>, _ survey: RestoreSurvey
+    ) -> [RecoverabilityFacts] {
+        stored.sorted { $0.key < $1.key }.map { name, log in
             var facts = RecoverabilityFacts(.log, name, survey.facts(content: log.copies), context.settings)
             (facts.isWhole, facts.wholeAt) = (!waiting.contains(name), log.newest)
             return facts
         }
     }
 
-    /// Why events or entries do not reach the holders; nil if they do.
-    func logProblem() async throws -> String? {
-        guard try await context.catalog.custody().isLearnt else {
-            return
-                "the custody log has not been recovered completely, so event logs, shares and vaults are not monitored"
-        }
-        switch logs {
-        case nil: return nil
-        case .failure(let failure): return failure.message
-        case .success(let logs):
-            let usual = logs.rules.after + logs.rules.pause(after: try await context.catalog.head()?.sequence ?? 0)
-            let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
-            let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
-            guard !stuck.isEmpty else { return nil }
-            return
-                "events of \(stuck.map(\.name.text).joined(separator: ", ")) are overdue, and only this machine has them"
-        }
-    }
-
-    /// Logs with events that only this machine has.
-    func unsentLogs() async throws -> Set<String> {
-        guard case .success(let logs) = logs else { return [] }
-        let underWay = try await logs.spool.unrecorded(limit: .max).map(\.entry.name)
-        return Set(try await logs.spool.logs().filter { $0.waiting > 0 }.map(\.name.text) + underWay)
+    func custodyProblem() async throws -> String? {
+        guard try await !context.catalog.custody().isLearnt else { return nil }
+        return "the custody log has not been recovered completely, so event logs, shares and vaults are not monitored"
     }
 }
 

@@ -14,7 +14,7 @@ package struct IndexVaultRequest: Operation {
         guard !epochs.isEmpty else { throw VaultError.unknown(vault) }
         let newest = try await owner.context.catalog.snapshots().filter { epochs.contains($0.manifest.epoch) }
             .newestOfEach
-        let index = try await node.openTexts(vault)
+        let index = try await node.extensions.required(SearchExtension.self).openTexts(vault)
         do {
             let report = try await update(index, to: newest, owner)
             try await index.close()
@@ -89,7 +89,7 @@ package struct AskVaultRequest: Operation {
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PassagesReport {
-        let index = try await node.openTexts(vault)
+        let index = try await node.extensions.required(SearchExtension.self).openTexts(vault)
         let found: [Passage]
         do {
             guard try await !index.contents().isEmpty else {

@@ -18,15 +18,15 @@ package struct DatabaseDrillRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [DatabaseDrillReport] {
         let owner = try node.owner()
-        return try await owner.drill(chosen(owner), observer: OperationEvent.observer(emit))
+        return try await DatabaseService(owner).drill(chosen(owner), observer: OperationEvent.observer(emit))
     }
 
     private func chosen(_ owner: OwnerService) async throws -> [DatabaseVersion] {
         var versions: [DatabaseVersion] = []
         for typed in databases {
-            versions += try await owner.versions(of: DatabaseName(typed, from: directory)).suffix(1)
+            versions += try await DatabaseService(owner).versions(of: DatabaseName(typed, from: directory)).suffix(1)
         }
-        if databases.isEmpty { versions = try await owner.databases() }
+        if databases.isEmpty { versions = try await DatabaseService(owner).databases() }
         guard !versions.isEmpty else {
             throw Failure(.notFound, "no snapshot has a database", hint: "a backup finds SQLite databases by itself")
         }
@@ -42,49 +42,4 @@ package struct DatabaseDrillReport: Codable, Sendable, Equatable {
     package var seconds: Double
     /// Why it did not come back; nil when it did.
     package var problem: String?
-}
-
-extension OwnerService {
-    /// Restores each as after the loss of this machine, into a folder that is gone afterwards. One that fails stops no other.
-    func drill(_ versions: [DatabaseVersion], observer: @escaping Observer) async throws -> [DatabaseDrillReport] {
-        guard let copier = context.databases else {
-            throw Failure(.failed, "this program cannot try databases", hint: "use quloud")
-        }
-        var reports: [DatabaseDrillReport] = []
-        for version in versions {
-            let (problem, took) = try await timed { () async throws -> String? in
-                do {
-                    let scratch = try copier.openScratch()
-                    try await board.showing(.drill, version.snapshot.notes.set, to: observer) {
-                        try await DatabaseReturn(context, tree: tree, isDrill: true, observer: $0.observer)
-                            .run(version.saved, of: version.snapshot, into: scratch)
-                    }
-                    return nil
-                } catch {
-                    try Task.checkCancellation()
-                    return Failure(explaining: error).message
-                }
-            }
-            try await context.catalog.note(
-                DatabaseDrillNote(path: version.path, finishedAt: context.time.now, problem: problem ?? ""))
-            reports.append(
-                DatabaseDrillReport(
-                    path: RawText(bytes: version.path), snapshot: version.snapshot.id.description,
-                    takenAt: version.snapshot.createdAt.milliseconds, bytes: version.saved.size,
-                    seconds: took.inSeconds, problem: problem))
-        }
-        tell(reports)
-        return reports
-    }
-
-    /// By schedule: those that were not tried for so long, but for large ones, which cost their size on the line.
-    func drillDatabases(notTriedFor age: Duration, observer: @escaping Observer) async throws {
-        let tried = try await context.catalog.databaseDrills()
-        let all = try await databases()
-        let gone = Set(tried.map(\.path)).subtracting(all.map(\.path))
-        if !gone.isEmpty { try await context.catalog.forgetDrills(of: Array(gone)) }
-        let fresh = tried.filter { $0.problem.isEmpty && context.time.now.since($0.finishedAt) < age }.map(\.path)
-        let due = all.filter { $0.saved.size <= Drill.fileSizeMax && !fresh.contains($0.path) }
-        if !due.isEmpty { _ = try await drill(due, observer: observer) }
-    }
 }

@@ -52,11 +52,11 @@ package struct DatabaseRestoreRequest: Operation {
     private func chosen(_ owner: OwnerService) async throws -> [DatabaseVersion] {
         let end = before.map { Timestamp(milliseconds: $0) }
         guard let database else {
-            let all = try await owner.databases(before: end)
+            let all = try await DatabaseService(owner).databases(before: end)
             guard !all.isEmpty else { throw Failure(.notFound, "no snapshot has a database") }
             return all
         }
-        let versions = try await owner.versions(of: DatabaseName(database, from: directory))
+        let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: directory))
         guard let last = versions.last(where: { version in end.map { version.snapshot.createdAt < $0 } ?? true }) else {
             throw Failure(
                 .notFound, "\(database) was not backed up by then",

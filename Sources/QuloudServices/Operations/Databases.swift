@@ -8,7 +8,7 @@ package struct DatabasesRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [DatabaseReport] {
-        try await node.owner().databaseReports()
+        try await DatabaseService(node.owner()).reports()
     }
 }
 
@@ -28,21 +28,6 @@ package struct DatabaseReport: Codable, Sendable, Equatable {
     package var problem: String?
 }
 
-extension OwnerService {
-    func databaseReports() async throws -> [DatabaseReport] {
-        let drills = try await context.catalog.databaseDrills()
-        let byPath = Dictionary(drills.map { ($0.path, $0) }, uniquingKeysWith: { $1 })
-        return try await databases().map { version in
-            let drill = byPath[version.path]
-            return DatabaseReport(
-                path: RawText(bytes: version.path), set: version.snapshot.notes.set,
-                snapshot: version.snapshot.id.description, takenAt: version.snapshot.createdAt.milliseconds,
-                bytes: version.saved.size, sha256: version.saved.sha256, drilledAt: drill?.finishedAt.milliseconds,
-                problem: drill.flatMap { $0.problem.isEmpty ? nil : $0.problem })
-        }
-    }
-}
-
 /// `quloud database versions`: what can be restored of one, the oldest first.
 package struct DatabaseVersionsRequest: Operation {
     package static let name = "database-versions"
@@ -60,7 +45,7 @@ package struct DatabaseVersionsRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [DatabaseVersionReport] {
         let name = DatabaseName(database, from: directory)
         var reports: [DatabaseVersionReport] = []
-        for version in try await node.owner().versions(of: name) {
+        for version in try await DatabaseService(node.owner()).versions(of: name) {
             let digest = version.saved.sha256
             if let last = reports.last, last.sha256 == digest {
                 reports[reports.count - 1].snapshot = version.snapshot.id.description

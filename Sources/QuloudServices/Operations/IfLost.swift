@@ -48,7 +48,7 @@ package struct IfLostRequest: Operation {
         let logs = try await owner.custodyCensus(survey).logs.filter {
             isHistoryLost || !$0.value.copies.keys.allSatisfy(\.isRestorable)
         }
-        report.logs = Set(logs.keys).union(losesMachine ? try await owner.unsentLogs() : []).sorted()
+        report.logs = Set(logs.keys).union(losesMachine ? try await owner.extensionFacts().unsentLogs : []).sorted()
         return report
     }
 

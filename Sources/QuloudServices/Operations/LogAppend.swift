@@ -26,7 +26,7 @@ package struct LogAppendRequest: Operation {
             throw Failure(.usage, "a request has 1 to \(Self.eventsMax) events", hint: "send them in several requests")
         }
         let texts = try events.map { try EventText($0.utf8) }
-        let numbers = try await node.owner().append(LogPart(log: log, key: key, texts: texts))
+        let numbers = try await LogService(node.owner()).append(LogPart(log: log, key: key, texts: texts))
         return LogAppendReport(log: log.text, first: numbers.lowerBound, last: numbers.upperBound)
     }
 }
@@ -54,11 +54,11 @@ package struct LogSendRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogAppendReport {
         let (owner, name) = (try node.owner(), try LogName(log))
-        let spool = try owner.requiredLogs().spool
+        let spool = try LogService(owner).requiredLogs().spool
         // Events may get other numbers by it.
         try await LogKeeper(owner.context.forNewWork(), spool, LogRules()).learn()
         guard let last = try await spool.log(name)?.last else { throw LogError.unknown(name) }
-        try await owner.keepLogs(only: [name], observer: OperationEvent.observer(emit))
+        try await LogService(owner).keepLogs(only: [name], observer: OperationEvent.observer(emit))
         var report = LogAppendReport(log: log, first: last, last: last)
         let batch = try await spool.batch(with: last, in: name)?.entry
         (report.batch, report.root) = (batch?.number, batch.map { "\($0.root)" })

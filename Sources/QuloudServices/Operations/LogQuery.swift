@@ -24,7 +24,7 @@ package struct LogQueryRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogPageReport {
         let owner = try node.owner()
-        let spool = try owner.requiredLogs().spool
+        let spool = try LogService(owner).requiredLogs().spool
         let context = owner.context.forNewWork()
         var query = LogQuery(try LogName(log))
         query.from = from.map { Timestamp(milliseconds: $0) }

@@ -11,7 +11,7 @@ package struct LogVerifyRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogVerifyReport {
         let (owner, name) = (try node.owner(), try LogName(log))
-        let logs = try owner.requiredLogs()
+        let logs = try LogService(owner).requiredLogs()
         let context = owner.context.forNewWork()
         try await LogKeeper(context, logs.spool, logs.rules).learn()
         let (result, took) = try await owner.timed { try await LogVerifier(context, logs.spool).run(name) }
@@ -65,7 +65,7 @@ package struct LogProveRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogProofReport {
         let (owner, name) = (try node.owner(), try LogName(log))
-        let logs = try owner.requiredLogs()
+        let logs = try LogService(owner).requiredLogs()
         let context = owner.context.forNewWork()
         try await LogKeeper(context, logs.spool, logs.rules).learn()
         let proof = try await EventProof(of: number, in: name, context, logs.spool)

@@ -9,7 +9,7 @@ package struct LogsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [LogReport] {
         let owner = try node.owner()
-        let logs = try owner.requiredLogs()
+        let logs = try LogService(owner).requiredLogs()
         // Without holders an old spool may have to stay as it is.
         try? await LogKeeper(owner.context, logs.spool, logs.rules).learn()
         let unrecorded = try await logs.spool.unrecorded(limit: .max)
@@ -52,7 +52,7 @@ package struct LogTrimRequest: Operation {
             throw Failure(
                 .usage, "--before lies in the future: no event would be left", hint: "give a time that is over")
         }
-        try await owner.trim(name, before: moment, observer: OperationEvent.observer(emit))
+        try await LogService(owner).trim(name, before: moment, observer: OperationEvent.observer(emit))
         guard let report = try await LogsRequest().run(in: node, emit: emit).first(where: { $0.name == log }) else {
             throw LogError.unknown(name)
         }

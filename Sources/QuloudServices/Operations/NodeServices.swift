@@ -32,10 +32,7 @@ package struct NodeServices: Sendable {
     package var openCatalog: @Sendable () async throws -> any OwnerCatalog = {
         throw Failure(.failed, "there is no room for another catalog here", hint: "start the node: quloud node")
     }
-    /// Opens the index of a vault's texts, or makes it.
-    package var openTexts: @Sendable (_ vault: String) async throws -> any TextIndex = { _ in
-        throw Failure(.failed, "there is no place for an index here")
-    }
+    package var extensions = ExtensionList()
     /// Opens the holder in a folder that `quloud export` has prepared.
     package var openDisk:
         @Sendable (RawText, _ note: @escaping @Sendable (Note) -> Void) async throws

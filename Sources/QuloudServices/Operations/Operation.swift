@@ -1,7 +1,7 @@
 import QuloudCore
 
 /// One thing that can be asked of a node. A command asks it of the running daemon over the control socket, or carries it out itself
-/// when none runs. A new one is a type like this, named in `Operations.all`.
+/// when none runs. A new one is a type like this, named in `StorageOperations.all` or by its extension.
 package protocol Operation: Codable, Sendable, Equatable {
     /// What came of it. Times are milliseconds since 1970-01-01 UTC, ids are lower-case hexadecimal.
     associatedtype Report: Codable, Sendable, Equatable
@@ -29,38 +29,6 @@ package enum FabricNeed: Sendable {
 
 /// Takes what is to be told while an operation runs.
 package typealias Emit = @Sendable (OperationEvent) -> Void
-
-/// All that can be asked of a node.
-package enum Operations {
-    package static let all: [any Operation.Type] = [
-        BackupRequest.self, SnapshotsRequest.self, ListRequest.self, RestoreRequest.self, AuditRequest.self,
-        ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
-        AcceptRequest.self, DeclareLostRequest.self, IfLostRequest.self,
-        HealRequest.self, StatusRequest.self, ForgetRequest.self, PruneRequest.self, UndeleteRequest.self,
-        VaultsRequest.self, RotateRequest.self, ForgetByRuleRequest.self, PinRequest.self,
-        FindRequest.self, CompareRequest.self, DrillRequest.self, LookRequest.self, FolderRequest.self,
-        ReadRequest.self, StatisticsRequest.self, EstimateRequest.self, PauseRequest.self, ReloadRequest.self,
-        ExportRequest.self, ImportRequest.self, PlanRequest.self,
-        DatabasesRequest.self, DatabaseVersionsRequest.self, DatabaseRestoreRequest.self, DatabaseDrillRequest.self,
-        HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, LeaveRequest.self, WriteCardRequest.self,
-        CardAuditRequest.self, RetireRequest.self,
-        OverviewRequest.self, ProofAgesRequest.self, OpenPageRequest.self,
-        InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
-        RenameFriendRequest.self, MoveHubRequest.self, GrantRequest.self, EventsRequest.self,
-        NotifyTestRequest.self,
-        LogAppendRequest.self, LogSendRequest.self, LogQueryRequest.self, LogsRequest.self, LogVerifyRequest.self,
-        LogProveRequest.self, LogTrimRequest.self,
-        ShareRequest.self, SharesRequest.self, EndShareRequest.self, OpenShareRequest.self, ContactRequest.self,
-        CreateVaultRequest.self, TrustVaultRequest.self, EntitleRequest.self, EndEntitlementRequest.self,
-        KeyRequestsRequest.self, VetoRequest.self, KeyReleasesRequest.self, AskForVaultRequest.self,
-        OpenVaultRequest.self, SilentTrusteesRequest.self, ExtendLeasesRequest.self, UnlockRequest.self,
-        ContentsRequest.self, EntryStatusRequest.self,
-        IndexVaultRequest.self, AskVaultRequest.self,
-        CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
-    ]
-
-    static func named(_ name: String) -> (any Operation.Type)? { all.first { $0.name == name } }
-}
 
 /// Carries operations out: in the daemon, or in a command's own process.
 package protocol OperationRunner: Sendable {

@@ -22,7 +22,7 @@ package struct OverviewRequest: Operation {
         }
         var report = OverviewReport(status: status, friends: try await friends(of: node, days))
         // What holders alone can tell may take its time.
-        report.databases = (try? await owner.databaseReports()) ?? []
+        report.databases = (try? await DatabaseService(owner).reports()) ?? []
         report.logs = (try? await LogsRequest().run(in: node, emit: emit)) ?? []
         report.shares = (try? await SharesRequest().run(in: node, emit: emit)) ?? []
         report.vaults = (try? await VaultsRequest().run(in: node, emit: emit)) ?? []

@@ -27,7 +27,7 @@ package struct ShareRequest: Operation {
         let chosen = try await SnapshotChoice.making(snapshot, having: paths, from: directory, of: owner)
         let name = recipient.isEmpty ? card?.name ?? "" : recipient
         let wish = MakeShare.Wish(paths: chosen.paths, name: name, reseals: reseals)
-        let made = try await owner.share(chosen.snapshot, wish, observer: OperationEvent.observer(emit))
+        let made = try await ShareService(owner).share(chosen.snapshot, wish, observer: OperationEvent.observer(emit))
         let now = owner.context.time.now
         return NewShareReport(
             share: ShareReport(made.record, at: now), words: card == nil ? made.code.words : nil,
@@ -96,7 +96,7 @@ package struct EndShareRequest: Operation {
         guard matching.count == 1 else {
             throw Failure(.notFound, "\(share) begins the ids of \(matching.count) shares", hint: "type more of the id")
         }
-        try await owner.end(found, observer: OperationEvent.observer(emit))
+        try await ShareService(owner).end(found, observer: OperationEvent.observer(emit))
         return EndedShareReport(id: found.id, isResealed: found.isResealed)
     }
 }

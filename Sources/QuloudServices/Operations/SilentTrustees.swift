@@ -12,9 +12,9 @@ package struct SilentTrusteesRequest: Operation {
 
     /// Returns the names or ids of those that did not answer.
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [String] {
-        let owner = try node.owner()
+        let service = try TrustService(node.owner())
         // Without a daemon, this process has no last round.
-        if asks || !node.isRunning { try await owner.tendTrusts() }
-        return owner.trusts.silent.sorted().map { node.friends.name(of: $0) ?? $0.description }
+        if asks || !node.isRunning { try await service.tendTrusts() }
+        return service.trusts.silent.sorted().map { node.friends.name(of: $0) ?? $0.description }
     }
 }

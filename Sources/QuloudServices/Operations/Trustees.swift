@@ -1,24 +1,5 @@
 import QuloudCore
 
-/// `quloud vault create`: keys for a part of this owner's data, before anything is in it.
-package struct CreateVaultRequest: Operation {
-    package static let name = "create-vault"
-    package static let fabricNeed = FabricNeed.never
-
-    package var vault: String
-    package init(_ vault: String) { self.vault = vault }
-
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> VaultReport {
-        let owner = try node.owner()
-        try owner.requireRight()
-        guard try await owner.context.vaults.all().current(vault) == nil else {
-            throw Failure(.failed, "there is a vault \(vault) already", hint: "quloud vault list shows them")
-        }
-        _ = try await owner.context.vaults.current(vault)
-        return VaultReport(name: vault, epochs: 1, begunAt: owner.context.time.now.milliseconds)
-    }
-}
-
 /// `quloud vault trust`: which nodes hold the key to a vault together.
 package struct TrustVaultRequest: Operation {
     package static let name = "trust-vault"
@@ -39,12 +20,12 @@ package struct TrustVaultRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> TrustReport {
         let service = try node.owner()
         guard !trustees.isEmpty else {
-            return TrustReport(vault, try await service.endTrust(of: vault), node)
+            return TrustReport(vault, try await TrustService(service).endTrust(of: vault), node)
         }
         await node.askForFriends()
         let nodes = try await resolve(node, service)
         do {
-            let round = try await service.entrust(
+            let round = try await TrustService(service).entrust(
                 vault, to: nodes, needed: needed ?? nodes.count / 2 + 1, as: owner ?? node.host)
             return TrustReport(vault, round, node)
         } catch let error as HandoverError {
@@ -131,24 +112,6 @@ extension DeedHeld.Outcome {
     }
 }
 
-/// Somebody who may have the key to a vault.
-package struct EntitlementReport: Codable, Sendable, Equatable {
-    package var id: String
-    package var vault: String
-    package var person: String
-    package var from: Int64
-    /// nil: for good.
-    package var until: Int64?
-    package var delaySeconds: Double
-    package var isTransferable: Bool
-
-    init(_ entitlement: Entitlement, to vault: String) {
-        (id, self.vault, person) = (entitlement.id.hex, vault, entitlement.name)
-        (from, until) = (entitlement.from.milliseconds, entitlement.until?.milliseconds)
-        (delaySeconds, isTransferable) = (entitlement.delay.inSeconds, entitlement.isTransferable)
-    }
-}
-
 /// `quloud vault entitle`: somebody may have the key to a vault.
 package struct EntitleRequest: Operation {
     package static let name = "entitle"
@@ -189,7 +152,7 @@ package struct EntitleRequest: Operation {
         let entitlement = Entitlement(
             id: EntitlementID(owner.context.entropy.uint64()), to: card.name, key: card.signingKey, from: start,
             until: end, delay: .seconds(Int64(delaySeconds.rounded(.up))), isTransferable: isTransferable)
-        var report = TrustReport(vault, try await owner.entitle(entitlement, to: vault), node)
+        var report = TrustReport(vault, try await TrustService(owner).entitle(entitlement, to: vault), node)
         report.cardWords = card.words
         return report
     }
@@ -207,14 +170,14 @@ package struct EndEntitlementRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> TrustReport {
         let owner = try node.owner()
-        let all = try await owner.requiredTrust(of: vault).entitlements
+        let all = try await TrustService(owner).requiredTrust(of: vault).entitlements
         let found = all.filter { $0.name == person || (person.count >= 3 && $0.id.hex.hasPrefix(person.lowercased())) }
         guard let one = found.first, found.count == 1 else {
             throw Failure(
                 .notFound, "\(found.isEmpty ? "nobody" : "more than one person") called \(person) may read \(vault)",
                 hint: "quloud vault list shows who may, and ids")
         }
-        return TrustReport(vault, try await owner.end(one.id, to: vault), node)
+        return TrustReport(vault, try await TrustService(owner).end(one.id, to: vault), node)
     }
 }
 
@@ -227,27 +190,8 @@ package struct KeyRequestsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [KeyRequestReport] {
         let owner = try node.owner()
-        try await owner.tendTrusts()
-        return owner.trusts.requests.map { KeyRequestReport($0) }
-    }
-}
-
-package struct KeyRequestReport: Codable, Sendable, Equatable {
-    package var id: String
-    package var vault: String
-    package var person: String
-    package var askedAt: Int64
-    /// When the person gets the key if nobody says no; nil while too few trustees were asked.
-    package var readyAt: Int64?
-    /// Trustees that say that they gave their parts.
-    package var given: Int
-    /// Too few of them for a key: it can still be refused.
-    package var isOpen: Bool
-
-    package init(_ request: TrustRound.Request) {
-        (id, vault, person) = (request.entitlement.id.hex, request.vault, request.entitlement.name)
-        (askedAt, readyAt, given) = (request.askedAt.milliseconds, request.readyAt?.milliseconds, request.given)
-        isOpen = request.given < request.needed
+        try await TrustService(owner).tendTrusts()
+        return try TrustService(owner).trusts.requests.map { KeyRequestReport($0) }
     }
 }
 
@@ -270,7 +214,7 @@ package struct VetoRequest: Operation {
                 .notFound, found.isEmpty ? "nobody asks as \(request)" : "\(request) begins \(found.count) ids",
                 hint: "quloud requests shows who asks, and ids")
         }
-        let (round, given) = try await owner.veto(one.entitlement.id, to: one.vault)
+        let (round, given) = try await TrustService(owner).veto(one.entitlement.id, to: one.vault)
         var report = TrustReport(one.vault, round, node)
         report.partsGiven = given.count
         report.disclosure = round.record.flatMap { KeyDisclosure(one.entitlement, of: $0, parts: given) }

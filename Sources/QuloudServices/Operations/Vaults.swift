@@ -79,3 +79,40 @@ package struct RotateReport: Codable, Sendable, Equatable {
     package var missingChunks: Int
     package var seconds: Double
 }
+
+/// `quloud vault create`: keys for a part of this owner's data, before anything is in it.
+package struct CreateVaultRequest: Operation {
+    package static let name = "create-vault"
+    package static let fabricNeed = FabricNeed.never
+
+    package var vault: String
+    package init(_ vault: String) { self.vault = vault }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> VaultReport {
+        let owner = try node.owner()
+        try owner.requireRight()
+        guard try await owner.context.vaults.all().current(vault) == nil else {
+            throw Failure(.failed, "there is a vault \(vault) already", hint: "quloud vault list shows them")
+        }
+        _ = try await owner.context.vaults.current(vault)
+        return VaultReport(name: vault, epochs: 1, begunAt: owner.context.time.now.milliseconds)
+    }
+}
+
+/// Somebody who may have the key to a vault.
+package struct EntitlementReport: Codable, Sendable, Equatable {
+    package var id: String
+    package var vault: String
+    package var person: String
+    package var from: Int64
+    /// nil: for good.
+    package var until: Int64?
+    package var delaySeconds: Double
+    package var isTransferable: Bool
+
+    init(_ entitlement: Entitlement, to vault: String) {
+        (id, self.vault, person) = (entitlement.id.hex, vault, entitlement.name)
+        (from, until) = (entitlement.from.milliseconds, entitlement.until?.milliseconds)
+        (delaySeconds, isTransferable) = (entitlement.delay.inSeconds, entitlement.isTransferable)
+    }
+}

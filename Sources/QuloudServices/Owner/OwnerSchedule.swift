@@ -76,36 +76,15 @@ package actor OwnerSchedule {
                 try? await self.context.time.sleep(for: .seconds(75))
                 await self.repeating("asking of witnesses", every: .seconds(60)) { try await self.owner.askWitnesses() }
             }
-            group.addTask { await self.lookAfterTrustees() }
-            if case .success(let logs) = self.owner.logs {
-                group.addTask { await self.keepLogs(logs.rules) }
+            for task in owner.extensions.all.flatMap({ $0.periodicTasks(of: owner) }) {
+                group.addTask { await self.run(task) }
             }
         }
     }
 
-    /// Whenever the history went on, so that readers see what is new; and often enough to say no in time.
-    private func lookAfterTrustees() async {
-        var last: (head: UInt64, at: Duration)?
-        try? await context.time.sleep(for: .seconds(45))
-        await repeating("looking after trustees", every: .seconds(15)) {
-            guard try await !context.catalog.trustedVaults().isEmpty else { return }
-            let delays = try await context.catalog.entitlements().map(\.entitlement.delay).filter { $0 > .zero }
-            let pause = min(.seconds(600), (delays.min() ?? .seconds(600)) / 4)
-            let head = try await context.catalog.head()?.sequence ?? 0
-            if let last, last.head == head, context.time.uptime - last.at < pause { return }
-            try await owner.tendTrusts()
-            last = (try await context.catalog.head()?.sequence ?? 0, context.time.uptime)
-        }
-    }
-
-    /// Events that only this machine has are soon to be elsewhere, whatever else goes on.
-    private func keepLogs(_ rules: LogRules) async {
-        var last: Duration?
-        await repeating("sending of event logs", every: Self.tick) {
-            let heads = try await context.catalog.head()?.sequence ?? 0
-            if let last, context.time.uptime - last < rules.pause(after: heads) { return }
-            if try await owner.keepLogs(observer: observer) != nil { last = context.time.uptime }
-        }
+    private func run(_ task: PeriodicTask) async {
+        if task.delay > .zero { try? await context.time.sleep(for: task.delay) }
+        await repeating(task.name, every: task.interval) { try await task.work(observer) }
     }
 
     /// Does nothing while the background is held: what is under way is broken off, and goes on from there later.
@@ -215,7 +194,7 @@ package actor OwnerSchedule {
             }
             _ = try await owner.drill(snapshot, files: OwnerService.filesPerDrill, observer: observer)
         }
-        try await owner.drillDatabases(notTriedFor: context.settings.drillWithin / 2, observer: observer)
+        try await owner.announce(.setsDrilled(observer))
     }
 
     /// Once a day, where rules forget snapshots.

@@ -85,17 +85,6 @@ extension OwnerService {
             ])
     }
 
-    func tell(_ reports: [DatabaseDrillReport]) {
-        let failed = reports.count { $0.problem != nil }
-        logger.tell(
-            .drillFinished,
-            failed == 0 ? "databases came back in a drill, and open" : "not all databases came back in a drill",
-            [
-                .files: .integer(reports.count - failed), .failed: .integer(failed),
-                .seconds: .number(reports.reduce(0) { $0 + $1.seconds }),
-            ])
-    }
-
     func tell(_ report: DrillReport) {
         let name = report.set.isEmpty ? "files" : "files of \(report.set)"
         logger.tell(

@@ -13,14 +13,12 @@ package struct OwnerService: Sendable {
     package let board: WorkBoard
     /// Told what came of all work, whoever asked for it.
     let logger: Logger
-    /// nil where the node has none; or why they cannot be used.
-    package var logs: Result<EventLogs, Failure>?
+    package let extensions: ExtensionList
     /// What it does by itself while the node runs.
     package let plan: OwnerSchedule.Plan
     private let turnstile = Turnstile()
     let history = HistoryWatch()
     let witnesses = WitnessWatch()
-    let trusts = TrustWatch()
     let redundancy = RedundancyWatch()
 
     /// What is the same for every backup of this machine.
@@ -38,7 +36,8 @@ package struct OwnerService: Sendable {
     package init(
         _ context: OwnerContext, tree: any SourceTree, folders: OwnFolders = OwnFolders(),
         sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), onlyIf: String = "",
-        logger: Logger = .silent, resting: @escaping @Sendable () -> Void = {}
+        extensions: ExtensionList = ExtensionList(), logger: Logger = .silent,
+        resting: @escaping @Sendable () -> Void = {}
     ) {
         var settings = context.settings
         settings.strongestCopies = sets.all.map { $0.placing(settings).copies }.max() ?? 0
@@ -47,6 +46,7 @@ package struct OwnerService: Sendable {
         self.folders = folders
         self.sets = sets
         self.plan = plan
+        self.extensions = extensions
         browser = SnapshotBrowser(context)
         board = WorkBoard(context.time, resting: resting)
         self.logger = logger
@@ -171,7 +171,7 @@ package struct OwnerService: Sendable {
         try requireRight()
         return try await taking(.alone, observer) { _ in
             let copies = try await RootChange(context.forNewWork(), to: keys).run()
-            await forgetTrustees()
+            try await announce(.rootChanged)
             return copies
         }
     }
@@ -309,7 +309,7 @@ package struct OwnerService: Sendable {
         try await history.watching {
             try await HistoryGuard(context).check()
             if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
-            for share in try await context.catalog.shares() { try await ShareHeads(context).spread(share.record) }
+            try await announce(.headPublished)
         }
     }
 
@@ -333,9 +333,8 @@ package struct OwnerService: Sendable {
         status.work = board.work
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()
-        status.keyRequests = trusts.requests.map { KeyRequestReport($0) }
-        status.keyDisclosures = try await keyDisclosures()
-        status.logProblem = try await logProblem()
+        status.logProblem = try await custodyProblem()
+        for one in extensions.all { try await one.add(to: &status, of: self) }
         status.add(try await Audit.progress(in: context))
         if plan.audits {
             let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -26,11 +27,15 @@ struct GreenHolder: Sendable {
         var settings = HolderSettings()
         (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
         let index = InMemoryChunkIndex()
+        var extensions = NodeExtensions()
+        if isTrustee {
+            extensions.sharing = SharingExtension(trustee: Trustee(keys, over: InMemoryDeedStore()) { _ in })
+        }
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
             witnessing: InMemoryWitnessStore(),
-            trustee: isTrustee ? Trustee(keys, over: InMemoryDeedStore()) { _ in } : nil, note: { _ in })
+            requestHandlers: extensions.list.requestHandlers, note: { _ in })
         let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: stage.logger(member.name))
         var services = stage.services(of: keys.id, owner: nil)
         services.holder = service

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -40,13 +41,17 @@ struct GreenMachine: Sendable {
         let context = OwnerContext(
             keys: try Self.keys(words), catalog: disk.catalog, fabric: connection, time: stage.clock,
             entropy: stage.freshEntropy(), settings: stage.plan.settings, ownNode: disk.node)
-        var service = OwnerService(
-            context, tree: tree, sets: BackupSets(sets), logger: stage.logger(name).recording(disk.journal.record))
-        service.logs = .success(EventLogs(disk.spool, LogRules(), time: stage.clock))
-        service.resume(disk.confirmations.withLock { $0 }) { saved in disk.confirmations.withLock { $0 = saved } }
+        var extensions = NodeExtensions()
+        extensions.eventLogs = EventLogExtension(.success(EventLogs(disk.spool, LogRules(), time: stage.clock)))
+        extensions.sharing.resume(disk.confirmations.withLock { $0 }) { saved in
+            disk.confirmations.withLock { $0 = saved }
+        }
+        let service = OwnerService(
+            context, tree: tree, sets: BackupSets(sets), extensions: extensions.list,
+            logger: stage.logger(name).recording(disk.journal.record))
         self.service = service
         services = stage.services(of: disk.node, owner: service, target: target)
-        (services.journal, services.host) = (disk.journal, name)
+        (services.journal, services.host, services.extensions) = (disk.journal, name, extensions.list)
     }
 
     /// A machine that has nothing but recovery words.

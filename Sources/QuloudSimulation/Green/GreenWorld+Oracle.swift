@@ -11,7 +11,7 @@ extension GreenWorld {
     func examine() async throws {
         let asksHeir = hasHeir && draw { $0.chance(0.8) }
         // Readers see a backup only once the daemon has told the trustees, which it does within a minute.
-        if asksHeir { try? await owner.service.tendTrusts() }
+        if asksHeir { try? await TrustService(owner.service).tendTrusts() }
         let status = try await observedStatus()
         if draw({ $0.chance(0.6) }) { try await checkClaims(of: status, about: someSet()) }
         guard status.isGreen else { return try await checkNothingIsDestroyed() }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -81,9 +82,9 @@ final class OwnerProcess: Sendable {
                 let logger = Logger(level: .info, style: .text(time: false)) { [world, name] in
                     world.log("\(name): \($0)")
                 }
-                var service = OwnerService(context(connection), tree: tree, logger: logger)
-                service.logs = .success(EventLogs(spool, Self.logRules, time: clock))
-                let made = service
+                var extensions = NodeExtensions()
+                extensions.eventLogs = EventLogExtension(.success(EventLogs(spool, Self.logRules, time: clock)))
+                let made = OwnerService(context(connection), tree: tree, extensions: extensions.list, logger: logger)
                 let isCurrent = state.withLock { state in
                     guard state.life == life else { return false }
                     state.service = made

@@ -26,9 +26,11 @@ extension Story {
         }
         guard let texts = try? numbers.map({ try EventText("{\"n\":\($0)}".utf8) }) else { return }
         let part = LogPart(log: log, key: key, texts: texts)
-        var taken = await owner.perform("log") { try await $0.append(part) }
+        var taken = await owner.perform("log") { try await LogService($0).append(part) }
         // As a command does that got no answer.
-        if case .failure = taken, repeats { taken = await owner.perform("log") { try await $0.append(part) } }
+        if case .failure = taken, repeats {
+            taken = await owner.perform("log") { try await LogService($0).append(part) }
+        }
         ended("log", taken)
         if case .success = taken { state.withLock { $0.trail.taken.formUnion(numbers) } }
         if sends { await sendEvents() }
@@ -39,7 +41,9 @@ extension Story {
         guard let log = Self.log else { return false }
         let there = state.withLock(\.trail.taken)
         let observer = observer(Notes())
-        let sent = await owner.perform("log sent") { try await $0.keepLogs(only: [log], observer: observer) }
+        let sent = await owner.perform("log sent") {
+            try await LogService($0).keepLogs(only: [log], observer: observer)
+        }
         ended("log sent", sent)
         guard case .success = sent else { return false }
         state.withLock { $0.trail.kept.formUnion(there) }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudDaemon
 import QuloudSQLite
 import QuloudServices
 import QuloudSystem
@@ -64,7 +65,9 @@ struct YearOwner: Sendable {
             keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 200, count: OwnerKeys.rootCount))),
             catalog: database, fabric: connection, time: clock, entropy: SeededEntropy(seed: 1000 + UInt64(number)),
             settings: Self.settings, ownNode: nil)
-        service = OwnerService(context, tree: household.tree, sets: BackupSets(try Household.sets.map(Self.set)))
+        service = OwnerService(
+            context, tree: household.tree, sets: BackupSets(try Household.sets.map(Self.set)),
+            extensions: NodeExtensions().list)
     }
 
     private static var settings: OwnerSettings {

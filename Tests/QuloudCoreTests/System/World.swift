@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudServices
 import QuloudTestKit
 
 /// A whole fabric in one process: a simulated broker, holders and owners with all that they keep in memory.
@@ -99,7 +100,8 @@ final class TestHolder: Sendable {
         context = HolderContext(
             keys: keys, index: index, heads: index, blobs: blobs, fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
-            isOwn: { await isOwn.value($0) }, witnessing: witnessing, trustee: Trustee(keys, over: deeds) { _ in },
+            isOwn: { await isOwn.value($0) }, witnessing: witnessing,
+            requestHandlers: SharingExtension(trustee: Trustee(keys, over: deeds) { _ in }).requestHandlers,
             note: { _ in })
         let (context, connection, cheat, id) = (context, connection, cheat, keys.id)
         let honest = AnswerQuestions(context)

@@ -26,7 +26,8 @@ extension Placer {
     func isHopeless(_ order: Order) async -> Bool {
         let candidates = await search.found
         let size = order.sealed.count
-        guard size > Limits.smallChunkSizeMax, !candidates.isEmpty, candidates.allSatisfy({ $0.freeBytes < size }) else {
+        guard size > Limits.smallChunkSizeMax, !candidates.isEmpty, candidates.allSatisfy({ $0.freeBytes < size })
+        else {
             return isOutOfSpace
         }
         refusing.formUnion(candidates.map(\.node))

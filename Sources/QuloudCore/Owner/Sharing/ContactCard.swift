@@ -133,7 +133,7 @@ package struct ContactKeys: Sendable {
         signing.sign(ContactCard.transcript(message, domain))
     }
 
-    fileprivate func open(_ sealed: [UInt8]) throws(CryptoError) -> SecretBytes {
-        try HPKE.open(sealed, with: sealing, info: SealedCode.info(for: signing.publicKey))
+    func open(_ sealed: [UInt8], info: (_ recipient: Bytes32) -> [UInt8]) throws(CryptoError) -> SecretBytes {
+        try HPKE.open(sealed, with: sealing, info: info(signing.publicKey))
     }
 }

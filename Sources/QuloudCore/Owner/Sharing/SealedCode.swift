@@ -7,7 +7,7 @@ package enum SealedCode {
     /// Characters at most.
     package static let textMax = 256
 
-    fileprivate static func info(for recipient: Bytes32) -> [UInt8] { Array(domain.utf8) + recipient.bytes }
+    private static func info(for recipient: Bytes32) -> [UInt8] { Array(domain.utf8) + recipient.bytes }
 
     package static func seal(_ code: ShareCode, to card: ContactCard) throws(CryptoError) -> String {
         let sealed = try HPKE.seal(code.secret, to: card.sealingKey, info: info(for: card.signingKey))
@@ -23,7 +23,7 @@ package enum SealedCode {
             let sealed = Base64.decode(line.dropFirst(beginning.count)),
             sealed.count == ShareCode.count + HPKE.overheadCount
         else { throw .malformed }
-        guard let secret = try? keys.open(sealed), let code = ShareCode(secret) else { throw .forSomebodyElse }
+        guard let secret = try? keys.open(sealed, info: info), let code = ShareCode(secret) else { throw .forSomebodyElse }
         return code
     }
 }

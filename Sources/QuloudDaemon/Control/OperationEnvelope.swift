@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudServices
 
 /// An operation on its way to a daemon: its name, then what it asks.
 package struct OperationEnvelope: Codable, Sendable {
@@ -25,9 +26,10 @@ package struct OperationEnvelope: Codable, Sendable {
     }
 }
 
-/// One line of what comes back: any number of events, then one of the others.
-package enum OperationAnswer<Report: Codable & Sendable & Equatable>: Codable, Sendable, Equatable {
-    case event(OperationEvent)
-    case done(Report)
-    case failed(Failure)
+/// All that can be asked of a node.
+package enum Operations {
+    package static let all: [any Operation.Type] =
+        StorageOperations.all + [OverviewRequest.self] + NodeExtensions().list.operations
+
+    static func named(_ name: String) -> (any Operation.Type)? { all.first { $0.name == name } }
 }

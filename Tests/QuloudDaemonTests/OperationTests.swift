@@ -1,8 +1,9 @@
 import Foundation
 import QuloudCore
+import QuloudServices
 import Testing
 
-@testable import QuloudServices
+@testable import QuloudDaemon
 
 @Suite struct OperationTests {
     @Test func everyOperationHasANameOfItsOwn() {

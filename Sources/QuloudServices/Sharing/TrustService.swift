@@ -2,17 +2,27 @@ import QuloudCore
 import QuloudSystem
 
 /// Keys to this owner's vaults that other nodes hold, for others.
-extension OwnerService {
+package struct TrustService: Sendable {
+    let service: OwnerService
+    let trusts: TrustWatch
+    var context: OwnerContext { service.context }
+    private var logger: Logger { service.logger }
+
+    package init(_ service: OwnerService) throws(Failure) {
+        self.service = service
+        trusts = try service.extensions.required(SharingExtension.self).trusts
+    }
+
     /// Nobody gives the key to a vault any more. Who had it sees nothing new.
     func endTrust(of vault: String) async throws -> TrustRound {
         try await listenToTrustees(of: vault)
         try await trusts.taking {
             let state = try await requiredTrust(of: vault)
-            try await rotate(vault) { _ in }
+            try await service.rotate(vault) { _ in }
             let ended = TrustRecord(
                 vault: vault, owner: state.record.owner, epoch: state.record.epoch,
                 vaultEpoch: state.record.vaultEpoch, needed: 0, trustees: [])
-            try await propose(state.entitlements.map { .entitlementEnded($0.id) } + [.trustMade(ended)])
+            try await service.propose(state.entitlements.map { .entitlementEnded($0.id) } + [.trustMade(ended)])
         }
         return try await tend(vault)
     }
@@ -27,7 +37,7 @@ extension OwnerService {
                 .failed, "\(entitlement.name) may read \(vault) already",
                 hint: "to change the terms, end that first: quloud vault entitle \(vault) --end \(entitlement.name)")
         }
-        try await propose([.entitled(vault: vault, entitlement)])
+        try await service.propose([.entitled(vault: vault, entitlement)])
         return try await tend(vault)
     }
 
@@ -44,10 +54,10 @@ extension OwnerService {
     /// New keys for whoever stays. They and what is said come into the log together: after an interruption the right stands as it was, or is over.
     private func shutOut(_ state: TrustState, saying facts: [CustodyFact]) async throws -> TrustRecord {
         let record = state.record
-        try await rotate(record.vault) { _ in }
+        try await service.rotate(record.vault) { _ in }
         let next = try await GiveDeeds(context).newTrust(
             of: record.vault, to: record.trustees, needed: record.needed, as: record.owner)
-        try await propose(facts + [.trustMade(next)])
+        try await service.propose(facts + [.trustMade(next)])
         return next
     }
 
@@ -61,7 +71,7 @@ extension OwnerService {
             throw Failure(.notFound, "this right to \(vault) has ended", hint: "quloud releases shows who got a key")
         }
         vetoed.changes &+= 1
-        try await propose([.entitled(vault: vault, vetoed), .keyVetoed(id)])
+        try await service.propose([.entitled(vault: vault, vetoed), .keyVetoed(id)])
         let round = try await tend(vault)
         var given = try await loggedParts(givenFor: id, of: state.record)
         given.merge(before?.parts(givenFor: id) ?? [:], uniquingKeysWith: min)
@@ -116,15 +126,15 @@ extension OwnerService {
     func tend(_ vault: String) async throws -> TrustRound {
         try await trusts.taking {
             guard let state = try await renewed(vault) else {
-                try await writeCustody()
+                try await service.writeCustody()
                 let untold = try await takeBack(vault, keeping: [])
                 trusts.note(nil, of: vault)
                 trusts.confirm(nil, of: vault)
                 return TrustRound(untold: untold)
             }
             let deeds = GiveDeeds(context)
-            if let fact = try await deeds.unlogged(state) { try await propose([fact]) }
-            try await writeCustody()
+            if let fact = try await deeds.unlogged(state) { try await service.propose([fact]) }
+            try await service.writeCustody()
             let asked = context.time.now
             var round = TrustRound(state, try await deeds.run(state))
             var confirmation = TrusteeConfirmation(
@@ -133,14 +143,14 @@ extension OwnerService {
             trusts.confirm(confirmation, of: vault)
             // Trustees that saw a longer log, which was lost since, take the deed again once it stands behind that.
             if round.answers.contains(where: { $0.outcome == .older }) {
-                try await propose([try await deeds.fact(of: state)])
+                try await service.propose([try await deeds.fact(of: state)])
             }
             // First, because trustees report a part only once if the deed has changed, and publishing may fail.
             try await noteParts(givenIn: round, of: vault)
             // Until enough new trustees have confirmed, the old ones keep their parts and their key keeps its list.
             let keepsOld = try await isHandingOver(to: state.record) && round.informed.count < state.record.needed
             if !keepsOld, try await list(state.record) { confirmation.pointerKeepers = [] }
-            try await writeCustody()
+            try await service.writeCustody()
             confirmation.pointerKeepers.formUnion(try await ListVault(context).spread(state.record))
             trusts.confirm(confirmation, of: vault)
             try await learn(from: round, try await deeds.trust(state))
@@ -164,7 +174,7 @@ extension OwnerService {
         } else if try await GiveDeeds(context).isOutdated(state.record) {
             next = try await GiveDeeds(context).newTrust(
                 of: vault, to: next.trustees, needed: next.needed, as: next.owner)
-            try await propose([.trustMade(next)])
+            try await service.propose([.trustMade(next)])
         }
         return TrustState(record: next, entitlements: state.entitlements.filter { !over.contains($0) })
     }
@@ -174,9 +184,9 @@ extension OwnerService {
         let lister = ListVault(context.forNewWork())
         let now = try await lister.state(of: record)
         if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return false }
-        let fact = try await changingHistory({ _ in }) { try await lister.place(record) }
+        let fact = try await service.changingHistory({ _ in }) { try await lister.place(record) }
         let isNew = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault)?.entry().fact != fact
-        if isNew { try await propose([fact]) }
+        if isNew { try await service.propose([fact]) }
         trusts.note(listed: now, record)
         return isNew
     }

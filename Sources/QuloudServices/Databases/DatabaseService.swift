@@ -1,6 +1,12 @@
 import QuloudCore
 
-extension OwnerService {
+/// Finds the databases in an owner's snapshots.
+package struct DatabaseService: Sendable {
+    let owner: OwnerService
+    var context: OwnerContext { owner.context }
+
+    package init(_ owner: OwnerService) { self.owner = owner }
+
     /// Every database in the newest snapshot of each set, and of whatever was backed up without one, in order of their paths.
     /// - Parameter end: what was backed up from then on does not count.
     func databases(before end: Timestamp? = nil) async throws -> [DatabaseVersion] {
@@ -15,7 +21,7 @@ extension OwnerService {
         }
         var databases: [SystemPath: DatabaseVersion] = [:]
         for snapshot in newest.values.sorted(by: { $0.number < $1.number }) {
-            for saved in try await browser.databases(in: snapshot) {
+            for saved in try await owner.browser.databases(in: snapshot) {
                 let version = DatabaseVersion(snapshot: snapshot, saved: saved)
                 databases[version.path] = version
             }
@@ -27,9 +33,24 @@ extension OwnerService {
     func versions(of name: DatabaseName) async throws -> [DatabaseVersion] {
         var fitting: [DatabaseVersion] = []
         for snapshot in try await context.catalog.snapshots() {
-            fitting += try await browser.databases(in: snapshot)
+            fitting += try await owner.browser.databases(in: snapshot)
                 .map { DatabaseVersion(snapshot: snapshot, saved: $0) }.filter(name.fits)
         }
         return try name.choice(of: fitting)
+    }
+}
+
+extension DatabaseService {
+    package func reports() async throws -> [DatabaseReport] {
+        let drills = try await context.catalog.databaseDrills()
+        let byPath = Dictionary(drills.map { ($0.path, $0) }, uniquingKeysWith: { $1 })
+        return try await databases().map { version in
+            let drill = byPath[version.path]
+            return DatabaseReport(
+                path: RawText(bytes: version.path), set: version.snapshot.notes.set,
+                snapshot: version.snapshot.id.description, takenAt: version.snapshot.createdAt.milliseconds,
+                bytes: version.saved.size, sha256: version.saved.sha256, drilledAt: drill?.finishedAt.milliseconds,
+                problem: drill.flatMap { $0.problem.isEmpty ? nil : $0.problem })
+        }
     }
 }

@@ -13,13 +13,3 @@ package struct TrusteeConfirmation: Sendable, Equatable {
         (self.deed, self.trustees, self.at, self.pointerKeepers) = (deed, trustees, at, pointerKeepers)
     }
 }
-
-extension OwnerService {
-    /// Starts from the confirmations of an earlier process, by vault, and passes every change to `save`.
-    package func resume(
-        _ confirmations: [String: TrusteeConfirmation],
-        saving save: @escaping @Sendable ([String: TrusteeConfirmation]) -> Void
-    ) {
-        trusts.resume(confirmations, saving: save)
-    }
-}

@@ -2,25 +2,32 @@ import QuloudCore
 import QuloudSystem
 
 /// What this owner lets others read.
-extension OwnerService {
+struct ShareService: Sendable {
+    private let service: OwnerService
+    private var context: OwnerContext { service.context }
+
+    init(_ service: OwnerService) { self.service = service }
+
     func share(
         _ snapshot: Snapshot, _ wish: MakeShare.Wish, observer: @escaping Observer
     ) async throws -> (record: ShareRecord, code: ShareCode) {
-        let made = try await taking(.backup, observer) { _ in
-            try await history.watching {
-                let made = try await MakeShare(context.forNewWork().with(settings(of: snapshot)), tree: tree).run(
+        let made = try await service.taking(.backup, observer) { _ in
+            try await service.history.watching {
+                let made = try await MakeShare(
+                    context.forNewWork().with(service.settings(of: snapshot)), tree: service.tree
+                ).run(
                     snapshot, wish)
-                try await propose([.shareMade(made.record)])
+                try await service.propose([.shareMade(made.record)])
                 return made
             }
         }
-        try await writeCustody()
+        try await service.writeCustody()
         guard try await ShareHeads(context).spread(made.record) > 0 else {
             throw Failure(
                 .partly, "the share \(made.record.id) was made, and no holder keeps what leads to it yet",
                 hint: "start more of the holders, then make it again and end this one: quloud share end")
         }
-        logger.tell(
+        service.logger.tell(
             .shareMade, "others may read some files",
             [
                 .share: .string(made.record.id), .files: .integer(Int(clamping: made.record.files)),
@@ -31,11 +38,11 @@ extension OwnerService {
 
     /// The copies go first: after an interruption the share is in the list still, and can be ended again.
     func end(_ share: ShareRecord, observer: @escaping Observer) async throws {
-        _ = try await taking(.pruning, observer) { _ in
-            try await history.watching { try await EndShare(context.forNewWork()).run(share) }
+        _ = try await service.taking(.pruning, observer) { _ in
+            try await service.history.watching { try await EndShare(context.forNewWork()).run(share) }
         }
-        try await propose([.shareEnded(share.epoch)])
-        try await writeCustody()
-        logger.tell(.shareEnded, "a share has ended", [.share: .string(share.id)])
+        try await service.propose([.shareEnded(share.epoch)])
+        try await service.writeCustody()
+        service.logger.tell(.shareEnded, "a share has ended", [.share: .string(share.id)])
     }
 }

@@ -75,3 +75,12 @@ package struct TrustRound: Sendable {
         }
     }
 }
+
+extension KeyRequestReport {
+    package init(_ request: TrustRound.Request) {
+        self.init(
+            id: request.entitlement.id.hex, vault: request.vault, person: request.entitlement.name,
+            askedAt: request.askedAt.milliseconds, readyAt: request.readyAt?.milliseconds, given: request.given,
+            isOpen: request.given < request.needed)
+    }
+}

@@ -1,11 +1,11 @@
 import QuloudCore
 
 /// Replacing the trustees of a vault. The old trustees keep their parts until enough new ones have confirmed theirs.
-extension OwnerService {
+extension TrustService {
     /// Makes `trustees` the holders of a vault's key.
     /// - Throws: `HandoverError` if they cannot replace the current trustees, who then stay.
     func entrust(_ vault: String, to trustees: [NodeID], needed: Int, as owner: String) async throws -> TrustRound {
-        try requireRight()
+        try service.requireRight()
         let deeds = GiveDeeds(context)
         try GiveDeeds.check(trustees, needed: needed)
         let previous = try await context.catalog.trust(of: vault)?.record
@@ -16,12 +16,12 @@ extension OwnerService {
             try await listenToTrustees(of: vault)
         }
         let record = try await deeds.newTrust(of: vault, to: trustees, needed: needed, as: owner)
-        try await propose([.trustMade(record)])
+        try await service.propose([.trustMade(record)])
         let round = try await tend(vault)
         guard let previous, let error = HandoverError(trustees, needed: needed, answers: round.answers),
             try await isHandingOver(to: record)
         else { return round }
-        try await propose([.trustMade(previous)])
+        try await service.propose([.trustMade(previous)])
         _ = try await tend(vault)
         throw error
     }

@@ -1,22 +1,5 @@
 import QuloudCore
 
-/// Whether one entitled person could obtain the key to a vault now.
-package struct KeyAccess: Codable, Sendable, Equatable {
-    package var vault: String
-    package var person: String
-    package var needed: Int
-    /// Trustees that confirmed the current deed and their part, and have not been unresponsive since.
-    package var available: Int
-    package var isObtainable: Bool
-    /// Why not; `nil` if the key is obtainable.
-    package var problem: String?
-
-    package init(vault: String, person: String, needed: Int, available: Int, problem: String?) {
-        (self.vault, self.person, self.needed, self.available) = (vault, person, needed, available)
-        (isObtainable, self.problem) = (problem == nil, problem)
-    }
-}
-
 /// Decides from observed facts whether the people entitled to a vault could obtain its key.
 enum KeyAccessRule {
     struct Facts {
@@ -64,7 +47,7 @@ enum KeyAccessRule {
     }
 }
 
-extension OwnerService {
+extension TrustService {
     /// One entry for each person with a current or future right to a vault. Uses no network.
     package func keyAccess() async throws -> [KeyAccess] {
         // A read-only machine never talks to trustees, so it has nothing to judge by.

@@ -1,0 +1,16 @@
+import QuloudCore
+
+/// Work that the owner's schedule repeats. A failure is logged under `name` and retried later.
+package struct PeriodicTask: Sendable {
+    let name: String
+    let delay: Duration
+    let interval: Duration
+    let work: @Sendable (@escaping Observer) async throws -> Void
+
+    package init(
+        _ name: String, after delay: Duration = .zero, every interval: Duration,
+        work: @escaping @Sendable (@escaping Observer) async throws -> Void
+    ) {
+        (self.name, self.delay, self.interval, self.work) = (name, delay, interval, work)
+    }
+}

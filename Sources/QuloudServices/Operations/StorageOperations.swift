@@ -1,0 +1,27 @@
+/// The operations of a node without extensions.
+package enum StorageOperations {
+    package static let all: [any Operation.Type] = [
+        // Backup
+        BackupRequest.self, EstimateRequest.self, AcceptRequest.self, PlanRequest.self, ExportRequest.self,
+        ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
+        // Restore
+        RestoreRequest.self, ListRequest.self, FindRequest.self, CompareRequest.self, LookRequest.self,
+        FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
+        // Audit
+        AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
+        WriteCardRequest.self, CardAuditRequest.self,
+        // History
+        SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self, PinRequest.self,
+        PruneRequest.self, UndeleteRequest.self, CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
+        // Keys
+        VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self,
+        // Members
+        InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
+        RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,
+        HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, RetireRequest.self, ExtendLeasesRequest.self,
+        UnlockRequest.self,
+        // Node
+        StatusRequest.self, EventsRequest.self, PauseRequest.self, ReloadRequest.self, OpenPageRequest.self,
+        NotifyTestRequest.self,
+    ]
+}
