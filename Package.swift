@@ -4,147 +4,230 @@ import PackageDescription
 // SwiftPM caches this file's result until it or the environment changes, so the scripts pass the commit in a variable.
 let commit = Context.environment["QULOUD_COMMIT"] ?? Context.gitInformation?.currentCommit ?? ""
 
+func debianLibrary(_ name: String, pkgConfig: String? = nil, package: String) -> Target {
+    .systemLibrary(name: name, path: "Sources/Libraries/C/\(name)", pkgConfig: pkgConfig, providers: [.apt([package])])
+}
+
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
 // docs/internals/architecture.md tells what lives where.
 let package = Package(
     name: "quloud",
     products: [.executable(name: "quloud", targets: ["quloud"])],
     targets: [
-        // C and C++ libraries from Debian, each behind a module map or a small C interface.
-        .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
-        .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
-        .systemLibrary(name: "CArchive", pkgConfig: "libarchive", providers: [.apt(["libarchive-dev"])]),
-        .systemLibrary(name: "CISAL", pkgConfig: "libisal", providers: [.apt(["libisal-dev"])]),
-        .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        .systemLibrary(name: "CAvahi", providers: [.apt(["libavahi-client-dev"])]),
-        .systemLibrary(
-            name: "CMicroHTTPD", pkgConfig: "libmicrohttpd", providers: [.apt(["libmicrohttpd-dev"])]),
-        .systemLibrary(name: "CNATS", providers: [.apt(["libnats-dev"])]),
-        .target(name: "CTOML"),
-        .target(name: "CFuse", linkerSettings: [.linkedLibrary("fuse3")]),
-        .target(name: "CSystem"),
+        // Libraries in C and C++ from Debian, each behind a module map or a small C interface.
+        debianLibrary("CSodium", pkgConfig: "libsodium", package: "libsodium-dev"),
+        debianLibrary("CCrypto", pkgConfig: "libcrypto", package: "libssl-dev"),
+        debianLibrary("CZstd", pkgConfig: "libzstd", package: "libzstd-dev"),
+        debianLibrary("CSQLite", pkgConfig: "sqlite3", package: "libsqlite3-dev"),
+        debianLibrary("CQREncode", pkgConfig: "libqrencode", package: "libqrencode-dev"),
+        debianLibrary("CArchive", pkgConfig: "libarchive", package: "libarchive-dev"),
+        debianLibrary("CISAL", pkgConfig: "libisal", package: "libisal-dev"),
+        debianLibrary("CCurl", pkgConfig: "libcurl", package: "libcurl4-openssl-dev"),
+        debianLibrary("CAvahi", package: "libavahi-client-dev"),
+        debianLibrary("CMicroHTTPD", pkgConfig: "libmicrohttpd", package: "libmicrohttpd-dev"),
+        debianLibrary("CNATS", package: "libnats-dev"),
+        .target(name: "CTOML", path: "Sources/Libraries/C/CTOML"),
+        .target(name: "CFuse", path: "Sources/Libraries/C/CFuse", linkerSettings: [.linkedLibrary("fuse3")]),
+        .target(name: "CSystem", path: "Sources/Libraries/C/CSystem"),
         // Only the program depends on it, so a new commit rebuilds little.
-        .target(name: "CBuild", cSettings: [.define("QULOUD_COMMIT", to: "\"\(commit)\"")]),
+        .target(
+            name: "CBuild", path: "Sources/Libraries/C/CBuild",
+            cSettings: [.define("QULOUD_COMMIT", to: "\"\(commit)\"")]),
         // In debug builds, too: tests hash and prove as much as users do.
-        .target(name: "CKernels", cSettings: [.unsafeFlags(["-O2"])]),
+        .target(name: "CKernels", path: "Sources/Libraries/C/CKernels", cSettings: [.unsafeFlags(["-O2"])]),
 
-        // What the core may lean on: cryptography, compression, erasure coding, and the operating system's plain facts.
-        .target(name: "QuloudCrypto", dependencies: ["CSodium", "CCrypto", "CKernels"]),
-        .target(name: "QuloudZstd", dependencies: ["CZstd"]),
-        .target(name: "QuloudErasure", dependencies: ["CISAL"]),
-        .target(name: "QuloudSystem", dependencies: ["CSystem"]),
+        // Libraries: wrappers without any of Quloud's rules.
+        .target(
+            name: "QuloudCrypto", dependencies: ["CCrypto", "CKernels", "CSodium"], path: "Sources/Libraries/Crypto"),
+        .target(name: "QuloudZstd", dependencies: ["CZstd"], path: "Sources/Libraries/Zstd"),
+        .target(name: "QuloudErasure", dependencies: ["CISAL"], path: "Sources/Libraries/Erasure"),
+        .target(name: "QuloudSystem", dependencies: ["CSystem"], path: "Sources/Libraries/System"),
 
-        // The hexagon.
-        .target(name: "QuloudCore", dependencies: ["QuloudCrypto", "QuloudZstd", "QuloudErasure"]),
+        // Storage: the hexagon, a complete backup system by itself.
+        .target(
+            name: "QuloudCore", dependencies: ["QuloudCrypto", "QuloudErasure", "QuloudZstd"],
+            path: "Sources/Storage/Core"),
+        .target(
+            name: "QuloudOwner", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudZstd"],
+            path: "Sources/Storage/Owner"),
+        .target(name: "QuloudHolder", dependencies: ["QuloudCore", "QuloudCrypto"], path: "Sources/Storage/Holder"),
+        .target(
+            name: "QuloudServices", dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudSystem"],
+            path: "Sources/Storage/Services"),
+
+        // Extensions build on Storage, never on each other. Stores has the adapters for their ports.
+        .target(
+            name: "QuloudDatabases",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem"],
+            path: "Sources/Extensions/Databases"),
+        .target(
+            name: "QuloudEventLogs",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem", "QuloudZstd",
+            ], path: "Sources/Extensions/EventLogs"),
+        .target(
+            name: "QuloudSearch", dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices"],
+            path: "Sources/Extensions/Search"),
+        .target(
+            name: "QuloudSharing",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudOwner", "QuloudServices", "QuloudSystem",
+            ], path: "Sources/Extensions/Sharing"),
+        .target(
+            name: "QuloudStores",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudFiles", "QuloudSQLite", "QuloudSearch",
+                "QuloudSharing", "QuloudSystem",
+            ], path: "Sources/Extensions/Stores"),
 
         // Adapters: the core and one technology each, never one another.
-        .target(name: "QuloudSQLite", dependencies: ["QuloudCore", "QuloudSystem", "CSQLite"]),
-        .target(name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudSystem"]),
-        .target(name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudSystem", "CNATS"]),
+        .target(
+            name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CNATS"],
+            path: "Sources/Adapters/NATS"),
+        .target(
+            name: "QuloudSQLite", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CSQLite"],
+            path: "Sources/Adapters/SQLite"),
+        .target(
+            name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem"],
+            path: "Sources/Adapters/Files"),
+        .target(name: "QuloudHTTP", dependencies: ["QuloudSystem", "CCurl"], path: "Sources/Adapters/HTTP"),
+        .target(name: "QuloudDiscovery", dependencies: ["CAvahi"], path: "Sources/Adapters/Discovery"),
+        .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"], path: "Sources/Adapters/Mount"),
+        .target(
+            name: "QuloudMigration", dependencies: ["QuloudCore", "QuloudSystem"], path: "Sources/Adapters/Migration"),
 
-        // Reads the repositories of other backup programs, by running them.
-        .target(name: "QuloudMigration", dependencies: ["QuloudCore", "QuloudSystem"]),
-
-        // Finds invitations on the local network.
-        .target(name: "QuloudDiscovery", dependencies: ["CAvahi"]),
-
-        // Sends messages to web servers.
-        .target(name: "QuloudHTTP", dependencies: ["QuloudSystem", "CCurl"]),
-
-        // What commands show snapshots through.
-        .target(name: "QuloudArchive", dependencies: ["QuloudServices", "QuloudCore", "QuloudSystem", "CArchive"]),
-        .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"]),
-
-        // The application: what owners' and holders' nodes do, over ports; and what people read of it.
-        .target(name: "QuloudServices", dependencies: ["QuloudCore", "QuloudSystem"]),
+        // App: what people and programs use. Daemon is the only composition root.
         .target(
             name: "QuloudPresentation",
-            dependencies: ["QuloudServices", "QuloudCore", "QuloudSystem", "CQREncode"]),
-
-        // The node in a browser. Its style and script are files, and end up in the program.
+            dependencies: [
+                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudSearch",
+                "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
+            ], path: "Sources/App/Presentation"),
+        .target(
+            name: "QuloudArchive",
+            dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices", "QuloudSystem", "CArchive"],
+            path: "Sources/App/Archive"),
         .target(
             name: "QuloudPage",
             dependencies: [
-                "QuloudPresentation", "QuloudServices", "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudSystem",
-                "CMicroHTTPD",
-            ], resources: [.embedInCode("Assets/page.css"), .embedInCode("Assets/page.js")]),
-
-        // Composition root, and the commands.
+                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs",
+                "QuloudPresentation", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
+            ], path: "Sources/App/Page", resources: [.embedInCode("Assets/page.css"), .embedInCode("Assets/page.js")]),
         .target(
             name: "QuloudDaemon",
             dependencies: [
-                "QuloudServices", "QuloudCore", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery",
-                "QuloudHTTP", "QuloudMigration", "QuloudPage", "QuloudPresentation", "QuloudCrypto", "QuloudSystem",
-                "CTOML",
-            ]),
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles",
+                "QuloudHTTP", "QuloudHolder", "QuloudMigration", "QuloudNATS", "QuloudOwner", "QuloudPage",
+                "QuloudPresentation", "QuloudSQLite", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores",
+                "QuloudSystem", "CTOML",
+            ], path: "Sources/App/Daemon"),
         .executableTarget(
             name: "quloud",
             dependencies: [
-                "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem", "QuloudArchive",
-                "QuloudMount", "CBuild",
-            ]),
+                "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudMount",
+                "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "CBuild",
+            ], path: "Sources/App/CLI"),
 
-        // Every parser that sees foreign bytes, in one list: for a test, and for the fuzzer below.
+        // Test support and tools, which are not shipped.
+        .target(name: "CFaultDisk", path: "Tests/Support/CFaultDisk"),
+        .systemLibrary(name: "CJobHooks", path: "Tests/Support/CJobHooks"),
         .target(
-            name: "QuloudForeignBytes",
+            name: "QuloudTestKit",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudZstd", "QuloudServices", "QuloudDaemon", "QuloudNATS",
-                "QuloudSystem",
-            ]),
-        // How cost grows with catalog and index; for scripts/bench, not shipped.
-        .executableTarget(
-            name: "quloud-bench",
-            dependencies: [
-                "QuloudSQLite", "QuloudFiles", "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudSystem",
-            ]),
-
-        // Tests.
-        .target(name: "CFaultDisk"),
-        .systemLibrary(name: "CJobHooks"),
-        .target(name: "QuloudTestKit", dependencies: ["QuloudCore", "QuloudSystem", "CFaultDisk"]),
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudSharing", "QuloudSystem", "CFaultDisk",
+            ], path: "Tests/Support/TestKit"),
         .target(
             name: "QuloudSimulation",
             dependencies: [
-                "QuloudServices", "QuloudCore", "QuloudCrypto", "QuloudSystem", "QuloudSQLite", "QuloudFiles",
-                "QuloudDaemon", "QuloudPresentation", "QuloudTestKit", "CSodium", "CSQLite", "CJobHooks",
-            ]),
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudFiles", "QuloudHolder",
+                "QuloudOwner", "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "QuloudTestKit", "CJobHooks", "CSQLite", "CSodium",
+            ], path: "Tests/Support/Simulation"),
+        .target(
+            name: "QuloudForeignBytes",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudNATS", "QuloudOwner",
+                "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
+            ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
-            name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"]),
+            name: "quloud-bench",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudFiles", "QuloudOwner", "QuloudSQLite",
+                "QuloudSystem",
+            ], path: "Tests/Programs/bench"),
+        .executableTarget(
+            name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"],
+            path: "Tests/Programs/simulate"),
+
+        // Tests.
         .testTarget(
-            name: "QuloudCryptoTests", dependencies: ["QuloudCrypto", "QuloudZstd", "QuloudErasure", "CSodium"]),
+            name: "QuloudCryptoTests", dependencies: ["QuloudCrypto", "QuloudErasure", "QuloudZstd", "CSodium"]),
         .testTarget(
-            name: "QuloudCoreTests", dependencies: ["QuloudCore", "QuloudServices", "QuloudTestKit"],
-            exclude: ["Vectors"]),
-        .testTarget(name: "QuloudSQLiteTests", dependencies: ["QuloudSQLite", "QuloudTestKit"]),
-        .testTarget(name: "QuloudFilesTests", dependencies: ["QuloudFiles", "QuloudTestKit"]),
-        .testTarget(name: "QuloudNATSTests", dependencies: ["QuloudNATS", "QuloudTestKit"]),
-        .testTarget(name: "QuloudDiscoveryTests", dependencies: ["QuloudDiscovery", "QuloudSystem", "QuloudTestKit"]),
-        .testTarget(name: "QuloudServicesTests", dependencies: ["QuloudServices", "QuloudTestKit"]),
-        .testTarget(name: "QuloudPresentationTests", dependencies: ["QuloudPresentation", "QuloudServices"]),
-        .testTarget(name: "QuloudPageTests", dependencies: ["QuloudPage", "QuloudTestKit"]),
+            name: "QuloudCoreTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner",
+                "QuloudSharing", "QuloudSystem", "QuloudTestKit", "QuloudZstd",
+            ], exclude: ["Vectors"]),
+        .testTarget(
+            name: "QuloudSQLiteTests",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSQLite", "QuloudStores", "QuloudTestKit", "CSQLite"]),
+        .testTarget(
+            name: "QuloudFilesTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudOwner", "QuloudSharing", "QuloudStores",
+                "QuloudSystem", "QuloudTestKit", "CSystem",
+            ]),
+        .testTarget(
+            name: "QuloudNATSTests",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudNATS", "QuloudOwner", "QuloudSystem", "QuloudTestKit"]),
+        .testTarget(
+            name: "QuloudDiscoveryTests", dependencies: ["QuloudDiscovery", "QuloudSystem", "QuloudTestKit", "CAvahi"]),
+        .testTarget(
+            name: "QuloudServicesTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTestKit",
+            ]),
+        .testTarget(
+            name: "QuloudPresentationTests", dependencies: ["QuloudCore", "QuloudPresentation", "QuloudServices"]),
+        .testTarget(
+            name: "QuloudPageTests",
+            dependencies: [
+                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudOwner", "QuloudPage", "QuloudPresentation",
+                "QuloudServices", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "QuloudDaemonTests",
-            dependencies: ["QuloudDaemon", "QuloudServices", "QuloudSystem", "QuloudTestKit"]),
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudFiles", "QuloudHTTP", "QuloudHolder", "QuloudNATS",
+                "QuloudOwner", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
+            ]),
         .testTarget(name: "QuloudForeignBytesTests", dependencies: ["QuloudForeignBytes", "QuloudTestKit"]),
         .testTarget(
             name: "QuloudCommandTests",
-            dependencies: ["quloud", "QuloudPresentation", "QuloudServices", "QuloudDaemon"]),
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
+                "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "quloud",
+            ]),
         .testTarget(name: "CompilerTests"),
         .testTarget(name: "ModelTests", dependencies: ["QuloudSystem"]),
         .testTarget(
-            name: "CrashPointTests", dependencies: ["QuloudDaemon", "QuloudFiles", "QuloudSQLite", "QuloudTestKit"]),
+            name: "CrashPointTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudFiles", "QuloudHolder",
+                "QuloudSQLite", "QuloudStores", "QuloudSystem", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "EndToEndTests",
             dependencies: [
-                "quloud", "QuloudServices", "QuloudNATS", "QuloudSQLite", "QuloudCore", "QuloudCrypto", "QuloudTestKit",
-                "QuloudDaemon", "QuloudPresentation", "QuloudSystem",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudNATS",
+                "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "QuloudTestKit", "quloud",
             ]),
         .testTarget(
             name: "SimulationTests",
-            dependencies: ["quloud-simulate", "QuloudSimulation", "QuloudSystem", "QuloudTestKit"]),
+            dependencies: ["QuloudCore", "QuloudSimulation", "QuloudSystem", "QuloudTestKit", "quloud-simulate"]),
     ],
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
@@ -152,7 +235,8 @@ let package = Package(
 
 // scripts/fuzz builds this, and everything below it, for libFuzzer; nobody else does.
 if Context.environment["QULOUD_FUZZ"] != nil {
-    package.targets.append(.executableTarget(name: "quloud-fuzz", dependencies: ["QuloudForeignBytes"]))
+    package.targets.append(
+        .executableTarget(name: "quloud-fuzz", dependencies: ["QuloudForeignBytes"], path: "Tests/Programs/fuzz"))
 }
 
 // scripts/test makes two builds, and compiles in each only what its tests need. Without the variable, all targets remain.

@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import QuloudCore
+import QuloudDatabases
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit

@@ -1,7 +1,7 @@
 import Foundation
 import Glibc
+import QuloudEventLogs
 import QuloudPresentation
-import QuloudServices
 import QuloudSystem
 import QuloudTestKit
 import Testing

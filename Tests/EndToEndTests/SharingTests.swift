@@ -1,6 +1,6 @@
 import Foundation
 import Glibc
-import QuloudServices
+import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
 import Testing

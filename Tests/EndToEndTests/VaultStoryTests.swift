@@ -4,6 +4,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudSQLite
 import QuloudServices
+import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
 import Testing

@@ -64,7 +64,7 @@ class Words:
 
     @cached_property
     def list(self):
-        table = Path(__file__).parents[2] / "Sources/QuloudCrypto/EnglishWords.swift"
+        table = Path(__file__).parents[2] / "Sources/Libraries/Crypto/EnglishWords.swift"
         words = re.findall(r"\b[a-z]{3,8}\b", table.read_text().split('"""')[1])
         digest = hashlib.sha256("".join(word + "\n" for word in words).encode()).hexdigest()
         if digest != "2f5eed53a4727b4bf8880d8f3f199efc90e58503646d9ff8eff3a2ed3b24dbda":

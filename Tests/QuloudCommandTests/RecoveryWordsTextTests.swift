@@ -4,7 +4,6 @@ import QuloudSystem
 import Testing
 
 @testable import QuloudPresentation
-@testable import QuloudServices
 @testable import quloud
 
 @Suite struct RecoveryWordsTextTests {

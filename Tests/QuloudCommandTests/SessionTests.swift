@@ -3,7 +3,6 @@ import QuloudDaemon
 import Testing
 
 @testable import QuloudPresentation
-@testable import QuloudServices
 @testable import quloud
 
 @Suite struct SessionTests {

@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 /// Halving finds what reading from the beginning finds, however records fall into parts.
 @Suite struct ManifestIndexTests {

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 /// The streaming views agree with a plain model of the files, however records fall into parts.
 @Suite struct ManifestViewTests {

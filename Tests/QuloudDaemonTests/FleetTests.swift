@@ -4,6 +4,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudFiles
 import QuloudNATS
+import QuloudOwner
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudHolder
 import QuloudNATS
 import QuloudTestKit
 

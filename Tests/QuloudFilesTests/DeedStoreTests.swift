@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudFiles
+import QuloudSharing
+import QuloudStores
 import QuloudTestKit
 import Testing
 

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCore
+import QuloudOwner
 import QuloudSystem
 import QuloudTestKit
 import Testing

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

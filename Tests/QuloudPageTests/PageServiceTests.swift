@@ -1,9 +1,13 @@
 import QuloudCore
+import QuloudOwner
 import QuloudPage
+import QuloudPresentation
 import QuloudTestKit
 import Synchronization
 import Testing
 
+@testable import QuloudDatabases
+@testable import QuloudEventLogs
 @testable import QuloudServices
 
 /// A node that tells what it was asked, and knows nothing but its overview.

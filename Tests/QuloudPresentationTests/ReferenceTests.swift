@@ -3,7 +3,6 @@ import QuloudCore
 import Testing
 
 @testable import QuloudPresentation
-@testable import QuloudServices
 
 /// Pages of docs/reference that are made from the source. After a change: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests
 enum Reference {

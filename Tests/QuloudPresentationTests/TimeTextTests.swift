@@ -2,7 +2,6 @@ import QuloudCore
 import Testing
 
 @testable import QuloudPresentation
-@testable import QuloudServices
 
 @Suite struct TimeTextTests {
     @Test(arguments: [

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudSQLite
+import QuloudStores
 import QuloudTestKit
 import Testing
 

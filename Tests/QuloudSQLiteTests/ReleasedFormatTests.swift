@@ -2,6 +2,7 @@ import FoundationEssentials
 import QuloudCore
 import QuloudCrypto
 import QuloudSQLite
+import QuloudStores
 import QuloudTestKit
 import Testing
 

@@ -3,7 +3,7 @@ import QuloudCrypto
 import QuloudTestKit
 import Testing
 
-@testable import QuloudServices
+@testable import QuloudDatabases
 
 @Suite struct DatabaseNameTests {
     private func version(_ path: String, set: String = "") throws -> DatabaseVersion {

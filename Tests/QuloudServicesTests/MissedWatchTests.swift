@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudHolder
 import QuloudSystem
 import QuloudTestKit
 import Synchronization

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import QuloudServices
+@testable import QuloudSearch
 
 @Suite struct PassageTests {
     @Test func shortLinesAreJoinedAndLongOnesCut() {

@@ -1,5 +1,7 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

@@ -1,5 +1,7 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudEventLogs
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

@@ -1,10 +1,13 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Synchronization
 import Testing
 
 @testable import QuloudServices
+@testable import QuloudSharing
 
 /// A set of nodes that a test changes while holders read it.
 private final class NodeSet: Sendable {

@@ -10,41 +10,7 @@ import re
 import subprocess
 import sys
 
-# The hexagon: what each target in Sources may import. Arrows point inwards; adapters never import one another.
-SYSTEM = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
-ADAPTER = SYSTEM | {"QuloudCore", "QuloudSystem", "QuloudCrypto"}
-ALLOWED = {
-    "QuloudCrypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
-    "QuloudZstd": {"CZstd", "Glibc", "Synchronization"},
-    "QuloudErasure": {"CISAL"},
-    "QuloudSystem": SYSTEM | {"CSystem"},
-    "QuloudCore": {"QuloudCrypto", "QuloudZstd", "QuloudErasure", "Synchronization"},
-    "QuloudSQLite": ADAPTER | {"CSQLite"},
-    "QuloudFiles": ADAPTER,
-    "QuloudMigration": ADAPTER,
-    "QuloudNATS": ADAPTER | {"CNATS"},
-    "QuloudArchive": {"CArchive", "Glibc", "QuloudServices", "QuloudCore", "QuloudSystem"},
-    "QuloudMount": {"CFuse", "Dispatch", "Glibc", "Synchronization", "QuloudSystem"},
-    "QuloudDiscovery": {"CAvahi", "Dispatch", "Glibc", "Synchronization"},
-    "QuloudHTTP": {"CCurl", "QuloudSystem", "Synchronization"},
-    # For Data, which JSON carries as text.
-    "QuloudServices": {"FoundationEssentials", "Synchronization", "QuloudCore", "QuloudSystem"},
-    "QuloudPresentation": {"CQREncode", "Glibc", "FoundationEssentials", "QuloudServices", "QuloudCore", "QuloudSystem"},
-    "QuloudPage": ADAPTER | {"CMicroHTTPD", "QuloudServices", "QuloudPresentation", "QuloudArchive"},
-    "QuloudDaemon": ADAPTER | {
-        "QuloudServices", "QuloudSQLite", "QuloudFiles", "QuloudNATS", "QuloudDiscovery", "QuloudHTTP", "QuloudPage", "QuloudPresentation", "CTOML",
-        "QuloudMigration"},
-    "quloud": SYSTEM | {
-        "CBuild", "QuloudArchive", "QuloudMount", "QuloudDaemon", "QuloudPresentation", "QuloudServices", "QuloudCore", "QuloudSystem"},
-    "QuloudForeignBytes": ADAPTER | {"QuloudZstd", "QuloudNATS", "QuloudServices", "QuloudDaemon"},
-    "quloud-fuzz": {"Glibc", "QuloudForeignBytes"},
-    "QuloudSimulation": ADAPTER | {
-        "QuloudServices", "QuloudDaemon", "QuloudFiles", "QuloudSQLite", "QuloudPresentation", "QuloudTestKit", "CSodium", "CSQLite",
-        "CJobHooks"},
-    "quloud-simulate": SYSTEM | {"QuloudSimulation", "QuloudSystem", "QuloudTestKit"},
-    "quloud-bench": ADAPTER | {"QuloudSQLite", "QuloudFiles", "QuloudErasure"},
-    "QuloudTestKit": ADAPTER | {"CFaultDisk"},
-}
+import layout
 
 BANNED = [
     (r"\btry!", "try! ends the process: throw the error on"),
@@ -54,13 +20,13 @@ BANNED = [
     (r"\bTask\.detached\b", "a detached task has no owner: use a task group, or a task that somebody ends"),
 ]
 UNSAFE = re.compile(r"@unchecked\s+Sendable|\bnonisolated\(unsafe\)")
-IMPORT = re.compile(
-    r"^\s*(?:@[\w()]+\s+)*(?:(?:package|public|internal|private|fileprivate)\s+)?import\s+"
-    r"(?:(?:struct|class|enum|protocol|typealias|func|var|let)\s+)?(\w+)")
 LINK = re.compile(r"\[[^\]]*\]\(<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\)")
 
 # Longer than this, a file or a function probably has two ideas in it.
 LONG_FILE, LONG_FUNCTION = 400, 60
+
+EXTENSION_PORTS = {"DeedStore.swift", "LogSpool.swift", "TextIndex.swift"}
+SOURCES = ("Sources", "Tests/Support", "Tests/Programs")
 
 SAFE_STORES = "-dse-memoryssa-otherbb-cost=1000000"
 
@@ -78,6 +44,10 @@ def files(folder, ending):
         for name in sorted(names):
             if name.endswith(ending):
                 yield os.path.join(directory, name)
+
+
+def swift_sources():
+    return [path for folder in SOURCES for path in files(folder, ".swift")]
 
 
 def lines(path):
@@ -114,22 +84,6 @@ def code_only(text):
     return result
 
 
-def check_imports(path, code):
-    target = path.split(os.sep)[1]
-    allowed = ALLOWED.get(target)
-    if allowed is None:
-        return find(path, 1, f"target {target} has no import rule: add it to scripts/lib/check-structure.py")
-    for number, line in enumerate(code, 1):
-        match = IMPORT.match(line)
-        if not match:
-            continue
-        name = match.group(1)
-        if name == "Foundation":
-            find(path, number, "import Foundation costs 40 MB: use FoundationEssentials or Glibc")
-        elif name not in allowed:
-            find(path, number, f"{target} must not import {name} (allowed: {', '.join(sorted(allowed))})")
-
-
 def check_constructs(path, text, code):
     for number, line in enumerate(code, 1):
         for pattern, message in BANNED:
@@ -160,8 +114,8 @@ def labels(rest):
 def check_ports():
     """A port has no defaults: an adapter that forgets a requirement would compile, and do something else in silence."""
     requirements, extensions = {}, []
-    for path in files("Sources", ".swift"):
-        is_port = path.startswith(os.path.join("Sources", "QuloudCore", "Ports"))
+    for path in swift_sources():
+        is_port = path.startswith(os.path.join("Sources", "Storage", "Core", "Ports")) or os.path.basename(path) in EXTENSION_PORTS
         scope, code = None, code_only(lines(path))
         for number, line in enumerate(code, 1):
             opening = re.match(r"(?:package |public |private |fileprivate )*(protocol|extension)\s+(\w+)", line)
@@ -238,7 +192,7 @@ def check_flags():
     manifest = subprocess.run(["swift", "package", "dump-package"], env={**os.environ, "QULOUD_FUZZ": "1"},
                               stdout=subprocess.PIPE, check=True).stdout
     for target in json.loads(manifest)["targets"]:
-        folder = os.path.join("Tests" if target["type"] == "test" else "Sources", target["name"])
+        folder = target.get("path") or os.path.join("Tests", target["name"])
         if any(True for _ in files(folder, ".swift")) and SAFE_STORES not in json.dumps(target["settings"]):
             find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/internals/toolchain.md")
 
@@ -256,11 +210,11 @@ def main():
     check_testable()
     check_flags()
     check_ports()
-    for path in files("Sources", ".swift"):
-        text = lines(path)
-        code = code_only(text)
-        check_imports(path, code)
-        check_constructs(path, text, code)
+    sources = {path: code_only(lines(path)) for path in swift_sources()}
+    for finding in (*layout.import_findings(sources), *layout.order_findings(sources)):
+        find(*finding)
+    for path, code in sources.items():
+        check_constructs(path, lines(path), code)
         warn_of_length(path, code)
     for path in [name for name in ("README.md", "CONTRIBUTING.md", "CHANGELOG.md") if os.path.exists(name)] + list(files("docs", ".md")):
         check_links(path)

@@ -1,5 +1,7 @@
 import QuloudCore
+import QuloudEventLogs
 import QuloudSQLite
+import QuloudStores
 import QuloudTestKit
 
 /// The spool of event logs: events that come, go into batches, and are let go of once holders have them.

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudHolder
 import QuloudSQLite
 import QuloudTestKit
 

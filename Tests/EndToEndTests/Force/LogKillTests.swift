@@ -1,6 +1,6 @@
 import Foundation
 import Glibc
-import QuloudServices
+import QuloudEventLogs
 import QuloudSystem
 import QuloudTestKit
 import Testing

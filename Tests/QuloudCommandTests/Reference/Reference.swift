@@ -1,6 +1,10 @@
 import QuloudDaemon
+import QuloudDatabases
+import QuloudEventLogs
 import QuloudPresentation
+import QuloudSearch
 import QuloudServices
+import QuloudSharing
 
 @testable import quloud
 

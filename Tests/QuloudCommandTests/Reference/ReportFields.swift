@@ -16,7 +16,7 @@ struct ReportFields {
     private(set) var reports: [String: Report] = [:]
 
     init(root: String) throws {
-        for folder in ["QuloudServices", "QuloudPresentation", "QuloudDaemon/Node"] {
+        for folder in ["Storage/Services", "Extensions", "App/Presentation", "App/Daemon"] {
             let sources = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources/\(folder)")
             for file in sources.sorted() where file.hasSuffix(".swift") {
                 read(try String(contentsOfFile: "\(root)/Sources/\(folder)/\(file)", encoding: .utf8))

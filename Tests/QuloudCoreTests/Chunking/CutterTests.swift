@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct CutterTests {
     /// Small chunks, so that some hundred of them are cut in no time.

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudSharing
 
 /// The project's own vectors: root secret 00…1f, node secret 20…3f, hedges and nonces of fixed bytes.
 @Suite(.serialized) struct VectorTests {

@@ -1,3 +1,4 @@
+import QuloudHolder
 import QuloudTestKit
 import Synchronization
 import Testing

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
 
 @Suite struct ClaimBudgetTests {
     @Test func wrongProofsUseItUpAndRightOnesAddToIt() {

@@ -3,6 +3,8 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
+@testable import QuloudOwner
 
 @Suite struct HeadRuleTests {
     private func head(_ sequence: UInt64, after previous: UInt8) -> CatalogHead {

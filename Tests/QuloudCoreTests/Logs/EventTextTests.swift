@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudEventLogs
 import Testing
 
 @Suite struct EventTextTests {

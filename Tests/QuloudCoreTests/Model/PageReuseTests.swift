@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct PageReuseTests {
     private func segment(_ offset: Int64, _ length: Int, chunk: UInt64, size: Int, at chunkOffset: Int = 0) -> Segment {

@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct TreePathTests {
     private static func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }

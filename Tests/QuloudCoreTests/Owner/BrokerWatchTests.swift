@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct BrokerWatchTests {
     private func notes(_ body: (BrokerWatch) -> Void) -> [String] {

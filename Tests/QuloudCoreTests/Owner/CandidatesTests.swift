@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct CandidatesTests {
     private func answer(_ number: UInt64, label: String = "", room: Bool = true) throws -> Announcement {

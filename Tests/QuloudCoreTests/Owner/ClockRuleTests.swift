@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct ClockRuleTests {
     private static func leads(_ seconds: Int...) -> [NodeID: Duration] {

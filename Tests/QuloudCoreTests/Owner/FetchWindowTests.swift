@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 struct FetchWindowTests {
     @Test func itWidensWhileChunksComeSoonAndNarrowsWhileTheyAreLate() {

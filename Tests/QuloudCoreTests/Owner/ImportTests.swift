@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct ImportTests {
     private func snapshot(_ number: UInt64, at seconds: Int64, set: String = "a", isImported: Bool = false) -> Snapshot

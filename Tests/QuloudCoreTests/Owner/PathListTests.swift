@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import Testing
 
 @Suite struct PathListTests {

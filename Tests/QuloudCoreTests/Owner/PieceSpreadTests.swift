@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct PieceSpreadTests {
     private func chosen(_ found: [UInt64: [UInt64]], besides taken: Set<UInt64> = []) -> [UInt64: UInt64] {

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 /// A receipt is somebody's, for one run, and for as long as it says.
 @Suite struct ReceiptRuleTests {

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite(.timeLimit(.minutes(1))) struct RestoreWriterTests {
     private let tree = InMemoryTree()

@@ -1,3 +1,4 @@
+import QuloudOwner
 import Testing
 
 @testable import QuloudCore

@@ -2,6 +2,7 @@ import QuloudCrypto
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudSharing
 
 @Suite struct ShareSelectionTests {
     private func path(_ text: String) throws -> TreePath { try #require(TreePath(Array(text.utf8))) }

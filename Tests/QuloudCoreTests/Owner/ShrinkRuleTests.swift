@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct ShrinkRuleTests {
     private func root(_ files: Int, _ bytes: Int64, _ subfolders: [String: Int] = [:]) -> ShrinkRule.Contents {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct SourceRuleTests {
     private func stamp(device: UInt64 = 1, size: Int64 = 3, nanoseconds: UInt32) -> FileStamp {

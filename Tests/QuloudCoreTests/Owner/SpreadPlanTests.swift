@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct SpreadPlanTests {
     /// By all outcomes for a few nodes.

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 /// When an owner stops waiting for a node that goes through what it keeps.
 @Suite struct StockPaceTests {

@@ -3,6 +3,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 struct StockScheduleTests {
     private let schedule = StockSchedule(cover: .seconds(30 * 86_400))

@@ -1,9 +1,11 @@
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import QuloudZstd
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
 
 extension SystemTests {
     @Suite struct AuditHealTests {

@@ -1,4 +1,6 @@
 import QuloudCore
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

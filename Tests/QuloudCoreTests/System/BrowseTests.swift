@@ -1,3 +1,4 @@
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

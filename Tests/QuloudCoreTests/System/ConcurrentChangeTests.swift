@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// A change applies to the current state, under its lock.

@@ -1,4 +1,6 @@
 import QuloudCrypto
+import QuloudDatabases
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// With a patience of weeks, only what ends early ends within the limit.

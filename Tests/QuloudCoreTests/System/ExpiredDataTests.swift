@@ -1,7 +1,9 @@
+import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
 
 extension SystemTests {
     /// What a holder does with the data of an owner that renews nothing.

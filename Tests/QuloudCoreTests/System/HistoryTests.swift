@@ -1,8 +1,10 @@
 import QuloudCrypto
+import QuloudHolder
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// A catalog that is not the newest is not written on.

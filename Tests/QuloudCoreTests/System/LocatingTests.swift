@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// How long a recovery waits for holders that do not answer.

@@ -1,8 +1,10 @@
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudEventLogs
 
 extension SystemTests {
     /// Event logs, from the first event to a machine that was lost.

@@ -1,8 +1,10 @@
 import QuloudCrypto
+import QuloudHolder
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// Chunks that lie in pieces, any of which bring them back.

@@ -1,4 +1,5 @@
 import QuloudCrypto
+import QuloudHolder
 import QuloudTestKit
 import Testing
 

@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// What progress says is done, is done, and the total is what there is.

@@ -1,8 +1,10 @@
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
 
 extension SystemTests {
     /// The blobs are the truth: an index that is lost comes back from them.

@@ -1,4 +1,5 @@
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

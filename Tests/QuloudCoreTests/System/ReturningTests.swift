@@ -1,4 +1,6 @@
 import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

@@ -4,6 +4,8 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
+@testable import QuloudSharing
 
 extension SystemTests {
     /// What an owner lets others read, and what they cannot.

@@ -2,6 +2,7 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 extension SystemTests {
     /// The snapshot holds what the file system says, entry by entry.

@@ -1,8 +1,11 @@
 import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudSharing
 
 extension SystemTests {
     /// Who gets the key to somebody else's vault, from whom, and when.

@@ -3,6 +3,8 @@ import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
+@testable import QuloudOwner
 
 extension SystemTests {
     /// Nodes of other versions in one fabric.

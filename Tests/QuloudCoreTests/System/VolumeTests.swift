@@ -1,3 +1,5 @@
+import QuloudHolder
+import QuloudOwner
 import QuloudTestKit
 import Testing
 

@@ -1,8 +1,10 @@
 import QuloudCrypto
+import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudHolder
 
 extension SystemTests {
     /// Witnesses cosign what extends the log that they saw, and one honest one is enough to find out what does not.

@@ -1,6 +1,8 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudServices
+import QuloudHolder
+import QuloudOwner
+import QuloudSharing
 import QuloudTestKit
 
 /// A whole fabric in one process: a simulated broker, holders and owners with all that they keep in memory.

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudDaemon
+import QuloudOwner
 import QuloudServices
 import Testing
 

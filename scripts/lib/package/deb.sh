@@ -10,7 +10,7 @@ package_date() {
 # package_version ROOT: that of the program; between two releases with the date, so that upgrades go forward.
 package_version() {
     local version
-    version=$(sed -n 's/.*static let text = "\(.*\)"/\1/p' "$1/Sources/QuloudCore/Versions/ProgramVersion.swift")
+    version=$(sed -n 's/.*static let text = "\(.*\)"/\1/p' "$1/Sources/Storage/Core/Formats/Versions/ProgramVersion.swift")
     if [ "$(git -C "$1" describe --exact-match --tags 2>/dev/null)" != "v$version" ]; then
         version+=+$(date --utc --date="@$SOURCE_DATE_EPOCH" +%Y%m%d.%H%M)
     fi

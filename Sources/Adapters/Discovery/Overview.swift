@@ -1,0 +1,1 @@
+// Announces and finds invitations on the local network, through Avahi.

@@ -1,0 +1,1 @@
+// An HTTP client on libcurl, for notifications.

@@ -1,0 +1,1 @@
+// A read-only FUSE file system. The command line supplies its contents.

@@ -1,0 +1,85 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+import QuloudSystem
+
+/// A file of a snapshot as it was, or a folder as a tar archive: read from the node piece by piece, and handed on as it comes.
+package struct SnapshotDump: Sendable {
+    /// Takes the next bytes, and returns when there is room for more.
+    package typealias Take = ([UInt8]) async throws -> Void
+
+    private let node: any OperationRunner
+    /// The full id: a selector such as "latest" is resolved only once.
+    private let snapshot: String
+    /// The file or folder that was asked for.
+    package let top: EntryReport
+
+    /// - Throws: `Failure` when it is neither a file nor a folder, or not there.
+    package init(_ request: LookRequest, of node: any OperationRunner) async throws {
+        let found = try await node.perform(request) { _ in }
+        guard [.file, .directory].contains(found.entry.kind) else {
+            throw Failure(
+                .usage, "\(found.entry.path) is neither a file nor a folder",
+                hint: found.entry.target.map { "it is a link to \($0)" } ?? "quloud restore brings it back")
+        }
+        (self.node, snapshot, top) = (node, found.snapshot, found.entry)
+    }
+
+    package var isArchive: Bool { top.kind == .directory }
+
+    /// - Returns: how many sockets were left out, which tar cannot represent.
+    @discardableResult
+    package func write(_ take: Take) async throws -> Int {
+        guard isArchive else {
+            try await writeFile(take)
+            return 0
+        }
+        do { return try await writeArchive(take) } catch let error as Errno {
+            throw Failure(
+                .failed, "cannot write the archive: \(error.message)", hint: "what was written is not complete")
+        }
+    }
+
+    private func writeFile(_ take: Take) async throws {
+        var written: Int64 = 0
+        func fillHole(upTo end: Int64) async throws {
+            while written < end {
+                let count = min(end - written, 1 << 20)
+                try await take([UInt8](repeating: 0, count: Int(count)))
+                written += count
+            }
+        }
+        var position: ContentsPage.Position?
+        repeat {
+            let page = try await page(from: position)
+            for case .data(let offset, let bytes) in page.items {
+                try await fillHole(upTo: offset)
+                try await take(Array(bytes))
+                written += Int64(bytes.count)
+            }
+            position = page.next
+        } while position != nil
+        try await fillHole(upTo: top.size)
+    }
+
+    private func writeArchive(_ take: Take) async throws -> Int {
+        let name = top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? []
+        var archive = try FolderArchive(named: Array(name))
+        var position: ContentsPage.Position?
+        repeat {
+            let page = try await page(from: position)
+            try archive.add(page)
+            try await take(archive.take())
+            position = page.next
+            if !archive.wantsContent { position?.offset = nil }
+        } while position != nil
+        try archive.finish()
+        try await take(archive.take())
+        return archive.sockets
+    }
+
+    private func page(from position: ContentsPage.Position?) async throws -> ContentsPage {
+        let request = ContentsRequest(snapshot: snapshot, path: top.path, from: position)
+        return try ContentsPage(encoded: try await node.perform(request) { _ in }.bytes)
+    }
+}

@@ -1,0 +1,40 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudEventLogs
+import QuloudPresentation
+import QuloudSystem
+
+/// `quloud log verify`: whether a log is what was appended.
+struct LogVerifyCommand: Command {
+    var log: String
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(LogVerifyRequest(log: log))
+        try session.conclude(report, text: report.text, report.failure)
+    }
+}
+
+/// `quloud log prove`: a proof that others can check.
+struct LogProveCommand: Command {
+    var log: String
+    var number: UInt64
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(LogProveRequest(log: log, number: number))
+        session.output.result(report, text: report.text)
+    }
+}
+
+/// `quloud log check`: holds a proof against its signatures. Needs no node.
+struct LogCheckCommand: Command {
+    var file: RawText
+    var owner: HeadKey?
+
+    var worksAsNode: Bool { false }
+
+    func run(_ session: Session) async throws {
+        let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: EventProof.sizeMax)
+        let report = ProvenEventReport(try EventProof(parsing: bytes).check(by: owner))
+        session.output.result(report, text: report.text(.current))
+    }
+}

@@ -1,0 +1,93 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudEventLogs
+import QuloudPresentation
+import QuloudServices
+import QuloudSystem
+
+/// `quloud log query`: events of a time, or with a value.
+struct LogQueryCommand: Command {
+    var log: String
+    var from: Timestamp?
+    var to: Timestamp?
+    var fields: [[String]] = []
+    var limit: Int?
+
+    func run(_ session: Session) async throws {
+        if let from, let to, to < from {
+            throw UsageError("--to lies before --from", hint: "with --from 3h --to 2h one hour is looked through")
+        }
+        var request = LogQueryRequest(log: log)
+        (request.from, request.to, request.fields) = (from?.milliseconds, to?.milliseconds, fields)
+        try await session.asking { [request, output = session.output] node in
+            var (request, left) = (request, limit ?? .max)
+            while left > 0 {
+                request.limit = min(left, LogQueryRequest.pageSize)
+                let page = try await node.perform(request) { _ in }
+                output.show(page.events)
+                left -= page.events.count
+                request.after = page.after
+                if page.isEnd { return }
+            }
+        }
+    }
+}
+
+/// `quloud log tail`: the last events, and those that come.
+struct LogTailCommand: Command {
+    var log: String
+    var last = 10
+    var fields: [[String]] = []
+    var follows = false
+
+    func run(_ session: Session) async throws {
+        var request = LogQueryRequest(log: log)
+        (request.fields, request.last) = (fields, last)
+        try await session.asking { [request, output = session.output] node in
+            var request = request
+            while true {
+                let page: LogQueryRequest.Report
+                do { page = try await node.perform(request) { _ in } } catch {
+                    guard follows, QuloudNode.isRestarting(error) else { throw error }
+                    try await Task.sleep(for: .milliseconds(500))
+                    continue
+                }
+                output.show(page.events)
+                (request.after, request.last) = (page.after, nil)
+                guard page.isEnd else { continue }
+                guard follows else { return }
+                try Task.checkCancellation()
+                request.waits = true
+            }
+        }
+    }
+}
+
+extension Output {
+    fileprivate func show(_ events: [LogEventReport]) {
+        guard !events.isEmpty else { return }
+        result(.text(events.map(\.json).joined(separator: "\n")), text: events.text(.current))
+    }
+}
+
+/// `quloud log list`: the logs that there are.
+struct LogListCommand: Command {
+    func run(_ session: Session) async throws {
+        let logs = try await session.perform(LogsRequest())
+        guard !logs.isEmpty else {
+            return session.output.note("there is no log yet: quloud log append NAME '{\"text\":\"hello\"}' begins one")
+        }
+        session.output.list(logs, text: logs.text(.current))
+    }
+}
+
+/// `quloud log trim`: lets old events go.
+struct LogTrimCommand: Command {
+    var log: String
+    var before: Timestamp
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(LogTrimRequest(log: log, before: before.milliseconds))
+        session.output.result(report, text: report.trimText)
+    }
+}

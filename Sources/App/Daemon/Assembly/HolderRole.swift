@@ -1,0 +1,144 @@
+import Glibc
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudHolder
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// The holder role, wired to its adapters.
+struct HolderRole: Sendable {
+    let service: HolderService
+    private var context: HolderContext { service.context }
+    private let index: SQLiteChunkIndex
+    private let fabric: ConnectedFabric<any HolderFabric>
+    private let closed: ClosedMark
+    /// Keeps the blobs to this node, wherever they lie.
+    private let lock: DirectoryLock
+
+    static func open(
+        _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, provider: NATSProvider,
+        limits: LinkLimits, extensions: ExtensionList, logger: Logger,
+        isOwn: @escaping @Sendable (MailboxID) async -> Bool
+    ) async throws -> HolderRole {
+        let log = logger.noting
+        let opening = IndexOpening(directory: directory, log: log)
+        let opened = try await opening.open()
+        let index = opened.index
+        do {
+            try await check(index, belongsTo: keys, directory)
+            let place = directory.blobs(configuration.holder)
+            let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: index)
+            let lock = try DirectoryLock(Array(place.utf8))
+            let heads = SavedHeads(index, in: directory.heads)
+            let fabric = try await provider.holder()
+            let context = HolderContext(
+                keys: keys, index: index, heads: heads, blobs: blobs, fabric: fabric.side, time: SystemTime(),
+                entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: isOwn, limits: limits,
+                departure: try DepartureMark(directory).departure(), grants: try GrantFile(directory).grants(),
+                absences: try ExpectedFile(directory).absences(),
+                witnessing: configuration.holder.witness ? index : nil,
+                requestHandlers: extensions.requestHandlers,
+                note: log)
+            let role = HolderRole(
+                service: HolderService(context, scrubWithin: configuration.holder.scrubWithin, logger: logger),
+                index: index, fabric: fabric, closed: directory.indexClosed, lock: lock)
+            do {
+                try await opening.complete(opened, in: context)
+                if opened.mayLackRows { try await heads.recall() }
+            } catch {
+                await fabric.close()
+                throw error
+            }
+            return role
+        } catch {
+            try? await index.close()
+            throw error
+        }
+    }
+
+    var linkChanges: @Sendable () -> AsyncStream<LinkChange> { fabric.linkChanges }
+    var broker: @Sendable () -> BrokerFacts { fabric.broker }
+    var askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8] { fabric.askHost }
+
+    func status() async throws -> HolderStatus {
+        let values = context.counters.values
+        // Measuring the room tells whether the store takes anything.
+        let free = try await context.freeBytes()
+        var status = HolderStatus(
+            usage: try await index.usage(), problem: context.watch.problem, unreadable: values.unreadable,
+            capacityBytes: context.settings.capacityBytes, freeBytes: free, leavesAt: context.departure.end,
+            dropped: values.dropped)
+        let missed =
+            fabric.broker().isAway
+            ? [:] : context.absences.missed(at: context.time.now, listeningFor: context.time.uptime - context.startedAt)
+        status.missed = missed.sorted { $0.key < $1.key }.map {
+            HolderStatus.Missed(node: $0.key.description, lastHeardAt: $0.value.lastHeard.milliseconds)
+        }
+        let incompatible = context.owners.incompatible(with: context.settings.profile).sorted { $0.key < $1.key }
+        if !incompatible.isEmpty {
+            status.incompatible = incompatible.map { .init(node: $0.key.description, runs: NodeVersion($0.value)) }
+        }
+        status.members = try await MemberHoldings.all(in: context).map(HeldMember.init)
+        return status
+    }
+
+    /// What the index says, without opening anything else.
+    static func offlineStatus(_ configuration: Configuration, directory: DataDirectory) async throws -> HolderStatus {
+        var usage = HolderUsage()
+        // Not to be made here: a missing one is made anew from the blobs when the node starts.
+        if directory.hasIndex {
+            let index = try await SQLiteChunkIndex.open(at: directory.index)
+            usage = try await index.usage()
+            try? await index.close()
+        }
+        let blobs = directory.blobs(configuration.holder)
+        let settings = HolderSettings(configuration)
+        var problem: String?
+        var free: Int64 = 0
+        do {
+            let hasStore = try StoreOpening(directory: directory, blobs: blobs).inspect() != nil
+            let place = try FileDescriptor.open(Array((hasStore ? blobs : directory.path).utf8), O_RDONLY | O_DIRECTORY)
+            free = try place.room().free - settings.reserveFreeBytes
+        } catch {
+            problem = Failure(explaining: error).message
+        }
+        return HolderStatus(
+            usage: usage, problem: problem, unreadable: 0, capacityBytes: settings.capacityBytes,
+            freeBytes: max(0, min(settings.capacityBytes - usage.storedBytes, free)),
+            leavesAt: try DepartureMark(directory).read(), dropped: [:])
+    }
+
+    func close() async {
+        await fabric.close()
+        await closed.closing { try await index.close() }
+        lock.close()
+    }
+
+    private static func check(
+        _ index: SQLiteChunkIndex, belongsTo keys: NodeKeys, _ directory: DataDirectory
+    ) async throws {
+        // One row may be damaged; the scrub repairs it.
+        let some = try await index.holdings(after: nil, limit: 16)
+        guard !some.isEmpty,
+            some.allSatisfy({ (try? HoldingTerms.open($0.sealedTerms[...], by: keys, key: $0.key)) == nil })
+        else { return }
+        throw Failure(
+            .wrongKey, "\(directory.index) was made with another node key than \(directory.nodeKey)",
+            hint: "put back the key or the index that belongs to the other")
+    }
+}
+
+extension HolderSettings {
+    init(_ configuration: Configuration) {
+        self.init()
+        capacityBytes = Int64(configuration.holder.capacity)
+        reserveFreeBytes = Int64(configuration.holder.reserveFree)
+        auditRate = configuration.holder.auditRate > 0 ? Int64(configuration.holder.auditRate) : nil
+        grantBytes = configuration.holder.grant > 0 ? Int64(configuration.holder.grant) : nil
+        trash = configuration.holder.trash
+        label = configuration.node.label
+        profile.region = configuration.node.region
+    }
+}

@@ -1,0 +1,208 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudOwner
+import QuloudServices
+import QuloudSystem
+
+/// A node put together: the lock on its data directory, its broker, its roles. Everything is wired here, in the two
+/// role files and in `OpenExtensions`, and nowhere else.
+struct NodeAssembly: Sendable {
+    enum Purpose: Sendable {
+        /// With what is to be told while the broker is waited for.
+        case daemon(BrokerWait)
+        /// A command in its own process: the owner role only, with or without the broker.
+        case command(needsFabric: Bool)
+        /// The same with the broker, on an owner that is not whole yet.
+        case recovery
+    }
+
+    let configuration: Configuration
+    let directory: DataDirectory
+    let node: NodeID
+    let provider: NATSProvider?
+    let owner: OwnerRole?
+    let holder: HolderRole?
+    let hub: HubRole?
+    let friends: FriendBook
+    private let extensions: OpenExtensions
+    private let hold: DirectoryHold
+    /// Unless whoever opened it holds the directory.
+    private let isOwnHold: Bool
+
+    /// - Parameter held: the data directory, if the caller holds it already, and `logger` writes its journal.
+    static func open(
+        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryHold? = nil
+    ) async throws -> NodeAssembly {
+        let directory = DataDirectory(path: configuration.node.dataDirectory)
+        try directory.requireNode()
+        try directory.requireUser()
+        try directory.checkFileSystem(configuration.holder)
+        let hold = try held ?? DirectoryHold(directory)
+        let logger = held == nil ? hold.recording(logger) : logger
+        let keys = try NodeKeys(secret: SecretFile.node.read(directory.nodeKey))
+        let log = logger.noting
+        let provider: NATSProvider? =
+            switch purpose {
+            case .daemon, .command(needsFabric: true), .recovery:
+                try await NATSProvider.open(configuration, directory: directory, as: keys.identity, log: log)
+            case .command(needsFabric: false): nil
+            }
+        let limits = LinkLimits(configuration.limits)
+        var owner: OwnerRole?
+        var opened: OpenExtensions?
+        do {
+            if case .daemon(let wait) = purpose, let provider { try await wait.run(provider) }
+            let hasOwner =
+                configuration.owner.enabled && directory.hasOwner && (purpose.isRecovery || !directory.isRecovering)
+            let extensions = await OpenExtensions.open(
+                configuration, directory: directory, keys: keys, hasOwner: hasOwner, logger: logger)
+            opened = extensions
+            if hasOwner {
+                owner = try await OwnerRole.open(
+                    configuration, directory: directory, node: keys.id, provider: provider, limits: limits,
+                    extensions: extensions.list, logger: logger)
+            }
+            if case .daemon = purpose { _ = owner?.service.context.broker.listen(log) }
+            var holder: HolderRole?
+            if case .daemon = purpose, configuration.holder.enabled, let provider {
+                let own = owner.map { owner in OwnMailboxes { try await owner.mailboxes.map(\.id) } }
+                holder = try await HolderRole.open(
+                    configuration, directory: directory, keys: keys, provider: provider, limits: limits,
+                    extensions: extensions.list, logger: logger, isOwn: { await own?.contains($0) ?? false })
+            }
+            var hub: HubRole?
+            if !purpose.isOfCommand, let provider {
+                hub = try await HubRole.open(
+                    configuration, directory: directory, node: keys.id, provider: provider, logger: logger,
+                    keys: owner?.service.context.keys,
+                    retirement: { [owner, holder] in try NodeRetirement(directory, owner: owner, holder: holder) },
+                    recorder: purpose.isRecovery ? nil : owner?.service)
+            }
+            return NodeAssembly(
+                configuration: configuration, directory: directory, node: keys.id, provider: provider, owner: owner,
+                holder: holder, hub: hub,
+                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), extensions: extensions,
+                hold: hold,
+                isOwnHold: held == nil)
+        } catch {
+            await owner?.close()
+            await opened?.close()
+            await provider?.close()
+            throw error
+        }
+    }
+
+    /// Opens a node for as long as `body` takes.
+    static func with<Value: Sendable>(
+        _ configuration: Configuration, for purpose: Purpose, logger: Logger, under held: DirectoryHold? = nil,
+        _ body: (NodeAssembly) async throws -> Value
+    ) async throws -> Value {
+        let assembly = try await open(configuration, for: purpose, logger: logger, under: held)
+        do {
+            let value = try await body(assembly)
+            await assembly.close()
+            return value
+        } catch {
+            await assembly.close()
+            throw error
+        }
+    }
+
+    func close() async {
+        await holder?.close()
+        await owner?.close()
+        await extensions.close()
+        await provider?.close()
+        if isOwnHold { hold.close() }
+    }
+
+    /// Of a link that the daemon uses all the time.
+    var linkChanges: (@Sendable () -> AsyncStream<LinkChange>)? { holder?.linkChanges ?? owner?.linkChanges }
+
+    var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { holder?.askHost ?? owner?.askHost }
+
+    /// What operations work with.
+    /// - Parameter isDaemon: and not a command of its own.
+    func services(isDaemon: Bool) -> NodeServices {
+        var services = NodeServices(
+            node: node, dataDirectory: directory.path, isRunning: isDaemon,
+            owner: owner.map { .success($0.service) } ?? .failure(noOwner),
+            openTarget: { (root, overwrite) throws(TreeError) in try FileRestoreTree(root: root, overwrite: overwrite)
+            },
+            openScratch: { (place, overwrite) throws(TreeError) in
+                try FileRestoreScratch(for: place, overwrite: overwrite)
+            },
+            openStream: { PipedTree(name: $0.name.bytes, pipe: $0.pipe.bytes) },
+            openStore: { try await DiskNode(folder: $0.text).open() }
+        ) { [configuration, directory, holder] in
+            if let holder { return try await holder.status() }
+            guard configuration.holder.enabled else { return nil }
+            return try await HolderRole.offlineStatus(configuration, directory: directory)
+        } machineStatus: { [configuration, directory, broker, upkeep = RecoveryUpkeep(self)] in
+            var status = Surroundings(configuration: configuration, directory: directory).status(broker?())
+            status.recoveryGaps = await upkeep?.gaps()
+            return status
+        }
+        (services.journal, services.hooks) = (hold.journal, hold.hooks)
+        services.notifying = configuration.notifies.map(Hook.init)
+        (services.host, services.now) = (QuloudNode.hostName, { SystemTime().now })
+        services.holder = holder?.service
+        services.hub = hub?.service
+        services.friends = friends
+        services.keepsOwner = directory.hasOwner
+        services.cards = .onDisk
+        services.openDisk = { [configuration, node] in
+            try await DiskNode(folder: $0.text).openForExport(by: node, besides: configuration, note: $1)
+        }
+        services.openCatalog = { [directory] in try await directory.scratchCatalog() }
+        services.extensions = extensions.list
+        return services
+    }
+
+    var broker: (@Sendable () -> BrokerFacts)? { holder?.broker ?? owner?.broker }
+
+    /// Why there is none.
+    private var noOwner: Failure {
+        guard !directory.isRecovering else {
+            return Failure(
+                .notFound, "the recovery of the owner in \(directory.path) was not completed",
+                hint: "run quloud recover with the 24 words again")
+        }
+        return Failure(
+            .notFound, "this node has no owner role",
+            hint: configuration.owner.enabled
+                ? "\(directory.ownerKey) is missing: run quloud recover with the 24 words"
+                : "set [owner] enabled = true, and bring an owner here with quloud recover")
+    }
+}
+
+extension NodeAssembly.Purpose {
+    fileprivate var isRecovery: Bool { if case .recovery = self { true } else { false } }
+    fileprivate var isOfCommand: Bool { if case .command = self { true } else { false } }
+}
+
+extension FriendBook {
+    /// As far as the data directory tells.
+    fileprivate convenience init(_ directory: DataDirectory, node: NodeID) {
+        self.init()
+        if let roster = try? RosterFile(directory).read()?.roster {
+            learn(roster)
+        } else if let book = try? MemberFile(directory).read(), !book.list.members.isEmpty {
+            learn(
+                Roster(
+                    number: book.list.number, issued: SystemTime().now, host: node,
+                    hostName: book.hostName ?? QuloudNode.hostName,
+                    addresses: [], members: book.list.members))
+        }
+    }
+}
+
+extension LinkLimits {
+    fileprivate init(_ limits: Configuration.Limits) {
+        let time = SystemTime()
+        self.init(
+            up: RateLimit(time, by: RateRule(limits.up) ?? RateRule()),
+            down: RateLimit(time, by: RateRule(limits.down) ?? RateRule()))
+    }
+}

@@ -1,0 +1,54 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudEventLogs
+import QuloudFiles
+import QuloudSQLite
+import QuloudSearch
+import QuloudServices
+import QuloudSharing
+import QuloudStores
+import QuloudSystem
+
+/// The extensions, wired to their files in the data directory.
+struct OpenExtensions: Sendable {
+    let list: ExtensionList
+    private let spool: SQLiteLogSpool?
+
+    static func open(
+        _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, hasOwner: Bool, logger: Logger
+    ) async -> OpenExtensions {
+        var extensions = NodeExtensions()
+        // The index has a vault's texts in the clear. Whatever the vault is called, it is a file beside the others.
+        extensions.search.openTexts = {
+            try await SQLiteTextIndex.open(at: "\(directory.path)/texts-\(Hex.encode(Array($0.utf8))).sqlite")
+        }
+        if configuration.holder.trustee {
+            let trustee = Trustee(keys, over: FileDeedStore(directory.deeds), note: logger.noting)
+            extensions.sharing = SharingExtension(trustee: trustee)
+        }
+        guard hasOwner else { return OpenExtensions(list: extensions.list, spool: nil) }
+        let trustees = TrusteeFile(directory, logger: logger)
+        extensions.sharing.resume(trustees.read()) { trustees.write($0) }
+        let (spool, logs) = await openLogs(configuration.log.rules, directory)
+        extensions.eventLogs = EventLogExtension(logs)
+        return OpenExtensions(list: extensions.list, spool: spool)
+    }
+
+    func close() async { try? await spool?.close() }
+
+    /// Backups go on without event logs.
+    private static func openLogs(
+        _ rules: LogRules, _ directory: DataDirectory
+    ) async -> (SQLiteLogSpool?, Result<EventLogs, Failure>) {
+        do throws(CatalogError) {
+            let spool = try await SQLiteLogSpool.open(at: directory.logs)
+            return (spool, .success(EventLogs(spool, rules, time: SystemTime())))
+        } catch {
+            let hint =
+                error.kind == .damaged
+                ? "move it away: what holders have comes back by itself, what only it had is lost"
+                : "see to that, and restart the node"
+            return (nil, .failure(Failure(.failed, "the event logs cannot be used: \(error)", hint: hint)))
+        }
+    }
+}

@@ -1,0 +1,124 @@
+import Glibc
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudOwner
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// The owner role, wired to its adapters.
+struct OwnerRole: Sendable {
+    let service: OwnerService
+    private let catalog: SQLiteOwnerCatalog
+    private let fabric: ConnectedFabric<any OwnerFabric>?
+    private let closed: ClosedMark
+
+    /// - Parameter provider: nil opens the catalog only.
+    static func open(
+        _ configuration: Configuration, directory: DataDirectory, node: NodeID?, provider: NATSProvider?,
+        limits: LinkLimits, extensions: ExtensionList, logger: Logger
+    ) async throws -> OwnerRole {
+        let log = logger.noting
+        let mustCheck = try !directory.catalogClosed.take() && directory.hasCatalog
+        let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)
+        do {
+            if mustCheck {
+                try await ClosedMark.checking(directory.catalog, log) { try await catalog.checkIntegrity() }
+            }
+            try await RootKeys(directory).settle(by: catalog, log)
+            let root = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration)).root
+            let keys = try OwnerKeys(root: root)
+            try await check(catalog, belongsTo: keys, directory)
+            // What the configuration asks for now is what everything is measured by.
+            if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
+            let fabric = try await provider?.owner()
+            let context = OwnerContext(
+                keys: keys, catalog: catalog, fabric: fabric?.side ?? DisconnectedFabric(), time: SystemTime(),
+                entropy: SystemEntropy(), settings: OwnerSettings(configuration), ownNode: node,
+                limits: limits, databases: DatabaseChild(folder: directory.copies))
+            let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
+            var folders = OwnerService.OwnFolders()
+            for path in [directory.path, directory.blobs(configuration.holder)] {
+                folders.own.append(await tree.resolvePresent(Array(path.utf8)))
+            }
+            folders.excludes = configuration.owner.excludes
+            folders.host = QuloudNode.hostName
+            folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
+            let all = configuration.backups.map(BackupSet.init)
+            let sets = BackupSets(
+                all, commands: ShellCommands(), afterCommands: AfterCommandFile(directory).open(for: all))
+            let service = OwnerService(
+                context, tree: tree, folders: folders, sets: sets, plan: .init(configuration),
+                onlyIf: configuration.limits.onlyIf, extensions: extensions, logger: logger,
+                resting: Allocator.givesBackFreedMemory)
+            return OwnerRole(
+                service: service, catalog: catalog, fabric: fabric, closed: directory.catalogClosed)
+        } catch {
+            try? await catalog.close()
+            throw error
+        }
+    }
+
+    var mailboxes: [MailboxRecord] {
+        get async throws { try await catalog.mailboxes() }
+    }
+
+    var linkChanges: (@Sendable () -> AsyncStream<LinkChange>)? { fabric?.linkChanges }
+    var broker: (@Sendable () -> BrokerFacts)? { fabric?.broker }
+    var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { fabric?.askHost }
+
+    func close() async {
+        await fabric?.close()
+        await closed.closing { try await catalog.close() }
+    }
+
+    /// A catalog made with other keys would mix two owners' histories.
+    private static func check(
+        _ catalog: SQLiteOwnerCatalog, belongsTo keys: OwnerKeys, _ directory: DataDirectory
+    ) async throws {
+        let foreign = Failure(
+            .wrongKey, "\(directory.catalog) was made with another owner key than \(directory.ownerKey)",
+            hint: "put back the key or the catalog that belongs to the other")
+        if let head = try await catalog.head() {
+            guard let known = try? CatalogHead.verified(head.bytes), known.key == keys.headKey else { throw foreign }
+        }
+        // Of a change of keys that was interrupted, one may be the other's.
+        if try await catalog.head() == nil, let mailbox = try await catalog.mailboxes().first {
+            guard try keys.mailbox(number: mailbox.number).publicKey == mailbox.id.value else { throw foreign }
+        }
+    }
+}
+
+extension OwnerSchedule.Plan {
+    init(_ configuration: Configuration) {
+        self.init()
+        audits = configuration.audit.automatic
+        samplePerDay = configuration.audit.samplePerDay
+        heals = configuration.heal.automatic
+    }
+}
+
+extension OwnerSettings {
+    init(_ configuration: Configuration) {
+        self.init()
+        let owner = configuration.owner
+        site = configuration.node.label
+        quorum = owner.quorum
+        pieces = PieceCounts(owner.pieces)
+        lease = owner.lease
+        guardFor = owner.guardFor
+        cutting = Cutting(rawValue: owner.chunking.rawValue) ?? .content
+        compressionLevel = owner.compressionLevel
+        memoryMax = owner.memoryMax
+        oneFileSystem = owner.oneFileSystem
+        readsOnly = owner.readOnly
+        coverWithin = configuration.audit.coverWithin
+        retryAfter = configuration.audit.retryAfter
+        grace = configuration.audit.grace
+        auditBatchBytes = configuration.audit.batchBytes
+        brokerPatience = configuration.fabric.patience
+        drillWithin = configuration.drill.within
+        missedAfter = configuration.owner.missedAfter
+    }
+}

@@ -1,0 +1,26 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+
+extension BackupSet {
+    package init(_ backup: Configuration.Backup) {
+        self.init(name: backup.name, paths: backup.paths)
+        schedule = Schedule(backup.schedule)
+        excludes = backup.excludes
+        excludeFile = backup.excludeFile
+        leavesOut = LeftOut(
+            filesAbove: backup.excludeLargerThan > 0 ? Int64(backup.excludeLargerThan) : nil,
+            caches: backup.excludeCaches)
+        oneFileSystem = backup.oneFileSystem
+        copiesDatabases = backup.databases
+        tags = backup.tags
+        vault = backup.vault
+        quorum = backup.quorum > 0 ? backup.quorum : nil
+        pieces = backup.pieces.isEmpty ? nil : .some(PieceCounts(backup.pieces))
+        before = backup.before
+        after = backup.after
+        commandTimeout = backup.commandTimeout
+        up = RateRule(backup.up) ?? RateRule()
+        keep = backup.keep
+    }
+}

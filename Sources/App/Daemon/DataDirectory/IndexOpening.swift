@@ -1,0 +1,110 @@
+import Glibc
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudSQLite
+import QuloudSystem
+
+/// Opens the holder's index, whatever became of it: checked after an unclean stop, moved aside when it is damaged, and made
+/// anew from the blobs when there is none.
+package struct IndexOpening: Sendable {
+    let directory: DataDirectory
+    let time: any TimeSource
+    let openIndex: @Sendable (String) async throws -> SQLiteChunkIndex
+    let log: @Sendable (Note) -> Void
+
+    /// - Parameter openIndex: opens the database at a path, or makes it.
+    package init(
+        directory: DataDirectory, time: any TimeSource = SystemTime(),
+        openIndex: @escaping @Sendable (String) async throws -> SQLiteChunkIndex = {
+            try await SQLiteChunkIndex.open(at: $0)
+        },
+        log: @escaping @Sendable (Note) -> Void
+    ) {
+        self.directory = directory
+        self.time = time
+        self.openIndex = openIndex
+        self.log = log
+    }
+
+    package struct Opened: Sendable {
+        package let index: SQLiteChunkIndex
+        /// Rows may be missing: SQLite drops the end of its log from the first wrong bit on, and finds the rest sound.
+        package let mayLackRows: Bool
+    }
+
+    package func open() async throws -> Opened {
+        let wasClosed = try directory.indexClosed.take()
+        guard directory.hasIndex else {
+            try startAnew()
+            return Opened(index: try await openIndex(directory.index), mayLackRows: true)
+        }
+        do {
+            let index = try await checked(unlessClosed: wasClosed)
+            let isWhole = try await index.storeID() != nil && !directory.isRebuilding
+            return Opened(index: index, mayLackRows: !wasClosed || !isWhole)
+        } catch ChunkIndexError.damaged(let what) {
+            log(
+                Note(.indexDamaged, subject: directory.index, "damaged, moved aside, made anew from the blobs: \(what)")
+            )
+            try startAnew()
+            return Opened(index: try await openIndex(directory.index), mayLackRows: true)
+        }
+    }
+
+    private func checked(unlessClosed wasClosed: Bool) async throws -> SQLiteChunkIndex {
+        let index = try await openIndex(directory.index)
+        do {
+            if !wasClosed {
+                try await ClosedMark.checking(directory.index, log) { try await index.checkIntegrity() }
+            }
+            // What the first reads would stumble over is found here.
+            _ = try await (index.storeID(), index.usage(), index.holdings(after: nil, limit: 256))
+            return index
+        } catch {
+            try? await index.close()
+            throw error
+        }
+    }
+
+    /// The mark comes first: an index that is there without it is taken for whole.
+    private func startAnew() throws {
+        do {
+            try AtomicFile.write([], to: Array(directory.rebuildMark.utf8), permissions: 0o600)
+            // The log of a lost database must not be taken for the new one's.
+            let aside = "\(directory.index).damaged-\(time.now.milliseconds)"
+            for suffix in ["", "-wal", "-shm"] where FileAccess.exists(directory.index + suffix) {
+                guard rename(directory.index + suffix, aside + suffix) == 0 else { throw Errno(errno, "rename") }
+            }
+        } catch {
+            throw Failure(
+                .failed, "cannot move \(directory.index) aside: \(error)",
+                hint: "check the disk and the permissions of its folder")
+        }
+    }
+
+    /// Brings every blob into an index that may lack some. A start that was interrupted here goes on at the next, which was not a
+    /// clean stop either.
+    @discardableResult
+    package func complete(_ opened: Opened, in context: HolderContext) async throws -> Adoption {
+        guard opened.mayLackRows else { return Adoption() }
+        let what = directory.isRebuilding ? "made anew from the blobs" : "compared with the blobs"
+        let time = context.time
+        let start = time.uptime
+        let meter = ProgressMeter(Adoption(), time: time, every: .seconds(10)) { [directory, log] sum in
+            guard sum != Adoption() else { return }
+            log(Note(.indexRebuilding, subject: directory.index, "\(what): \(sum.adopted) chunks so far"))
+        }
+        let found = try await RebuildIndex(context).run { sum in meter.update { $0 = sum } }
+        _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
+        guard found != Adoption() else { return found }
+        log(
+            Note(
+                found.quarantined + found.unreadable > 0 ? .indexGaps : .indexRebuilt, subject: directory.index,
+                """
+                \(what) in \(Int((time.uptime - start).inSeconds * 1000)) ms: \(found.adopted) chunks brought in, \
+                \(found.quarantined) damaged blobs in quarantine, \(found.unreadable) unreadable
+                """))
+        return found
+    }
+}

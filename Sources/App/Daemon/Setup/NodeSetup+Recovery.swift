@@ -1,0 +1,95 @@
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudOwner
+import QuloudServices
+import QuloudSystem
+
+/// The steps of a recovery that need the holders, and what the new machine takes over from the lost one.
+extension NodeSetup {
+    /// What the catalog says of the lost machine.
+    struct Estate: Sendable {
+        let settings: [UInt8]?
+        /// False when a part of the custody log could not be read.
+        let isComplete: Bool
+        let grants: [NodeID: UInt64]
+        let newestSnapshot: UInt64
+
+        init(_ catalog: any OwnerCatalog) async throws {
+            settings = try await catalog.savedSettings()
+            isComplete = try await catalog.custody().missing.isEmpty
+            grants = try await catalog.grantedBytes()
+            newestSnapshot = try await catalog.snapshots().map(\.number).max() ?? 0
+        }
+    }
+
+    /// Seconds. They come back one after the other, once the broker is there again.
+    private static let patienceWithFriends = 600.0
+
+    func rebuild(
+        _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
+    ) async throws -> (RecoverReport, Estate) {
+        var configuration = configuration
+        configuration.owner.enabled = true
+        var request = request
+        if configuration.runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
+        while true {
+            do {
+                return try await NodeAssembly.with(configuration, for: .recovery, logger: logger) { [request] in
+                    let services = $0.services(isDaemon: false)
+                    let owner = try services.owner()
+                    let recovery: @Sendable () async throws -> RecoverReport = {
+                        try await services.perform(request, emit: emit)
+                    }
+                    guard let hub = $0.hub else {
+                        return (try await recovery(), try await Estate(owner.context.catalog))
+                    }
+                    let report = try await HostRecovery(hub: hub, owner: owner).run(recovery)
+                    return (report, try await Estate(owner.context.catalog))
+                }
+            } catch let found as HostRecovery.FabricKeyFound {
+                try SecretFile.fabric.write(found.secret, to: directory.fabricKey, replacing: true)
+                let text = "a friend brought the key of the broker; restarting the broker with it"
+                emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+            }
+        }
+    }
+
+    /// - Parameter isNewMachine: false where the same owner was here before, with its files and its configuration.
+    func inherit(_ estate: Estate, isNewMachine: Bool, _ report: inout RecoverReport, emit: Emit) throws {
+        var sets = configuration.backups
+        if let settings = estate.settings {
+            let back = SettingsReturn(
+                configuration: configuration, given: Set(overriding.map(\.key)), file: file,
+                paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker)
+            (report.settings, sets) = try back.run(settings, merges: isNewMachine)
+        } else if !estate.isComplete {
+            let text =
+                "they may be in a part of the custody log that no holder gave back; recover again when more are online"
+            emit(OperationEvent(Note(.recoveryGap, subject: "settings", text)))
+        }
+        guard isNewMachine else { return }
+        let scheduled = sets.filter { !$0.schedule.isEmpty }.map(\.name)
+        try RestoreHold(directory).hold(scheduled, after: estate.newestSnapshot)
+        report.settings?.heldSets = scheduled
+        try AtomicFile.write([], to: Array(directory.rebookingMark.utf8), permissions: 0o600, replacing: true)
+        let grants = try GrantFile(directory).grants()
+        for (node, bytes) in estate.grants where grants.all[node] == nil {
+            try grants.set(Grant(bytes: Int64(clamping: bytes)), for: node)
+        }
+    }
+
+    /// A broker that admits only invited machines fails in ways that say nothing of that.
+    func explaining(_ error: any Error) async -> any Error {
+        guard error is FabricError, configuration.fabric.nkeySeedFile.isEmpty,
+            case .urls(let urls) = configuration.fabric.broker, let url = urls.first,
+            await NATSProvider.isByInvitation(url, directory: directory)
+        else { return error }
+        let address = url.drop { $0 != "/" }.drop { $0 == "/" }
+        return Failure(
+            .fabricUnreachable, "the broker at \(address) admits only machines that were invited",
+            hint:
+                "ask the friend who runs it for a code (quloud invite NAME --replace), then run \"quloud join \(address) CODE "
+                + "--recover\"")
+    }
+}

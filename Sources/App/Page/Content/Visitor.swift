@@ -1,0 +1,72 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+
+/// Who looks at the page. Everybody on this machine can reach it, and so can every program: being here makes nobody the node's owner.
+package enum Visitor: String, Sendable {
+    /// States, sizes and times; no names of files, and no reasons, which may have some in them.
+    case stranger
+    case letIn
+}
+
+extension OverviewReport {
+    package func shown(to visitor: Visitor) -> OverviewReport {
+        guard visitor == .stranger else { return self }
+        var report = self
+        report.status = status.withoutReasons
+        (report.databases, report.logs, report.shares, report.vaults) = ([], [], [], [])
+        return report
+    }
+}
+
+extension StatusReport {
+    private static let hidden = "quloud page lets you read why"
+
+    /// Before findings are made of it: they repeat what is here.
+    fileprivate var withoutReasons: StatusReport {
+        var report = self
+        report.dataDirectory = ""
+        report.waiting = waiting.map { _ in "for its broker" }
+        report.findings = []
+        for index in machine.certificates.indices { report.machine.certificates[index].file = "use here" }
+        if machine.rival != nil { report.machine.rival = .init(name: "another machine", address: "another address") }
+        report.machine.configurationChange?.problem = machine.configurationChange?.problem.map { _ in Self.hidden }
+        report.machine.notifierProblems = machine.notifierProblems?.map { _ in Self.hidden }
+        report.machine.recoveryGaps = machine.recoveryGaps?.map {
+            $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
+        }
+        report.holder?.problem = holder?.problem.map { _ in "the store has a problem: \(Self.hidden)" }
+        guard let owner else { return report }
+        report.owner?.keyRequests = []
+        report.owner?.keyDisclosures = nil
+        report.owner?.recoverability = owner.recoverability?.withoutNames
+        report.owner?.logProblem = owner.logProblem.map { _ in "the logs have a problem: \(Self.hidden)" }
+        report.owner?.historyProblem = owner.historyProblem.map { _ in "the history has a problem: \(Self.hidden)" }
+        report.owner?.brokerProblem = owner.brokerProblem.map { _ in "the broker has a problem: \(Self.hidden)" }
+        report.owner?.hold?.command = owner.hold?.command.map { _ in "the command of [limits] only_if" }
+        for index in owner.databases?.lost.indices ?? 0..<0 {
+            report.owner?.databases?.lost[index].path = "a database"
+            report.owner?.databases?.lost[index].problem = Self.hidden
+        }
+        for index in owner.sets.indices {
+            report.owner?.sets[index].problem = owner.sets[index].problem.map { _ in Self.hidden }
+            report.owner?.sets[index].afterProblem = owner.sets[index].afterProblem.map { _ in "failed: \(Self.hidden)"
+            }
+        }
+        return report
+    }
+}
+
+extension Recoverability {
+    /// The same verdicts, without paths and without the names of logs, vaults and people.
+    fileprivate var withoutNames: Recoverability {
+        var masked = self
+        masked.items = backups
+        for index in masked.items.indices {
+            if masked.items[index].kind != .set { masked.items[index].name = "(hidden)" }
+            for folder in masked.items[index].shrunk.indices { masked.items[index].shrunk[folder].path = "a folder" }
+        }
+        for index in keys.indices { (masked.keys[index].vault, masked.keys[index].person) = ("(hidden)", "somebody") }
+        return masked
+    }
+}

@@ -1,0 +1,71 @@
+import QuloudCore
+import QuloudDatabases
+
+extension [DatabaseReport] {
+    package func text(_ time: TimeText) -> String {
+        guard !isEmpty else {
+            return "no snapshot has a database: a backup finds SQLite databases by itself\n"
+        }
+        var table = Table([
+            ("database", .left), ("set", .left), ("size", .right), ("backed up", .left), ("tried", .left),
+        ])
+        for database in self {
+            let tried = database.drilledAt.map { time.relative($0) } ?? "never"
+            table.add([
+                database.path.text, database.set.isEmpty ? "–" : database.set, HumanText.bytes(Int(database.bytes)),
+                time.relative(database.takenAt), database.problem == nil ? tried : "failed \(tried)",
+            ])
+        }
+        return table.text
+    }
+}
+
+extension [DatabaseVersionReport] {
+    package func text(_ time: TimeText) -> String {
+        var table = Table([
+            ("since", .left), ("until", .left), ("size", .right), ("snapshots", .right), ("last snapshot", .left),
+            ("sha256", .left),
+        ])
+        for version in self {
+            table.add([
+                time.second(version.firstAt), time.second(version.lastAt), HumanText.bytes(Int(version.bytes)),
+                HumanText.number(version.snapshots), shortID(version.snapshot), shortID(version.sha256),
+            ])
+        }
+        return table.text
+    }
+}
+
+extension DatabaseRestoreReport {
+    package func text(_ time: TimeText) -> String {
+        if let problem { return "\(path) was not restored: \(SafeText.line(problem))" }
+        return "restored \(path) as of \(time.date(takenAt)) to \(target): \(HumanText.bytes(Int(bytes))), and it opens"
+    }
+}
+
+extension [DatabaseRestoreReport] {
+    package var shortfall: Failure? {
+        databaseShortfall(count { $0.problem != nil }, "database was not restored", "databases were not restored")
+    }
+}
+
+extension DatabaseDrillReport {
+    package func text(_ time: TimeText) -> String {
+        if let problem { return "\(path) did not come back: \(SafeText.line(problem))" }
+        let took = HumanText.duration(Duration(reported: seconds))
+        return "\(path) of \(time.date(takenAt)) came back and opens: \(HumanText.bytes(Int(bytes))) in \(took)"
+    }
+}
+
+extension [DatabaseDrillReport] {
+    package var shortfall: Failure? {
+        databaseShortfall(count { $0.problem != nil }, "database did not come back", "databases did not come back")
+    }
+}
+
+private func databaseShortfall(_ failed: Int, _ one: String, _ many: String) -> Failure? {
+    guard failed > 0 else { return nil }
+    return Failure(
+        .partly, HumanText.count(failed, one, many),
+        hint: "what is said above of each tells why; start all holders, then run quloud audit and quloud heal")
+}

@@ -1,0 +1,58 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+import Synchronization
+
+package struct EventLogExtension: NodeExtension {
+    package static let operations: [any Operation.Type] = [
+        LogAppendRequest.self, LogSendRequest.self, LogQueryRequest.self, LogsRequest.self, LogVerifyRequest.self,
+        LogProveRequest.self, LogTrimRequest.self,
+    ]
+
+    /// nil where the node has none; or why they cannot be used.
+    let logs: Result<EventLogs, Failure>?
+
+    package init(_ logs: Result<EventLogs, Failure>? = nil) { self.logs = logs }
+
+    /// Events that only this machine has are soon to be elsewhere, whatever else goes on.
+    package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] {
+        guard case .success(let logs) = logs else { return [] }
+        let context = owner.context
+        let lastSent = Mutex<Duration?>(nil)
+        let sending = PeriodicTask("sending of event logs", every: .seconds(5)) { observer in
+            let heads = try await context.catalog.head()?.sequence ?? 0
+            if let last = lastSent.withLock({ $0 }), context.time.uptime - last < logs.rules.pause(after: heads) {
+                return
+            }
+            if try await LogService(owner).keepLogs(observer: observer) != nil {
+                lastSent.withLock { $0 = context.time.uptime }
+            }
+        }
+        return [sending]
+    }
+
+    package func add(to status: inout OwnerStatus, of owner: OwnerService) async throws {
+        if status.logProblem == nil { status.logProblem = try await problem(in: owner.context) }
+    }
+
+    package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {
+        guard case .success(let logs) = logs else { return }
+        let underWay = try await logs.spool.unrecorded(limit: .max).map(\.entry.name)
+        facts.unsentLogs = Set(try await logs.spool.logs().filter { $0.waiting > 0 }.map(\.name.text) + underWay)
+    }
+
+    /// Why events do not reach the holders; nil if they do.
+    private func problem(in context: OwnerContext) async throws -> String? {
+        switch logs {
+        case nil: return nil
+        case .failure(let failure): return failure.message
+        case .success(let logs):
+            let usual = logs.rules.after + logs.rules.pause(after: try await context.catalog.head()?.sequence ?? 0)
+            let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
+            let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
+            guard !stuck.isEmpty else { return nil }
+            return
+                "events of \(stuck.map(\.name.text).joined(separator: ", ")) are overdue, and only this machine has them"
+        }
+    }
+}

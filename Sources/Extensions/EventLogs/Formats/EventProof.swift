@@ -1,0 +1,199 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+
+/// Shows to anybody that an event stands in a log as it is, and since when: the event, the way to the root of its batch, the entry that names
+/// this root, the way to the root of the custody log, and the checkpoint that its owner signed and witnesses cosigned.
+///
+/// Text: a line for each part, a blank line, then the checkpoint as C2SP tlog-checkpoint has it.
+package struct EventProof: Sendable, Equatable {
+    private static let title = "quloud event proof 1"
+    package static let sizeMax = 1 << 20
+
+    package let event: LogEvent
+    /// In the tree of its batch.
+    package let path: [Bytes32]
+    /// Of the custody log, as its tree has it.
+    package let entry: [UInt8]
+    package let entryIndex: UInt64
+    package let entryPath: [Bytes32]
+    package let checkpoint: SignedNote
+
+    package init(
+        event: LogEvent, path: [Bytes32], entry: [UInt8], entryIndex: UInt64, entryPath: [Bytes32],
+        checkpoint: SignedNote
+    ) {
+        self.event = event
+        self.path = path
+        self.entry = entry
+        self.entryIndex = entryIndex
+        self.entryPath = entryPath
+        self.checkpoint = checkpoint
+    }
+
+    /// - Throws: `LogError.missing`, `LogError.waits`, and whatever keeps the batch from being read.
+    package init(of number: UInt64, in log: LogName, _ context: OwnerContext, _ spool: any LogSpool) async throws {
+        guard let known = try await spool.log(log) else { throw LogError.unknown(log) }
+        guard (1...max(known.last, 1)).contains(number), number <= known.last else {
+            throw LogError.missing(number, in: log)
+        }
+        guard let batch = try await spool.batch(with: number, in: log) else {
+            throw number > known.batched ? LogError.waits(number, in: log) : LogError.missing(number, in: log)
+        }
+        let book = try await context.catalog.custody()
+        guard let leaf = try await Self.leaf(of: batch.entry, in: context.catalog),
+            let place = try await CustodyProof(of: leaf.index, in: context.catalog, book),
+            let checkpoint = try? SignedNote(parsing: book.checkpoint)
+        else { throw LogError.waits(number, in: log) }
+        let content = try await BatchReader(context, spool).open(batch)
+        let index = number - batch.entry.events.lowerBound
+        event = content.events[Int(index)]
+        path = content.tree.inclusionProof(of: index) ?? []
+        (entry, entryIndex, entryPath) = (leaf.bytes, leaf.index, place.hashes)
+        self.checkpoint = checkpoint
+    }
+
+    /// Batches are in the order of their numbers.
+    private static func leaf(of batch: LogBatch, in catalog: any CustodyCatalog) async throws -> CustodyLeaf? {
+        var index: UInt64 = 0
+        while true {
+            let leaves = try await catalog.leaves(of: .logBatch, about: batch.name, from: index, limit: 1024)
+            guard let last = leaves.last else { return nil }
+            let found = try leaves.first { leaf in
+                guard case .logBatch(let found) = try leaf.entry().fact else { return false }
+                return found.number == batch.number
+            }
+            if let found { return found }
+            index = last.index + 1
+        }
+    }
+}
+
+// MARK: - As a file
+
+extension EventProof {
+    package var text: String {
+        func line(_ word: String, _ parts: [String]) -> String { ([word] + parts).joined(separator: " ") + "\n" }
+        return line(Self.title, [])
+            + line("event", [Base64.encode(event.encoded)])
+            + line("path", path.map { Base64.encode($0) })
+            + line("entry", ["\(entryIndex)", Base64.encode(entry)])
+            + line("path", entryPath.map { Base64.encode($0) })
+            + "\n" + String(decoding: checkpoint.encoded, as: UTF8.self)
+    }
+
+    package init(parsing text: [UInt8]) throws(EventProofError) {
+        guard text.count <= Self.sizeMax else { throw .malformed(line: 1) }
+        let lines = text.split(separator: UInt8(ascii: "\n"), maxSplits: 6, omittingEmptySubsequences: false)
+            .map { $0.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) } }
+        guard lines.first?.joined(separator: " ") == Self.title else { throw .malformed(line: 1) }
+        func fields(_ number: Int, _ word: String, _ count: ClosedRange<Int>) throws(EventProofError) -> [String] {
+            guard lines.count > number, lines[number].first == word, count.contains(lines[number].count - 1) else {
+                throw .malformed(line: number + 1)
+            }
+            return Array(lines[number].dropFirst())
+        }
+        func hashes(_ number: Int) throws(EventProofError) -> [Bytes32] {
+            let fields = try fields(number, "path", 0...MerkleProof.countMax)
+            let hashes = fields.compactMap { Base64.decode($0).flatMap { Bytes32($0) } }
+            guard hashes.count == fields.count else { throw .malformed(line: number + 1) }
+            return hashes
+        }
+        guard let event = Base64.decode(try fields(1, "event", 1...1)[0]).flatMap({ try? LogEvent(encoded: $0) }) else {
+            throw .malformed(line: 2)
+        }
+        let place = try fields(3, "entry", 2...2)
+        guard let index = UInt64(place[0]), let entry = Base64.decode(place[1]) else { throw .malformed(line: 4) }
+        guard lines.count == 7, lines[5].isEmpty,
+            let gap = text.indices.dropFirst().first(where: { text[$0] == 0x0A && text[$0 - 1] == 0x0A }),
+            let checkpoint = try? SignedNote(parsing: Array(text[(gap + 1)...]))
+        else { throw .malformed(line: 7) }
+        self.event = event
+        path = try hashes(2)
+        (self.entry, entryIndex, entryPath) = (entry, index, try hashes(4))
+        self.checkpoint = checkpoint
+    }
+}
+
+// MARK: - Checking
+
+/// The exact step at which a proof fails.
+package enum EventProofError: Error, Sendable, Equatable {
+    case malformed(line: Int)
+    /// The event is not in the batch that the entry names.
+    case event
+    /// The entry is no batch, or another one's.
+    case entry
+    /// The custody log of the checkpoint does not have the entry.
+    case log
+    /// Nobody signed the checkpoint whose log it is.
+    case signature
+    /// It is the log of somebody else than was expected.
+    case owner(HeadKey)
+}
+
+/// What a proof shows.
+package struct ProvenEvent: Sendable, Equatable {
+    package let log: String
+    package let event: LogEvent
+    /// Who signed.
+    package let owner: HeadKey
+    /// When the owner's node closed the batch, by its clock.
+    package let closedAt: Timestamp
+    /// How many entries the custody log had.
+    package let size: UInt64
+}
+
+extension EventProof {
+    /// Needs nothing but the proof.
+    /// - Parameter owner: whose log it has to be; `nil` for anybody's.
+    package func check(by owner: HeadKey? = nil) throws(EventProofError) -> ProvenEvent {
+        guard let entry = try? CustodyEntry(encoded: self.entry), case .logBatch(let batch) = entry.fact,
+            batch.events.contains(event.number)
+        else { throw .entry }
+        guard
+            MerkleProof.includes(
+                event.leaf, at: event.number - batch.events.lowerBound, size: batch.count, root: batch.root, proof: path
+            )
+        else { throw .event }
+        guard let signer = signer, let checkpoint = try? Checkpoint.verified(self.checkpoint, by: signer) else {
+            throw .signature
+        }
+        guard
+            MerkleProof.includes(
+                MerkleHash.leaf(self.entry), at: entryIndex, size: checkpoint.size, root: checkpoint.root,
+                proof: entryPath)
+        else { throw .log }
+        if let owner, owner != signer { throw .owner(signer) }
+        return ProvenEvent(
+            log: batch.name, event: event, owner: signer, closedAt: entry.at, size: checkpoint.size)
+    }
+
+    /// The checkpoint names it.
+    private var signer: HeadKey? {
+        guard let origin = try? Checkpoint(text: checkpoint.text).origin, let slash = origin.lastIndex(of: "/") else {
+            return nil
+        }
+        return HeadKey(hex: String(origin[origin.index(after: slash)...]))
+    }
+}
+
+extension EventProofError: ExplainedError {
+    package var failure: Failure {
+        switch self {
+        case .malformed(let line):
+            Failure(
+                .usage, "this is no proof of an event: line \(line) cannot be read",
+                hint: "quloud log prove NAME NUMBER writes one")
+        case .event: wrong("the event is not what stood in the log")
+        case .entry: wrong("it names no batch with this event")
+        case .log: wrong("the history that was signed does not have this batch")
+        case .signature: wrong("nobody signed this history")
+        case .owner(let owner): wrong("it is of another owner, whose key is \(owner)")
+        }
+    }
+
+    private func wrong(_ what: String) -> Failure {
+        Failure(.failed, "the proof does not hold: \(what)", hint: "ask for a new one, and do not rely on this event")
+    }
+}

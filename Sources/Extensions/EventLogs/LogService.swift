@@ -1,0 +1,52 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+import QuloudSystem
+
+/// Appends to an owner's event logs, and sends them to its holders.
+package struct LogService: Sendable {
+    private let owner: OwnerService
+    private var context: OwnerContext { owner.context }
+
+    package init(_ owner: OwnerService) { self.owner = owner }
+
+    func requiredLogs() throws(Failure) -> EventLogs {
+        guard let logs = try owner.extensions.required(EventLogExtension.self).logs else {
+            throw Failure(
+                .notFound, "this node keeps no event logs", hint: "start it with the owner role: [owner] enabled = true"
+            )
+        }
+        return try logs.get()
+    }
+
+    /// Returns once the events are durable, with their numbers.
+    package func append(_ part: LogPart) async throws -> ClosedRange<UInt64> {
+        try owner.requireRight()
+        let logs = try requiredLogs()
+        await logs.appender.prepare { try await LogKeeper(context, logs.spool, logs.rules).learn() }
+        return try await logs.appender.append(part)
+    }
+
+    /// Sends what waits to holders, as far as it is due.
+    /// - Parameter only: these logs, due or not.
+    /// - Returns: how many batches came into the custody log; `nil` when nothing was due.
+    @discardableResult
+    package func keepLogs(only names: Set<LogName>? = nil, observer: @escaping Observer) async throws -> Int? {
+        let logs = try requiredLogs()
+        let keeper = LogKeeper(context.forNewWork(), logs.spool, logs.rules)
+        if names == nil, try await !keeper.isDue() { return nil }
+        try await logs.sender.enter(1)
+        defer { logs.sender.leave(1) }
+        // Beside a backup, however long that takes.
+        let batches = try await owner.changingHistory(observer) { try await keeper.run(only: names) }
+        if batches > 0 { owner.logger.tell(.logsKept, "event logs went to holders", [.batches: .integer(batches)]) }
+        return batches
+    }
+
+    /// Lets go of batches that were closed before that moment, at holders, too.
+    func trim(_ name: LogName, before moment: Timestamp, observer: @escaping Observer) async throws {
+        let logs = try requiredLogs()
+        let keeper = LogKeeper(context.forNewWork(), logs.spool, logs.rules)
+        try await owner.changingHistory(observer) { try await keeper.trim(name, before: moment) }
+    }
+}

@@ -1,0 +1,29 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+
+/// `quloud log trim`: lets old events go.
+package struct LogTrimRequest: Operation {
+    package static let name = "logTrim"
+    package static let fabricNeed = FabricNeed.always
+
+    package var log: String
+    /// Batches that were closed before may go, whatever time their events say. Milliseconds since 1970-01-01 UTC.
+    package var before: Int64
+
+    package init(log: String, before: Int64) { (self.log, self.before) = (log, before) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogReport {
+        let (owner, name, moment) = (try node.owner(), try LogName(log), Timestamp(milliseconds: before))
+        // Nobody means a year that has not come; and nothing brings the events back.
+        guard moment <= owner.context.time.now else {
+            throw Failure(
+                .usage, "--before lies in the future: no event would be left", hint: "give a time that is over")
+        }
+        try await LogService(owner).trim(name, before: moment, observer: OperationEvent.observer(emit))
+        guard let report = try await LogsRequest().run(in: node, emit: emit).first(where: { $0.name == log }) else {
+            throw LogError.unknown(name)
+        }
+        return report
+    }
+}

@@ -1,0 +1,13 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+
+package struct PassagesReport: Codable, Sendable, Equatable {
+    package struct Found: Codable, Sendable, Equatable {
+        package var path: String
+        package var text: String
+    }
+    package var question: String
+    /// The best first.
+    package var passages: [Found]
+}

@@ -1,0 +1,44 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+
+/// `quloud open`: what somebody else shares, into a folder.
+package struct OpenShareRequest: Operation {
+    package static let name = "open-share"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Twelve words, or a line for this owner's card.
+    package var code: String
+    /// Absolute.
+    package var target: RawText
+    package var overwrite: Bool
+
+    package init(code: String, target: RawText, overwrite: Bool = false) {
+        (self.code, self.target, self.overwrite) = (code, target, overwrite)
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        let owner = try node.owner()
+        let code = try read(with: owner.context.keys.contact)
+        let reading = try ReadShare(owner.context, code, over: try await node.openCatalog())
+        let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
+        let observer = OperationEvent.observer(emit)
+        let ((snapshot, done), took) = try await owner.timed {
+            let snapshot = try await reading.find()
+            return (snapshot, try await reading.restore(snapshot, into: tree, observer: observer))
+        }
+        return RestoreReport(
+            snapshot: snapshot.id.description, takenAt: snapshot.createdAt.milliseconds, newer: 0, target: target,
+            files: done.files, unchanged: done.unchangedFiles, bytes: done.bytes, problems: done.problems,
+            incomplete: done.incomplete, missed: 0, seconds: took.inSeconds)
+    }
+
+    private func read(with keys: ContactKeys) throws -> ShareCode {
+        if SealedCode.isOne(code) { return try SealedCode.open(code, with: keys) }
+        do {
+            return try ShareCode(words: code.split(whereSeparator: \.isWhitespace).map(String.init))
+        } catch {
+            throw Failure(.wrongKey, "the code: \(error)", hint: "compare the twelve words, one by one")
+        }
+    }
+}

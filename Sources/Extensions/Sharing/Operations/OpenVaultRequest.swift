@@ -1,0 +1,91 @@
+import QuloudCore
+import QuloudServices
+
+/// `quloud vault open`: brings a vault of somebody else into a folder.
+package struct OpenVaultRequest: Operation {
+    package static let name = "open-vault"
+    package static let fabricNeed = FabricNeed.always
+
+    package var vault: String
+    package var owner: String?
+    package var trustee: String?
+    /// The id of a snapshot, or its beginning; nil for the newest.
+    package var snapshot: String?
+    /// Absolute.
+    package var target: RawText
+    package var overwrite: Bool
+
+    package init(
+        _ vault: String, of owner: String? = nil, via trustee: String? = nil, snapshot: String? = nil, target: RawText,
+        overwrite: Bool = false
+    ) {
+        (self.vault, self.owner, self.trustee) = (vault, owner, trustee)
+        (self.snapshot, self.target, self.overwrite) = (snapshot, target, overwrite)
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> OpenedVaultReport {
+        let service = try node.owner()
+        let offers = try await VaultWish(vault, owner, trustee).offers(.take, in: node)
+        guard let best = offers.first(where: \.isComplete) ?? offers.first else { throw TrustError.notEntitled }
+        guard best.isComplete else { return OpenedVaultReport(offer: VaultOfferReport(best, node), restore: nil) }
+        let (offer, reading, snapshots) = try await newest(of: offers.filter(\.isComplete), in: node)
+        let chosen = try choose(among: snapshots)
+        let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
+        var (sum, seconds) = (RestoreProgress(), 0.0)
+        for snapshot in chosen {
+            let (done, took) = try await service.timed {
+                try await reading.restore(snapshot, into: tree, observer: OperationEvent.observer(emit))
+            }
+            sum.files += done.files
+            sum.unchangedFiles += done.unchangedFiles
+            sum.bytes += done.bytes
+            sum.problems += done.problems
+            sum.incomplete += done.incomplete
+            seconds += took.inSeconds
+        }
+        let newest = chosen[chosen.count - 1]
+        return OpenedVaultReport(
+            offer: VaultOfferReport(offer, node),
+            restore: RestoreReport(
+                snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds, newer: 0, target: target,
+                files: sum.files, unchanged: sum.unchangedFiles, bytes: sum.bytes, problems: sum.problems,
+                incomplete: sum.incomplete, missed: 0, seconds: seconds),
+            keptUntil: reading.keptUntil?.milliseconds)
+    }
+
+    /// A trustee that was away for long may still have the key to an older list.
+    private func newest(
+        of offers: [VaultOffer], in node: NodeServices
+    ) async throws -> (VaultOffer, ReadVault, [Snapshot]) {
+        var best: (offer: VaultOffer, reading: ReadVault, number: UInt64, snapshots: [Snapshot])?
+        var failure: (any Error)?
+        for offer in offers {
+            do {
+                let reading = try await ReadVault(node.owner().context, offer, over: try await node.openCatalog())
+                let (number, snapshots) = try await reading.find()
+                if number >= best?.number ?? 0 { best = (offer, reading, number, snapshots) }
+            } catch {
+                try Task.checkCancellation()
+                failure = error
+            }
+        }
+        guard let best else { throw failure ?? VaultReadError.nothing }
+        return (best.offer, best.reading, best.snapshots)
+    }
+
+    /// The newest of each set, or the one that was named. Not empty.
+    private func choose(among snapshots: [Snapshot]) throws -> [Snapshot] {
+        guard !snapshots.isEmpty else {
+            throw Failure(
+                .notFound, "nothing was backed up into this vault yet",
+                hint: "or its owner's node has not said so: it does within a minute of a backup")
+        }
+        guard let name = snapshot, name != "latest" else { return Array(snapshots.reversed()).newestOfEach }
+        let found = snapshots.filter { $0.id.description.hasPrefix(name.lowercased()) }
+        guard found.count == 1 else {
+            let ids = snapshots.prefix(5).map { String($0.id.description.prefix(8)) }.joined(separator: ", ")
+            throw Failure(.notFound, "the vault has no snapshot \(name)", hint: "its newest ones are \(ids)")
+        }
+        return found
+    }
+}

@@ -1,0 +1,72 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+
+/// `quloud vault trust`: which nodes hold the key to a vault together.
+package struct TrustVaultRequest: Operation {
+    package static let name = "trust-vault"
+    package static let fabricNeed = FabricNeed.always
+
+    package var vault: String
+    /// Names of friends, or ids; none: nobody from now on.
+    package var trustees: [String]
+    /// nil: more than half of them.
+    package var needed: Int?
+    /// What this owner is called to readers; nil for the machine's name.
+    package var owner: String?
+
+    package init(_ vault: String, trustees: [String], needed: Int? = nil, owner: String? = nil) {
+        (self.vault, self.trustees, self.needed, self.owner) = (vault, trustees, needed, owner)
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> TrustReport {
+        let service = try node.owner()
+        guard !trustees.isEmpty else {
+            return TrustReport(vault, try await TrustService(service).endTrust(of: vault), node)
+        }
+        await node.askForFriends()
+        let nodes = try await resolve(node, service)
+        do {
+            let round = try await TrustService(service).entrust(
+                vault, to: nodes, needed: needed ?? nodes.count / 2 + 1, as: owner ?? node.host)
+            return TrustReport(vault, round, node)
+        } catch let error as HandoverError {
+            let names = Dictionary(zip(nodes, trustees), uniquingKeysWith: { $1 })
+            throw error.failure(for: vault) { names[$0] ?? $0.short }
+        }
+    }
+
+    private func resolve(_ node: NodeServices, _ service: OwnerService) async throws -> [NodeID] {
+        // Nodes give themselves labels: where friends have names, only these count.
+        let known = node.friends.roster == nil ? try await service.context.catalog.nodes() : []
+        return try trustees.map { name in
+            let labelled = known.filter { $0.label == name }
+            guard
+                let one = node.friends.node(called: name) ?? NodeID(hex: name)
+                    ?? (labelled.count == 1 ? labelled[0].id : nil)
+            else {
+                throw Failure(
+                    .notFound, labelled.isEmpty ? "no friend is called \(name)" : "several nodes are called \(name)",
+                    hint: "quloud friends names them; the whole id of a node works, too")
+            }
+            guard one != node.node else {
+                throw Failure(
+                    .usage, "this node cannot be its own trustee",
+                    hint: "name nodes of friends: they are there without you")
+            }
+            return one
+        }
+    }
+}
+
+extension DeedHeld.Outcome {
+    var refusal: String? {
+        switch self {
+        case .held: nil
+        case .older: "it has a newer deed, or saw a longer history of this owner"
+        case .wrongPart: "its part of the key came damaged"
+        case .full: "it keeps no more deeds of this member"
+        case .unwilling: "it is no trustee: [holder] trustee is false there"
+        }
+    }
+}

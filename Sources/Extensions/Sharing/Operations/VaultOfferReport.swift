@@ -1,0 +1,40 @@
+import QuloudCore
+import QuloudServices
+
+/// What trustees have of one vault for this owner.
+package struct VaultOfferReport: Codable, Sendable, Equatable {
+    package var vault: String
+    package var owner: String
+    /// Six words of the owner's card, to compare.
+    package var ownerWords: [String]
+    package var needed: Int
+    package var trustees: Int
+    /// Trustees that would give their parts now.
+    package var ready: Int
+    /// One of them was asked for the key, and remembers.
+    package var isAsked: Bool
+    /// Trustees say that the right has not begun, or has ended.
+    package var isEarly: Bool
+    package var isOver: Bool
+    /// When enough of them will; nil while too few were asked. In the past: now.
+    package var readyAt: Int64?
+    package var from: Int64
+    package var until: Int64?
+    package var delaySeconds: Double
+    package var isTransferable: Bool
+    /// Trustees that gave something wrong.
+    package var wrong: [String]
+
+    init(_ offer: VaultOffer, _ node: NodeServices) {
+        (vault, owner, ownerWords) = (offer.trust.vault, offer.trust.owner.name, offer.trust.owner.words)
+        (needed, trustees) = (offer.trust.needed, offer.trust.trustees.count)
+        ready = offer.states.values.count { $0 == .ready }
+        isEarly = offer.states.values.contains { if case .early = $0 { true } else { false } }
+        isOver = offer.isOver
+        isAsked = offer.states.values.contains { $0 != .unasked }
+        (readyAt, from) = (offer.readyAt?.milliseconds, offer.entitlement.from.milliseconds)
+        (until, delaySeconds) = (offer.entitlement.until?.milliseconds, offer.entitlement.delay.inSeconds)
+        isTransferable = offer.entitlement.isTransferable
+        wrong = offer.wrong.sorted().map { node.friends.name(of: $0) ?? $0.description }
+    }
+}

@@ -1,0 +1,50 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+import QuloudSystem
+
+/// What this owner lets others read.
+struct ShareService: Sendable {
+    private let service: OwnerService
+    private var context: OwnerContext { service.context }
+
+    init(_ service: OwnerService) { self.service = service }
+
+    func share(
+        _ snapshot: Snapshot, _ wish: MakeShare.Wish, observer: @escaping Observer
+    ) async throws -> (record: ShareRecord, code: ShareCode) {
+        let made = try await service.taking(.backup, observer) { _ in
+            try await service.history.watching {
+                let made = try await MakeShare(
+                    context.forNewWork().with(service.settings(of: snapshot)), tree: service.tree
+                ).run(
+                    snapshot, wish)
+                try await service.propose([.shareMade(made.record)])
+                return made
+            }
+        }
+        try await service.writeCustody()
+        guard try await ShareHeads(context).spread(made.record) > 0 else {
+            throw Failure(
+                .partly, "the share \(made.record.id) was made, and no holder keeps what leads to it yet",
+                hint: "start more of the holders, then make it again and end this one: quloud share end")
+        }
+        service.logger.tell(
+            .shareMade, "others may read some files",
+            [
+                .share: .string(made.record.id), .files: .integer(Int(clamping: made.record.files)),
+                .bytes: .integer(Int(clamping: made.record.bytes)),
+            ])
+        return made
+    }
+
+    /// The copies go first: after an interruption the share is in the list still, and can be ended again.
+    func end(_ share: ShareRecord, observer: @escaping Observer) async throws {
+        _ = try await service.taking(.pruning, observer) { _ in
+            try await service.history.watching { try await EndShare(context.forNewWork()).run(share) }
+        }
+        try await service.propose([.shareEnded(share.epoch)])
+        try await service.writeCustody()
+        service.logger.tell(.shareEnded, "a share has ended", [.share: .string(share.id)])
+    }
+}

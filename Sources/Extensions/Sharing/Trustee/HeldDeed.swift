@@ -1,0 +1,65 @@
+import QuloudCore
+import QuloudCrypto
+
+/// What a trustee keeps of one vault.
+struct HeldDeed: Sendable {
+    private static let version: UInt8 = 1
+
+    let deed: Deed
+    /// As its owner signed it.
+    let bytes: [UInt8]
+    /// Where it stands in the owner's log.
+    let index: UInt64
+    /// A scalar: this node's part of the key.
+    let part: SecretBytes
+    /// The tag of the member who brought it.
+    let member: [UInt8]
+    var cases: [KeyCase]
+
+    /// The same for one owner's vault, whatever the deed says.
+    static func name(_ vault: String, of owner: ContactCard) -> Bytes32 {
+        SHA256.hash(parts: Array("quloud/v1/deed-name".utf8), owner.signingKey, Array(vault.utf8))
+    }
+    var name: Bytes32 { Self.name(deed.trust.vault, of: deed.trust.owner) }
+
+    func sealed(by keys: NodeKeys) throws(CryptoError) -> [UInt8] {
+        var writer = WireWriter(capacity: bytes.count + 256)
+        writer.put(Self.version)
+        writer.put(long: bytes)
+        writer.put(index)
+        part.withUnsafeBytes { writer.put(raw: $0) }
+        writer.put(short: member)
+        writer.put(UInt8(clamping: cases.count))
+        for one in cases { one.write(to: &writer) }
+        return try keys.seal(writer.bytes, associatedData: name.bytes)
+    }
+
+    init(deed: Deed, bytes: [UInt8], index: UInt64, part: SecretBytes, member: [UInt8], cases: [KeyCase]) {
+        (self.deed, self.bytes, self.index, self.part) = (deed, bytes, index, part)
+        (self.member, self.cases) = (member, cases)
+    }
+
+    /// - Throws: `CryptoError`, `WireError`, `MessageError`.
+    init(opening sealed: [UInt8], as name: Bytes32, by keys: NodeKeys) throws {
+        var reader = WireReader(try keys.open(sealed[...], associatedData: name.bytes))
+        let version = try reader.integer(UInt8.self)
+        guard version == Self.version else { throw WireError.newerVersion(version) }
+        let bytes = try reader.long(limit: Deed.sizeMax)
+        let (index, part) = (try reader.integer(UInt64.self), SecretBytes(copying: try reader.raw(32)))
+        let member = try reader.short()
+        let cases = try reader.items(0...Deed.entitlementsMax) { try KeyCase(from: &$0) }
+        try reader.finish()
+        self.init(
+            deed: try Deed.verified(bytes), bytes: bytes, index: index, part: part, member: member, cases: cases)
+    }
+
+    /// Cases that a newer deed leaves open: a veto ends them, and so does handing on.
+    func cases(under newer: Deed) -> [KeyCase] {
+        cases.filter { one in
+            guard let before = deed.entitlements.first(where: { $0.id == one.entitlement }),
+                let after = newer.entitlements.first(where: { $0.id == one.entitlement })
+            else { return false }
+            return before.changes == after.changes && before.key == after.key
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+
+/// Reads a vault of somebody else, with the key that its trustees gave.
+package struct ReadVault: Sendable {
+    private let reader: OwnerContext
+    private let trust: VaultTrust
+    private let sealing: HeadSealing
+    /// Nodes that were away may keep older lists: once one is found, others have this long to show a newer one.
+    private static let grace: Duration = .milliseconds(300)
+
+    /// - Parameters:
+    ///   - context: of this node, which asks.
+    ///   - offer: complete.
+    ///   - scratch: a new catalog.
+    package init(_ context: OwnerContext, _ offer: VaultOffer, over scratch: any OwnerCatalog) async throws {
+        let secret = try offer.secret()
+        // Keys that own nothing: what is read belongs to somebody else.
+        let keys = try OwnerKeys(root: KDF.derive(from: secret, purpose: "reader"))
+        (trust, reader) = (offer.trust, context.reading(with: keys, over: scratch))
+        sealing = VaultPointer.sealing(trust.readerHead, secret)
+        await reader.vaults.take(VaultKeys(trust.epoch, secret: secret))
+    }
+
+    /// What the vault has, the newest first, and how new that is: the higher the number, the newer.
+    /// - Throws: `VaultReadError.nothing`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.
+    package func find() async throws -> (number: UInt64, snapshots: [Snapshot]) {
+        let survey = HeadSurvey(reader, of: trust.readerHead, wantsEarlier: true)
+        guard let pointer = try await pointer(in: survey) else {
+            let here = Set(try await Discovery(reader).holders().map(\.node))
+            if let silence = survey.silence(of: here) { throw silence }
+            throw VaultReadError.nothing
+        }
+        let list = try VaultList(encoded: try await ChunkFetcher(reader).bytes(pointer.list))
+        for epoch in list.epochs { await reader.vaults.take(epoch) }
+        return (pointer.number, list.snapshots)
+    }
+
+    package func restore(
+        _ snapshot: Snapshot, into target: any RestoreTree, observer: @escaping Observer
+    ) async throws -> RestoreProgress {
+        try await Restore(reader, target: target, observer: observer).run(snapshot, select: [])
+    }
+
+    /// Until when holders have promised to store everything that was read so far.
+    package var keptUntil: Timestamp? { reader.seenLeases.end }
+
+    private func pointer(in survey: HeadSurvey) async throws -> VaultPointer? {
+        let (time, patience) = (reader.time, reader.settings.placement.headPatience)
+        return try await withThrowingTaskGroup(of: VaultPointer?.self) { group in
+            group.addTask {
+                try await survey.askAll(expecting: [], others: patience)
+                return newest(survey)
+            }
+            group.addTask {
+                while newest(survey) == nil { try await time.sleep(for: .milliseconds(20)) }
+                try await time.sleep(for: Self.grace)
+                return newest(survey)
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+
+    private func newest(_ survey: HeadSurvey) -> VaultPointer? {
+        (survey.found + survey.earlier).compactMap { found -> VaultPointer? in
+            guard let bytes = try? sealing.open(found.head.sealedContent),
+                let pointer = try? VaultPointer.verified(bytes, by: trust.owner), pointer.list.epoch == trust.epoch
+            else { return nil }
+            return pointer
+        }.max { $0.number < $1.number }
+    }
+}
+
+package enum VaultReadError: Error, Sendable, Equatable {
+    /// No node that answered keeps what leads to the vault.
+    case nothing
+}
+
+extension VaultReadError: ExplainedError {
+    package var failure: Failure {
+        Failure(
+            .notFound, "nobody here keeps what is in this vault",
+            hint: "its owner's friends are away, or it has new keys since: then ask for them again")
+    }
+}

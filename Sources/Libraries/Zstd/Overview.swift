@@ -1,0 +1,3 @@
+// Compression with zstd.
+//
+// Decompression is bounded, because the input may come from a peer.

@@ -1,0 +1,92 @@
+import QuloudCrypto
+
+/// What can be read from the log with what its port gives.
+extension CustodyCatalog {
+    /// Entries of one kind about one thing, in order.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func entries(_ kind: CustodyKind, about subject: String) async throws -> [CustodyEntry] {
+        try await leaves(of: kind, about: subject, from: 0, limit: .max).map { try $0.entry() }
+    }
+
+    /// Where a name leads now.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func pointer(_ name: String) async throws -> (pointer: Pointer, hash: Bytes32)? {
+        guard let leaf = try await lastLeaf(of: .pointerMoved, about: name),
+            case .pointerMoved(let pointer) = try leaf.entry().fact
+        else { return nil }
+        return (pointer, leaf.hash)
+    }
+
+    /// The versions of a set, a database or a log, in order.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func links(of name: String) async throws -> [CustodyLink] {
+        let pointers = try await leaves(of: .pointerMoved, about: name, from: 0, limit: .max)
+        let leaves = pointers.isEmpty ? try await leaves(of: .logBatch, about: name, from: 0, limit: .max) : pointers
+        return try leaves.compactMap { CustodyLink($0, try $0.entry()) }
+    }
+
+    /// The number of the first event of a log that was not let go of, as far as the log tells.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func firstEvent(of log: String) async throws -> UInt64 {
+        try await entries(.logTrimmed, about: log).map {
+            if case .logTrimmed(_, let first) = $0.fact { first } else { 0 }
+        }
+        .max() ?? 0
+    }
+
+    /// Hands over the batches of a log that count, in order and some at a time.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func batches(of log: String, _ body: ([LogBatch]) async throws -> Void) async throws {
+        let first = try await firstEvent(of: log)
+        var next: UInt64 = 0
+        while true {
+            let leaves = try await leaves(of: .logBatch, about: log, from: next, limit: 1024)
+            guard let last = leaves.last else { return }
+            next = last.index + 1
+            let batches = try leaves.compactMap { leaf -> LogBatch? in
+                if case .logBatch(let batch) = try leaf.entry().fact { batch } else { nil }
+            }
+            try await body(batches.filter { $0.events.upperBound >= first })
+        }
+    }
+
+    /// The roots of all batches that a log ever had.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func roots(of log: String) async throws -> Set<Bytes32> {
+        Set(
+            try await entries(.logBatch, about: log).compactMap {
+                if case .logBatch(let batch) = $0.fact { batch.root } else { nil }
+            })
+    }
+
+    /// Who is in this node's fabric, by what the log says last, or will.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func toldMembers() async throws -> [NodeID: MemberRecord] {
+        var leaves: [CustodyLeaf] = []
+        for kind in [CustodyKind.memberAdmitted, .memberChanged, .memberExpelled] {
+            for member in try await subjects(of: kind) {
+                if let last = try await lastLeaf(of: kind, about: member) { leaves.append(last) }
+            }
+        }
+        let logged = try leaves.sorted { $0.index < $1.index }.map { try $0.entry() }
+        let waiting = try await proposals(limit: .max).map(\.entry)
+        return (logged + waiting).reduce(into: [:]) { told, entry in
+            switch entry.fact {
+            case .memberAdmitted(let member), .memberChanged(let member): told[member.node] = member
+            case .memberExpelled(let member): told[member.node] = nil
+            default: break
+            }
+        }
+    }
+
+    /// What appending took when the log had that size.
+    /// - Throws: `CatalogError`, `CustodyError` when hashes of it are not here.
+    package func frontier(at size: UInt64) async throws -> MerkleFrontier {
+        let nodes = MerklePlan.root(of: size).nodes
+        let known = try await hashes(of: nodes)
+        guard let frontier = MerkleFrontier(size: size, peaks: nodes.compactMap { known[$0] }) else {
+            throw CustodyError.damaged(.frontier)
+        }
+        return frontier
+    }
+}

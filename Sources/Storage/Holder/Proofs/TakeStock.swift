@@ -1,0 +1,116 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Goes through all that this node keeps for a member, window by window, and proves it by sums that grow from one to the next. How far it came
+/// is kept, so that neither a restart nor an answer that was lost costs more than a window.
+struct TakeStock: Sendable {
+    let context: HolderContext
+    /// Nobody waits longer for an answer.
+    private static let readingMax: Duration = .seconds(150)
+    private static let pageSize = 64
+
+    init(_ context: HolderContext) { self.context = context }
+
+    func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+        let request = try StockRequest.parse(question.request)
+        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        guard let member = question.sender else { return nil }
+        let turn = HoldingKey(member.value)
+        try replays.admit(request.context, by: [turn], from: question.sender, now: context.time.now)
+        let tag = context.keys.memberTag(member)
+        // One after the other: who asks again waits for what was asked before, and hears the same.
+        let content = try await context.changes.changing([turn]) { () async throws -> StockResponse.Content in
+            try await self.content(request, tag)
+        }
+        return StockResponse(node: context.keys.id, time: context.time.now, content).signed(
+            by: context.keys.identity, request: SHA256.hash(question.request))
+    }
+
+    private func content(_ request: StockRequest, _ tag: [UInt8]) async throws -> StockResponse.Content {
+        if request.wish == .names {
+            let (after, before) = (request.after, context.time.now)
+            let page = try await context.index.stock(
+                of: tag, after: after, before: before, limit: StockResponse.namesMax)
+            return .names(page.map(\.chunk), isAll: page.count < StockResponse.namesMax)
+        }
+        var record = StockRecord(seed: request.seed, after: request.after)
+        if request.wish != .begin {
+            let kept = try await context.index.stockRecord(of: tag).flatMap { try? StockRecord(encoded: $0) }
+            guard let kept, kept.seed == request.seed else { return .unknown }
+            record = kept
+        }
+        if request.wish == .sums { return record.sums(upTo: request.after).map { .sums($0) } ?? .unknown }
+        if let window = record.window, record.start == request.after { return .window(window) }
+        guard record.end == request.after else { return .unknown }
+        let window = try await read(&record, tag)
+        try await context.index.keep(stockRecord: record.encoded, of: tag)
+        return .window(window)
+    }
+
+    private func read(_ record: inout StockRecord, _ tag: [UInt8]) async throws -> StockWindow {
+        let (deadline, before) = (context.time.uptime + Self.readingMax, context.time.now)
+        var tally = Tally(seed: record.seed, node: context.keys.id, sums: record.now)
+        tally.window.last = record.end
+        while true {
+            let page = try await context.index.stock(
+                of: tag, after: tally.window.last, before: before, limit: Self.pageSize)
+            let isAll = await read(page, into: &tally, until: deadline)
+            tally.window.isEnd = isAll && page.count < Self.pageSize
+            guard isAll, !tally.window.isEnd else { break }
+        }
+        record.advance(tally.window, tally.sums, to: tally.window.last)
+        return tally.window
+    }
+
+    /// Several at a time, so that the disk works while the processor does: sums do not depend on the order. False when the window is full first.
+    private func read(_ page: [Holding], into tally: inout Tally, until deadline: Duration) async -> Bool {
+        // At a given pace each that was begun would make the answer later.
+        let width = context.settings.auditRate == nil ? 4 : 1
+        return await withTaskGroup(of: Read.self) { group in
+            var (waiting, open) = (page[...], 0)
+            while true {
+                while open < min(width, StockWindow.troublesMax - tally.window.troubles.count),
+                    context.time.uptime <= deadline, let holding = waiting.popFirst()
+                {
+                    group.addTask { await read(holding) }
+                    (open, tally.window.last) = (open + 1, holding.chunk)
+                }
+                guard let next = await group.next() else { return waiting.isEmpty }
+                open -= 1
+                tally.add(next)
+            }
+        }
+    }
+
+    private func read(_ holding: Holding) async -> Read {
+        guard let terms = context.terms(of: holding) else { return Read(chunk: holding.chunk, bytes: .damaged) }
+        return Read(chunk: holding.chunk, bytes: await context.readToProve(holding, terms))
+    }
+}
+
+private struct Read: Sendable {
+    let chunk: ChunkID
+    let bytes: HeldBytes
+}
+
+/// A window while it is read.
+private struct Tally {
+    let seed: Bytes32
+    let node: NodeID
+    var sums: ProofSums
+    var window = StockWindow()
+
+    mutating func add(_ read: Read) {
+        let trouble: ProofAnswer? =
+            switch read.bytes {
+            case .damaged: .damaged
+            case .missing: .missing
+            case .unreadable: .busy
+            case .sealed(let sealed):
+                sealed.withUnsafeBytes { sums.add($0, read.chunk, seed: seed, node: node) } ? nil : .busy
+            }
+        if let trouble { return window.troubles.append(StockWindow.Trouble(read.chunk, trouble)) }
+        window.count += 1
+        window.digest.add(read.chunk)
+    }
+}

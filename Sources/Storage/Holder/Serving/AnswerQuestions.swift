@@ -1,0 +1,323 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Answers what owners ask of this node: return chunks, prove storage, renew, release, locate, announce, keep heads, bear witness.
+///
+/// Whoever asks must prove the right to it, for this node, for this answer's address, now, and once. What fails is dropped
+/// in silence and counted; nothing tells a stranger whether a chunk is here.
+package struct AnswerQuestions: Sendable {
+    package let context: HolderContext
+    private let replays = ReplayCache()
+    private let startedAt: Duration
+    private let presence: Presence?
+    private let turns = FairTurns<NodeID>(width: Self.atOnce, waitingMax: Self.waitingMax)
+    /// Answers worked on at the same time, and how many questions of one member may wait for that. An owner that restores asks for
+    /// twenty chunks at a time.
+    private static let atOnce = 8
+    private static let waitingMax = 48
+
+    /// - Parameter presence: while it does not serve, nothing but its own question is answered.
+    package init(_ context: HolderContext, presence: Presence? = nil) {
+        self.context = context
+        self.presence = presence
+        startedAt = context.time.uptime
+    }
+
+    /// Runs until cancelled or the fabric closes.
+    package func run() async throws(FabricError) {
+        try await context.fabric.serve(as: context.keys.id) { await answer($0) }
+    }
+
+    /// The answer, or `nil` for silence.
+    package func answer(_ question: Question) async -> [UInt8]? {
+        if question.kind != .presence, presence?.serves == false { return nil }
+        guard let sender = question.sender else {
+            context.counters.drop(.badSignature)
+            return nil
+        }
+        // Who is there is said at once, whatever else there is to do.
+        if [.announce, .presence, .hello].contains(question.kind) { return await work(on: question) }
+        guard await turns.enter(sender) else {
+            context.counters.drop(.tooMany)
+            return nil
+        }
+        defer { turns.leave(sender) }
+        return await work(on: question)
+    }
+
+    private func work(on question: Question) async -> [UInt8]? {
+        do {
+            switch question.kind {
+            case .retrieve: return try await retrieve(question)
+            case .prove:
+                let isOfStock = (try? WireReader(question.request, expecting: .stockRequest)) != nil
+                return isOfStock
+                    ? try await TakeStock(context).answer(question, replays: replays)
+                    : try await ProveStorage(context).answer(question, replays: replays)
+            case .renew: return try await change(question, .renewRequest)
+            case .release:
+                let isDiscard = (try? WireReader(question.request, expecting: .discardRequest)) != nil
+                return try await change(question, isDiscard ? .discardRequest : .releaseRequest)
+            case .commit: return try await change(question, .storeCommit)
+            case .locate: return try await locate(question)
+            case .announce: return try await announce(question)
+            case .hello: return try hello(question)
+            case .head: return try await KeepHeads(context).answer(question)
+            case .keep: return try await keepHead(question)
+            case .witness: return try await BearWitness(context).answer(question, replays: replays)
+            case .trust: return try await context.requestHandlers[question.kind]?(question, context, replays)
+            case .presence:
+                if let presence { return try presence.answer(question) }
+                _ = try OpenRequest.parse(question.request, as: .presenceRequest)
+                return nil
+            }
+        } catch let reason as MessageError {
+            context.counters.drop(reason)
+            return nil
+        } catch {
+            context.note(Note(.questionFailed, "could not answer a \(question.kind.rawValue) request: \(error)"))
+            return nil
+        }
+    }
+
+    // MARK: Requests that prove a claim
+
+    struct Claim {
+        let holding: Holding
+        let terms: HoldingTerms
+    }
+
+    private func parse(
+        _ question: Question, _ kind: MessageKind
+    ) throws(MessageError) -> (request: OwnershipRequest, proofs: OwnershipRequest.OwnershipProofs) {
+        let (request, proofs) = try OwnershipRequest.parse(question.request, as: kind)
+        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        return (request, proofs)
+    }
+
+    /// For each chunk of the request the holding whose key the proof fits, if there is one. Fitting proofs
+    /// use up the request's nonce.
+    private func claims(
+        _ request: OwnershipRequest, _ proofs: OwnershipRequest.OwnershipProofs, by key: (HoldingTerms) -> Point
+    ) async throws -> [Claim?] {
+        let holdings = try await context.index.holdings(of: request.chunks)
+        var claims: [Claim?] = []
+        var budget = ClaimBudget()
+        for (index, chunk) in request.chunks.enumerated() {
+            var match: Claim?
+            guard holdings[chunk] != nil, !budget.isSpent else {
+                claims.append(nil)
+                continue
+            }
+            for holding in holdings[chunk, default: []] where match == nil {
+                guard let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: context.keys, key: holding.key),
+                    proofs.holds(at: index, chunk: chunk, key: key(terms))
+                else { continue }
+                match = Claim(holding: holding, terms: terms)
+            }
+            claims.append(match)
+            budget.note(matched: match != nil)
+        }
+        let proved = claims.compactMap(\.?.holding.key)
+        if !proved.isEmpty { try replays.admit(request.context, by: proved, now: context.time.now) }
+        return claims
+    }
+
+    private func outcome(_ codes: [Outcome.Code], to question: Question) -> [UInt8] {
+        Outcome(node: context.keys.id, time: context.time.now, codes: codes).signed(
+            by: context.keys.identity, request: SHA256.hash(question.request))
+    }
+
+    private func retrieve(_ question: Question) async throws -> [UInt8]? {
+        let (request, proofs) = try parse(question, .retrieveRequest)
+        guard request.chunks.count == 1 else { throw MessageError.oversized }
+        let found = try await claims(request, proofs, by: \.retrievalKey).first ?? nil
+        guard let claim = found, !claim.holding.isOver(at: context.time.now) else {
+            context.counters.update { $0.dropped["refused", default: 0] += 1 }
+            return outcome([.refused], to: question)
+        }
+        switch await context.read(claim.holding, claim.terms) {
+        case .sealed(let bytes):
+            context.counters.update { $0.retrieved += 1 }
+            try await context.limits.up.pass(bytes.count)
+            return bytes
+        case .damaged: return outcome([.damaged], to: question)
+        case .missing: return outcome([.missing], to: question)
+        case .unreadable: return outcome([.busy], to: question)
+        }
+    }
+
+    private func locate(_ question: Question) async throws -> [UInt8]? {
+        let (request, proofs) = try parse(question, .locateRequest)
+        guard case .locate(let mailbox) = request.terms, request.chunks.count <= ReceiptEnvelope.receiptsMax else {
+            throw MessageError.oversized
+        }
+        let receipts = try await claims(request, proofs, by: \.retrievalKey).compactMap { claim -> SignedReceipt? in
+            guard let claim, claim.holding.state.isWhole, !claim.holding.isOver(at: context.time.now) else {
+                return nil
+            }
+            // An owner that forgot who held it may still fetch it out of the trash, and must not count on it.
+            return context.receipt(
+                chunk: claim.holding.chunk, terms: claim.terms,
+                leaseUntil: claim.holding.state == .stored ? claim.holding.leaseUntil : Receipt.noLease,
+                mailbox: mailbox)
+        }
+        // Also when there are none: the owner need not wait for this node.
+        return try ReceiptEnvelope.seal(receipts, to: mailbox)
+    }
+
+    /// Renewals, releases and commits: each chunk whose proof holds is changed, all in one transaction.
+    private func change(_ question: Question, _ kind: MessageKind) async throws -> [UInt8]? {
+        let (request, proofs) = try parse(question, kind)
+        let keys = try await claims(request, proofs, by: \.ownershipKey).map(\.?.holding.key)
+        let answers = try await context.changes.changing(Set(keys.compactMap(\.self))) {
+            try await change(keys, of: request, by: question.sender.map(context.keys.memberTag))
+        }
+        if kind == .renewRequest { context.members.leasesChanged() }
+        // An unlocked member waits for this space.
+        if kind == .releaseRequest, !context.members.unlocked(at: context.time.uptime).isEmpty {
+            _ = try await ExpireLeases(context).emptyTrash()
+        }
+        return StandingResponse(node: context.keys.id, time: context.time.now, answers: answers).signed(
+            by: context.keys.identity, request: SHA256.hash(question.request))
+    }
+
+    /// - Parameters:
+    ///   - keys: for each chunk of the request, the holding whose proof holds.
+    ///   - member: who asks. What it renews is kept for it from then on: its owner may have come back on another machine.
+    private func change(
+        _ keys: [HoldingKey?], of request: OwnershipRequest, by member: [UInt8]?
+    ) async throws -> [StandingAnswer] {
+        let holdings = try await context.index.holdings(of: request.chunks)
+        var changed: [Holding] = []
+        var answers: [StandingAnswer] = []
+        var askedBack = try await context.askedBack()
+        for (chunk, key) in zip(request.chunks, keys) {
+            guard let current = holdings[chunk]?.first(where: { $0.key == key }) else {
+                answers.append(.refused)
+                continue
+            }
+            switch apply(request.terms, to: current, askedBack) {
+            case .becomes(var wanted):
+                if case .renew = request.terms, let member { wanted.memberTag = member }
+                if wanted != current { changed.append(wanted) }
+                if current.state == .stored, wanted.state != .stored { askedBack.note(gone: current) }
+                answers.append(.done(Standing(of: wanted)))
+            case .isDamaged: answers.append(.damaged)
+            case .isGuarded(let end): answers.append(.guarded(until: end))
+            }
+        }
+        if !changed.isEmpty { try await context.index.commit(changed) }
+        return answers
+    }
+
+    private enum Change {
+        case becomes(Holding)
+        /// Nothing whole is left that it could be done to.
+        case isDamaged
+        case isGuarded(until: Timestamp)
+    }
+
+    private func apply(_ terms: OwnershipRequest.Terms, to holding: Holding, _ askedBack: AskedBack) -> Change {
+        switch terms {
+        case .renew(let lease, let guardFor):
+            return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor)) : .isDamaged
+        case .release:
+            guard let tag = holding.memberTag, context.members.unlocked(at: context.time.uptime).contains(tag) else {
+                return letGo(holding, isSurplus: false, askedBack)
+            }
+            var gone = released(holding)
+            if gone.state == .trashed { gone.trashedUntil = context.time.now.advanced(by: .milliseconds(-1)) }
+            return .becomes(gone)
+        case .discard:
+            guard context.terms(of: holding)?.guardFor == .zero, holding.state.isWhole else {
+                return letGo(holding, isSurplus: false, askedBack)
+            }
+            var gone = released(holding)
+            gone.trashedUntil = context.time.now
+            return .becomes(gone)
+        // A winner keeps its copy as it is. A word that was held back until the chunk was placed here again is not about
+        // the new copy.
+        case .commit(let winners, let run):
+            if winners.isEmpty || winners.contains(context.keys.id) || context.terms(of: holding)?.mailbox != run {
+                return holding.state.isWhole ? .becomes(holding) : .isDamaged
+            }
+            return letGo(holding, isSurplus: true, askedBack)
+        case .retrieve, .locate, .keepHead: return .isDamaged
+        }
+    }
+
+    private func letGo(_ holding: Holding, isSurplus: Bool, _ askedBack: AskedBack) -> Change {
+        let end = GuardRule.forbids(
+            lettingGo: holding, isSurplus: isSurplus, isLeaving: askedBack.covers(holding), now: context.time.now)
+        return end.map { .isGuarded(until: $0) } ?? .becomes(released(holding))
+    }
+
+    /// Out of the trash, too: a lease that ran out is no loss while the chunk is here.
+    private func renewed(_ holding: Holding, _ lease: Duration, _ guardFor: Duration) -> Holding {
+        var renewed = holding
+        renewed.state = .stored
+        renewed.trashedUntil = nil
+        let (now, granted) = (context.time.now, min(lease, context.settings.leaseMax))
+        renewed.leaseUntil = max(holding.leaseUntil, now.advanced(by: granted))
+        renewed.guardedUntil = GuardRule.later(
+            holding.guardedUntil, GuardRule.end(guardFor, lease: granted, from: now))
+        return renewed
+    }
+
+    /// Into the trash, never deleted at once: whoever was wrong about what others hold can still change their mind.
+    private func released(_ holding: Holding) -> Holding {
+        let now = context.time.now
+        var released = holding
+        // What is lost must not come back out of the trash as whole: it only goes with the next sweep.
+        guard holding.state.isWhole else {
+            released.leaseUntil = now
+            return released
+        }
+        released.state = .trashed
+        released.trashedUntil = now.advanced(by: context.settings.trash)
+        return released
+    }
+
+    /// A head may be left, or asked for, at this node alone.
+    private func keepHead(_ question: Question) async throws -> [UInt8]? {
+        if (try? OpenRequest.parse(question.request, as: .headGet)) != nil {
+            return try await KeepHeads(context).answer(question)
+        }
+        let (request, proofs) = try parse(question, .headPut)
+        guard case .keepHead(let put) = request.terms, request.chunks.count <= Limits.headVouchersMax else {
+            throw MessageError.oversized
+        }
+        let head = try put.verified(in: request)
+        // Of a copy that is damaged or gone, nothing is held any more.
+        let held = try await claims(request, proofs, by: \.ownershipKey).compactMap(\.?.holding).filter(\.state.isWhole)
+        return try await KeepHeads(context).keep(put, head, vouchedBy: held.map(\.key), question)
+    }
+
+    private func announce(_ question: Question) async throws -> [UInt8]? {
+        let request = try OpenRequest.parse(question.request, as: .announceRequest)
+        // Whatever the time by the other's clock is: that it differs is what the answer tells.
+        try request.context.checkAddressee(context.keys.id, question: question)
+        let missedAfter = try request.missedAfter
+        // A question that somebody repeats later must not pass for a sign of life. That it cannot be written down is no reason to stay silent.
+        if let sender = question.sender, sender != context.keys.id,
+            (try? request.context.check(at: context.keys.id, question: question, now: context.time.now)) != nil
+        {
+            try? context.absences.heard(sender, within: missedAfter, at: context.time.now)
+        }
+        // Each hears what is left for itself.
+        let usage = try await context.index.usageByMember()
+        if let sender = question.sender {
+            let tag = context.keys.memberTag(sender)
+            if usage[tag] != nil { context.members.note(sender, as: tag) }
+        }
+        return Announcement(
+            node: context.keys.id, time: context.time.now, agreementKey: context.keys.agreementKey,
+            version: context.settings.profile.version,
+            label: context.settings.label,
+            capacityBytes: context.settings.capacityBytes,
+            freeBytes: try await context.room(for: question.sender, usage),
+            uptime: context.time.uptime - startedAt, notice: question.sender.flatMap { context.notice(to: $0, usage) }
+        ).signed(by: context.keys.identity, request: SHA256.hash(question.request))
+    }
+}

@@ -1,0 +1,37 @@
+import QuloudCore
+import Synchronization
+
+/// How many tickets a holder takes at a time, and how much it fetches at once: what its link brings in some seconds. The owner
+/// hears of a chunk when its batch is durable, and a server lets go of a client that is slow to take in what waits for it.
+final class TicketPace: Sendable {
+    /// A batch is fetched in about so long.
+    private static let batchTime = 3.0
+    /// Before the link is known.
+    private static let first = 4
+    /// Bytes below which a round costs more than a chunk does, as with pieces and what was compressed.
+    private static let small = Double(320 << 10)
+
+    let gate: PacedGate
+    /// Of the chunks fetched lately.
+    private let averageSize = Mutex<Double?>(nil)
+
+    init(time: any TimeSource) {
+        gate = PacedGate(Limits.sealedChunkSizeMax...(4 * Limits.sealedChunkSizeMax)) { time.uptime }
+    }
+
+    /// Tickets to take now, at least one.
+    func limit(atMost most: Int) -> Int {
+        guard let speed = gate.speed, let size = averageSize.withLock({ $0 }) else { return min(most, Self.first) }
+        let count = speed * Self.batchTime / max(size, 1)
+        return count >= Double(most) ? most : max(1, Int(count))
+    }
+
+    /// How long tickets gather. Those of small chunks may do so for longer before the owner's memory is full.
+    func pause(usually usual: Duration) -> Duration {
+        averageSize.withLock { $0 ?? .infinity } < Self.small ? usual * 5 / 2 : usual
+    }
+
+    func note(_ size: Int) {
+        averageSize.withLock { average in average = average.map { $0 + (Double(size) - $0) / 8 } ?? Double(size) }
+    }
+}

@@ -1,0 +1,55 @@
+import QuloudCore
+
+package struct AuditResult: Sendable, Equatable {
+    package struct Finding: Sendable, Equatable {
+        package let chunk: ChunkID
+        package let node: NodeID
+        package let state: ReplicaState
+    }
+    /// A node that was not heard, or gave no answer to challenges.
+    package struct SilentNode: Sendable, Equatable {
+        /// Replicas that this audit would have challenged.
+        package var replicas = 0
+        package var silence = Silence()
+        /// Replicas that were given up for its silence in this audit.
+        package var givenUp = 0
+        /// It is there, but its clock is ahead by so much, or behind: it refuses challenges.
+        package var clockLead: Duration?
+    }
+    /// Silent nodes' replicas left out.
+    package var challenged = 0
+    package var valid = 0
+    /// Answered, but nothing could be concluded now.
+    package var undecided = 0
+    /// By what their nodes said or proved; see `silent` for those of nodes that say nothing.
+    package var lost: [Finding] = []
+    package var silent: [NodeID: SilentNode] = [:]
+    /// How far nodes came that take days for all that they keep: they go on without anybody waiting for them.
+    package var slow: [NodeID: Double] = [:]
+    /// Surplus of nodes that had been given up and came back: they may let it go.
+    package var released = 0
+    /// Reference copies made again from the owner's files.
+    package var fromSource = 0
+    /// Replicas that were proved by sums, for which no reference copy is needed.
+    package var bySums = 0
+    /// Bytes that holders read to answer.
+    package var provenBytes: Int64 = 0
+    /// Replicas lost by their nodes' silence.
+    package var givenUp: Int { silent.values.reduce(0) { $0 + $1.givenUp } }
+    /// Replicas of nodes that were silent.
+    package var unheard: Int { silent.values.reduce(0) { $0 + $1.replicas } }
+    /// Replicas that were neither proved nor lost; the first `suspectMax` of them.
+    package var suspect: [Finding] = []
+    package static let suspectMax = 10_000
+    package init() {}
+
+    mutating func note(unanswered replica: Replica) {
+        silent[replica.node, default: SilentNode()].replicas += 1
+        note(suspect: replica)
+    }
+
+    mutating func note(suspect replica: Replica) {
+        guard suspect.count < Self.suspectMax else { return }
+        suspect.append(Finding(chunk: replica.chunk, node: replica.node, state: replica.state))
+    }
+}

@@ -1,0 +1,88 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Asks holders in an owner's place, by a card that it gave. Nothing is recorded, and nobody is judged: whoever asks tells the owner.
+package struct CardAudit: Sendable {
+    /// What became of the copies at one node.
+    package struct Outcome: Sendable, Equatable {
+        package var proved = 0
+        /// The node says so itself, or its proof is wrong.
+        package var lost: [ChunkID] = []
+        /// No answer, or none yet.
+        package var open = 0
+        package init() {}
+    }
+
+    private let card: AuditCard
+    /// Of the node that asks.
+    private let context: OwnerContext
+    private static let bytesMax = 64 << 20
+
+    package init(_ card: AuditCard, by context: OwnerContext) { (self.card, self.context) = (card, context) }
+
+    private struct Copy: Sendable {
+        let chunk: AuditCard.Chunk
+        let key: [UInt8]
+        var part: ProofSums.Part { chunk.part }
+    }
+
+    package func run() async throws -> [NodeID: Outcome] {
+        var places: [NodeID: [Copy]] = [:]
+        for chunk in card.chunks {
+            for copy in chunk.copies { places[copy.node, default: []].append(Copy(chunk: chunk, key: copy.key)) }
+        }
+        return try await withThrowingTaskGroup(of: (NodeID, Outcome).self) { group in
+            for (node, copies) in places { group.addTask { (node, try await ask(node, for: copies)) } }
+            return try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        }
+    }
+
+    /// Batch by batch. A node that lets one go by is asked nothing more.
+    private func ask(_ node: NodeID, for copies: [Copy]) async throws -> Outcome {
+        var outcome = Outcome()
+        var waiting = Dictionary(grouping: copies, by: \.chunk.epoch).values.flatMap(Self.batches)
+        while let batch = waiting.popLast() {
+            try Task.checkCancellation()
+            let question = Self.question(to: node, for: batch, seed: context.entropy.bytes32())
+            guard let answer = try await question.ask(by: context), let sums = answer.sums else {
+                outcome.open += batch.count + waiting.reduce(0) { $0 + $1.count }
+                break
+            }
+            let proved = batch.filter { answer.isProof(of: $0.part.id) }
+            let isRight = card.factors(of: batch[0].chunk).hold(
+                sums, of: proved.map(\.part), seed: question.seed, node: node)
+            guard isRight || batch.count == 1 else {
+                let middle = batch.count / 2
+                waiting += [Array(batch[..<middle]), Array(batch[middle...])]
+                continue
+            }
+            for copy in batch {
+                switch answer.given[copy.part.id] {
+                case .proof where isRight: outcome.proved += 1
+                case nil, .busy: outcome.open += 1
+                case .proof, .unknown, .damaged, .missing: outcome.lost.append(copy.part.id)
+                }
+            }
+        }
+        return outcome
+    }
+
+    private static func batches(_ copies: [Copy]) -> [[Copy]] {
+        var (batches, bytes): ([[Copy]], Int) = ([], 0)
+        for copy in copies {
+            if batches.isEmpty || bytes >= bytesMax || batches[batches.count - 1].count >= Limits.batchMax {
+                (batches, bytes) = (batches + [[]], 0)
+            }
+            batches[batches.count - 1].append(copy)
+            bytes += copy.part.sealedSize
+        }
+        return batches
+    }
+
+    private static func question(to node: NodeID, for copies: [Copy], seed: Bytes32) -> ProofQuestion {
+        ProofQuestion(
+            node: node, seed: seed, chunks: copies.map(\.part.id),
+            keys: Dictionary(copies.map { ($0.part.id, $0.key) }, uniquingKeysWith: { $1 }), wantsSums: true,
+            patience: ProofQuestion.longPatience)
+    }
+}

@@ -1,0 +1,128 @@
+import QuloudCore
+import QuloudCrypto
+
+/// One challenge to one node: many chunks, a fresh seed, and what the right answers would be built from.
+struct Challenge: Sendable {
+    let context: OwnerContext
+    let node: KnownNode
+    private(set) var chunks: [CatalogChunk]
+    let seed: Bytes32
+    /// Of the epoch of all its chunks, for one that is answered by sums: those are checked without any of the data.
+    private let proofs: ProofKeys?
+    /// `D` of each chunk under this seed; absent where no reference copy could be had.
+    private var digests: [ChunkID: Bytes32] = [:]
+
+    /// The keys that this owner and this node share, one for each chunk.
+    private let keys: [ChunkID: [UInt8]]
+
+    init(_ context: OwnerContext, node: KnownNode, chunks: [CatalogChunk]) async throws {
+        self.context = context
+        self.node = node
+        self.chunks = chunks
+        proofs = nil
+        seed = context.entropy.bytes32()
+        let right = try await context.vaults.claims(to: chunks.map(\.handle))
+        var keys: [ChunkID: [UInt8]] = [:]
+        for chunk in chunks {
+            keys[chunk.id] = try context.keys.pairwiseKey(
+                ownership: right.keys(of: chunk.id), agreementKey: node.agreementKey, chunk: chunk.id)
+        }
+        self.keys = keys
+    }
+
+    /// The same node and keys, and some of the chunks.
+    private init(_ other: Challenge, _ chunks: [CatalogChunk], by proofs: ProofKeys?) {
+        (context, node, keys) = (other.context, other.node, other.keys)
+        (self.chunks, self.proofs) = (chunks, proofs)
+        seed = context.entropy.bytes32()
+    }
+
+    /// Takes out what nobody has a reference copy of: that is proved by sums, epoch by epoch.
+    mutating func takeUnexpected() async throws -> [Challenge] {
+        let unexpected = chunks.filter { digests[$0.id] == nil }
+        guard !unexpected.isEmpty else { return [] }
+        let taken = Set(unexpected.map(\.id))
+        chunks.removeAll { taken.contains($0.id) }
+        var made: [Challenge] = []
+        for (epoch, group) in Dictionary(grouping: unexpected, by: \.epoch).sorted(by: { $0.key < $1.key }) {
+            made.append(Challenge(self, group, by: try await context.vaults.ownership(of: epoch).proofs))
+        }
+        return made
+    }
+
+    /// For sums that were wrong: which chunk it is, the halves tell.
+    var halves: [Challenge] {
+        let middle = chunks.count / 2
+        return [chunks[..<middle], chunks[middle...]].map { Challenge(self, Array($0), by: proofs) }
+    }
+
+    /// Works out the right answer for one of its chunks.
+    mutating func expect(_ chunk: ChunkID, _ sealed: [UInt8]) {
+        guard keys[chunk] != nil else { return }
+        digests[chunk] = StorageProof.digest(seed: seed, chunk: chunk, sealed: sealed)
+    }
+
+    enum Answered: Sendable {
+        case answers([ChunkID: ProofAnswer], expires: Timestamp)
+        /// Sums that are not those of the chunks, several or one.
+        case wrongSums([ChunkID: ProofAnswer], expires: Timestamp)
+        case silent
+    }
+
+    /// - Parameter isPatient: waits as long as a node may read.
+    func ask(isPatient: Bool = false) async throws -> Answered {
+        let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
+        let question = ProofQuestion(
+            node: node.id, seed: seed, chunks: chunks.map(\.id), keys: keys, wantsSums: proofs != nil,
+            patience: isPatient ? ProofQuestion.longPatience : ProofQuestion.patience(forReading: bytes))
+        guard let answer = try await question.ask(by: context) else { return .silent }
+        return holds(answer)
+            ? .answers(answer.given, expires: answer.expires) : .wrongSums(answer.given, expires: answer.expires)
+    }
+
+    /// Whether sums, if there are any, are those of the chunks that the node says it has.
+    private func holds(_ answer: ProofQuestion.Answer) -> Bool {
+        guard let proofs, let sums = answer.sums else { return true }
+        let proved = chunks.filter { answer.isProof(of: $0.id) }
+        return proofs.factors.hold(sums, of: proved.map(proofs.part), seed: seed, node: node.id)
+    }
+
+    func evidence(_ chunk: ChunkID, _ answer: ProofAnswer?, expires: Timestamp) -> LossRule.Evidence {
+        switch answer {
+        case nil, .busy: return .excuse
+        case .unknown, .missing: return .denial
+        case .damaged: return .damage
+        // Sums were checked when they came.
+        case .proof where proofs != nil: return .proof
+        case .proof(let proof, _):
+            guard let digest = digests[chunk], let key = keys[chunk] else { return .excuse }
+            let expected = StorageProof.answer(
+                key: key, chunk: chunk, node: node.id, seed: seed, expires: expires, digest: digest)
+            return proof.constantTimeEquals(expected) ? .proof : .wrongProof
+        }
+    }
+}
+
+extension [Challenge] {
+    /// Ready to be asked: each chunk is made again once, and digested under every node's seed; what has no source is asked for by sums.
+    /// - Returns: also how many chunks were made again, and how many copies are left to sums.
+    func prepared(
+        by resealer: SourceResealer
+    ) async throws -> (challenges: [Challenge], fromSource: Int, bySums: Int) {
+        var users: [ChunkID: (chunk: CatalogChunk, indices: [Int])] = [:]
+        for (index, challenge) in enumerated() {
+            for chunk in challenge.chunks { users[chunk.id, default: (chunk, [])].indices.append(index) }
+        }
+        var (challenges, bySums, fromSource) = (self, [Challenge](), 0)
+        for (id, use) in users.sorted(by: { $0.key < $1.key }) {
+            try Task.checkCancellation()
+            guard let sealed = try await resealer.sealed(use.chunk) else { continue }
+            fromSource += 1
+            for index in use.indices { challenges[index].expect(id, sealed) }
+        }
+        for index in indices { bySums += try await challenges[index].takeUnexpected() }
+        return (
+            challenges.filter { !$0.chunks.isEmpty } + bySums, fromSource, bySums.reduce(0) { $0 + $1.chunks.count }
+        )
+    }
+}

@@ -1,0 +1,56 @@
+import QuloudCore
+import QuloudCrypto
+
+/// One question to one node for proofs of many chunks, under a fresh seed: the owner asks so, and whoever has its card.
+struct ProofQuestion: Sendable {
+    let node: NodeID
+    let seed: Bytes32
+    let chunks: [ChunkID]
+    /// What the owner and this node share, for each chunk.
+    let keys: [ChunkID: [UInt8]]
+    let wantsSums: Bool
+    let patience: Duration
+
+    struct Answer: Sendable {
+        let given: [ChunkID: ProofAnswer]
+        let sums: ProofSums?
+        let expires: Timestamp
+
+        func isProof(of chunk: ChunkID) -> Bool { if case .proof = given[chunk] { true } else { false } }
+    }
+
+    /// As long as a node that reads slowly takes for as much as it reads for one question, and says what it did not come to.
+    static let longPatience: Duration = .seconds(150)
+    /// Long enough for a slow disk to read it all.
+    static func patience(forReading bytes: Int) -> Duration {
+        min(.seconds(10) + .milliseconds(bytes / 4000), longPatience)
+    }
+
+    /// `nil` when the node does not answer.
+    func ask(by context: OwnerContext) async throws -> Answer? {
+        let (sent, expires) = (Captured(), Latest(Timestamp(milliseconds: 0)))
+        do {
+            let response = try await context.fabric.ask(node, .prove, timeout: patience) { address in
+                let head = RequestContext.fresh(
+                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+                expires.set(head.expires)
+                return sent.keep {
+                    ProofRequest(context: head, seed: seed, chunks: chunks, wantsSums: wantsSums).tagged {
+                        keys[$0, default: []]
+                    }
+                }
+            } accept: {
+                try? ProofResponse.verified(
+                    Array($0), from: node, request: sent.hash, count: chunks.count, withSums: wantsSums)
+            }
+            return Answer(
+                given: Dictionary(zip(chunks, response.answers), uniquingKeysWith: { first, _ in first }),
+                sums: response.sums, expires: expires.value)
+        } catch {
+            try Task.checkCancellation()
+            // Our own broker is away: that says nothing about the node.
+            guard !error.isOfBroker else { throw error }
+            return nil
+        }
+    }
+}

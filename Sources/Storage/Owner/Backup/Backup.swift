@@ -1,0 +1,193 @@
+import QuloudCore
+import QuloudCrypto
+
+package struct BackupResult: Sendable {
+    package let snapshot: Snapshot
+    package let progress: BackupProgress
+    package let placement: PlacementSummary
+    /// Holders that keep the new catalog head.
+    package let headCopies: Int
+    /// Chunks that it needs and that are on fewer nodes than wanted.
+    package let chunksBelowQuorum: Int
+    package let outlook: RestoreOutlook
+    /// Holders that have chunks of this owner and did not answer.
+    package let offlineHolders: Set<NodeID>
+    /// Patterns that decided nothing.
+    package let idleExcludes: [[UInt8]]
+
+    package var isProtected: Bool { outlook.isProtected }
+}
+
+/// What to back up, and how.
+package struct BackupTask: Sendable {
+    /// Absolute, without trailing slashes, links resolved.
+    package var paths: [SystemPath]
+    /// What was named, too, and cannot be read: the rest is backed up all the same.
+    package var unreadable: [RootUnreadable] = []
+    package var label = ""
+    package var host = ""
+    package var notes = SnapshotNotes()
+    /// Which keys the data is sealed with.
+    package var vault = KeyRing.usual
+    package var excludes: [ExcludePattern] = []
+    package var leavesOut = LeftOut()
+    /// Directories that are never read, by whatever path they are reached: this node's own data.
+    package var own: [SystemPath] = []
+    /// Reads every file, whatever the cache says.
+    package var forcesReading = false
+    /// SQLite databases are taken from a copy of one moment, where this owner can make one.
+    package var copiesDatabases = true
+    /// Looks ahead of what is read, so that progress knows a total.
+    package var countsAhead = false
+    /// When another program made the snapshot that is imported. Its files are old, so they bypass the file cache, and
+    /// are read a second time to verify the snapshot before it is recorded.
+    package var importedFrom: Timestamp?
+    /// Judges what was read, before it becomes a snapshot. Throws to prevent the snapshot.
+    package var accept: @Sendable (BackupProgress) throws -> Void = { _ in }
+
+    package init(_ paths: [SystemPath]) { self.paths = paths }
+}
+
+/// Backs up folders: walk, cut, seal, place, and at the end record the snapshot.
+package struct Backup: Sendable {
+    private let context: OwnerContext
+    private let tree: any SourceTree
+    private let observer: Observer
+
+    package init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+        self.context = context
+        self.tree = tree
+        self.observer = observer
+    }
+
+    package func run(_ task: BackupTask) async throws -> BackupResult {
+        let forecast = try await SpaceForecast(context)
+        let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
+            forecast.report($0, to: observer)
+        }
+        let survey = try await BackupSurvey(tree: tree).run(task)
+        progress.update { $0.problems += survey.unreadable.count }
+        for missing in survey.unreadable { observer(.note(missing.note)) }
+        let run = try await PlacingRun(
+            context, vault: try await context.vaults.current(task.vault), progress: progress)
+        let stage = run.stage
+        let manifest = ManifestWriter(stage: stage, catalog: context.catalog)
+        let exceptions = TreeWalk.Exceptions(
+            rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
+            forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases,
+            usesCache: task.importedFrom == nil)
+        let walk = TreeWalk(
+            context, tree: tree, stage: stage, manifest: manifest,
+            epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
+            progress: progress, note: { [observer] in observer(.note($0)) })
+        let look = LookAhead(
+            tree: tree, survey: survey, exceptions: exceptions, oneFileSystem: context.settings.oneFileSystem)
+        let count = CountAhead(look: look, time: context.time, progress: progress, mayLook: { stage.isFull })
+
+        // Chunks that are known already are to be on as many nodes as those of this run.
+        try await context.catalog.setQuorum(to: context.settings.usualQuorum ?? context.settings.quorum)
+        let previous = try await context.catalog.snapshots()
+        let createdAt = if let made = task.importedFrom { made } else { try await context.retentionTime() }
+        let id = SnapshotID(context.entropy.bytes32())
+        let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
+        let made = try await beside(history, run) {
+            try await count.during(task.countsAhead) { try await walk.run(roots: survey.roots, named: survey.named) }
+            try task.accept(progress.value)
+            let root = try await manifest.finish(naming: await walk.databases)
+            let counts = progress.value
+            var snapshot = Snapshot(
+                id: id, number: 0, createdAt: createdAt, label: task.label, host: task.host,
+                base: [], roots: survey.roots.map(\.path), manifest: root,
+                files: counts.files, directories: counts.directories, bytes: counts.bytes, problems: counts.problems,
+                notes: task.notes)
+            guard task.importedFrom == nil else {
+                try await SourceComparison(context, tree: tree).run(snapshot)
+                return try await writer.draft(.add(snapshot), through: stage)
+            }
+            try await markShrunkFolders(of: &snapshot, after: previous, survey, progress)
+            let pointers = pointers(of: task, to: root, await manifest.digest, await walk.newVersions)
+            return try await writer.draft(.add(snapshot, moving: pointers), through: stage)
+        }
+        progress.finish()
+        for note in made.placement.notes { observer(.note(note)) }
+        guard made.placement.failed == 0 else { throw BackupError.unplaced(chunks: made.placement.failed) }
+        // Whoever became a holder only now, or was not there at first.
+        try await history.check()
+        let written = try await writer.finish(made.draft)
+        guard let snapshot = written.added.first else { throw CancellationError() }
+        let copies = try await HeadKeeper(context).spread(written.head)
+        // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
+        if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
+        let unconfirmed = try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
+        let protection = try await BackupProtection(context, tree: tree, without: unconfirmed, observer: observer)
+            .complete(snapshot, written.head, after: made.placement)
+        return BackupResult(
+            snapshot: snapshot, progress: progress.value, placement: made.placement,
+            headCopies: try await context.catalog.headKeepers().count, chunksBelowQuorum: protection.chunksBelowQuorum,
+            outlook: protection.outlook, offlineHolders: protection.offlineHolders,
+            idleExcludes: await walk.idleExcludes)
+    }
+
+    /// A disk that is not mounted looks like an empty folder.
+    private func markShrunkFolders(
+        of snapshot: inout Snapshot, after previous: [Snapshot], _ survey: BackupSurvey.Result,
+        _ progress: ProgressMeter<BackupProgress>
+    ) async throws {
+        let found = try await SourceCheck(context).run(
+            snapshot, after: previous, lacksRoots: !survey.unreadable.isEmpty)
+        for note in found.notes { observer(.note(note)) }
+        // The snapshot does not count them: its marks go when the owner accepts the change, and its counts stay.
+        progress.update { $0.problems += found.marks.count }
+        snapshot.notes.tags += found.marks.map(\.tag)
+        guard snapshot.notes.tags.count <= SnapshotNotes.tagsMax else { throw BackupError.tooManyTags }
+    }
+
+    /// Names that lead to something new from now on.
+    private func pointers(
+        of task: BackupTask, to manifest: ChunkRef, _ digest: Bytes32, _ databases: [SavedDatabase]
+    ) -> [Pointer] {
+        guard !task.notes.set.isEmpty else { return [] }
+        return [Pointer(name: task.notes.set, content: manifest.id.value, digest: digest)]
+            + databases.map {
+                Pointer(
+                    name: PathText.text(SystemPath().appending($0.path)), content: manifest.id.value, digest: $0.digest)
+            }
+    }
+
+    private enum Part: Sendable {
+        case placed(HistoryWriter.Draft, PlacementSummary)
+        case checked
+        case renewed(RenewLeases.Renewal)
+    }
+
+    /// Places what is produced, while the catalog is compared with what holders keep, and leases are renewed. The first to fail stops
+    /// the others. So does a catalog that is not the newest.
+    private func beside(
+        _ history: HistoryGuard, _ run: PlacingRun,
+        produce: @escaping @Sendable () async throws -> HistoryWriter.Draft
+    ) async throws -> (draft: HistoryWriter.Draft, placement: PlacementSummary, renewal: RenewLeases.Renewal) {
+        try await withThrowingTaskGroup(of: Part.self) { group in
+            group.addTask {
+                try await history.check()
+                return .checked
+            }
+            // What is taken for stored must stay so, also for whoever backs up without a node that runs.
+            group.addTask { .renewed(try await RenewLeases(context).renewal()) }
+            group.addTask {
+                let (draft, placement) = try await run.placing(produce)
+                return .placed(draft, placement)
+            }
+            var placed: (HistoryWriter.Draft, PlacementSummary)?
+            var renewal = RenewLeases.Renewal()
+            for try await part in group {
+                switch part {
+                case .renewed(let done): renewal = done
+                case .placed(let draft, let placement): placed = (draft, placement)
+                case .checked: break
+                }
+            }
+            guard let (draft, placement) = placed else { throw CancellationError() }
+            return (draft, placement, renewal)
+        }
+    }
+}

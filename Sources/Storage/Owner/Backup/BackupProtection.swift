@@ -1,0 +1,77 @@
+import QuloudCore
+
+/// The last step of a backup: brings chunks that were stored earlier up to its redundancy, and assesses the snapshot.
+struct BackupProtection: Sendable {
+    struct Result: Sendable {
+        let chunksBelowQuorum: Int
+        let outlook: RestoreOutlook
+        let offlineHolders: Set<NodeID>
+    }
+
+    private let context: OwnerContext
+    private let tree: any SourceTree
+    private let unconfirmed: Set<NodeID>
+    private let observer: Observer
+
+    /// - Parameter unconfirmed: holders whose copies do not count, because they could not be asked.
+    init(_ context: OwnerContext, tree: any SourceTree, without unconfirmed: Set<NodeID>, observer: @escaping Observer)
+    {
+        (self.context, self.tree, self.unconfirmed, self.observer) = (context, tree, unconfirmed, observer)
+    }
+
+    func complete(_ snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary) async throws -> Result {
+        try await RaiseRedundancy(context).run([snapshot])
+        try await RaiseRedundancy(context).runForHistory()
+        var result = try await assess(snapshot, head)
+        // If new chunks found too few holders, earlier ones would not find more.
+        if result.chunksBelowQuorum > 0 && placement.partial == 0 || result.outlook.needsOffSiteCopies {
+            try await repair()
+            result = try await assess(snapshot, head)
+        }
+        if result.outlook.isTooWeak {
+            let text =
+                "some of this data was erasure-coded earlier and survives \(max(result.outlook.storedSpareHolders, 0)) lost "
+                + "holders, not \(context.settings.spare); quloud key rotate --reseal uploads it again"
+            observer(.note(Note(.placingWeaker, text)))
+        }
+        return result
+    }
+
+    private func assess(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Result {
+        let survey = try await RestoreSurvey(context, without: unconfirmed)
+        let census = try await survey.census(of: snapshot)
+        let facts = survey.facts(content: census.content, index: census.manifest)
+        return Result(
+            chunksBelowQuorum: try await belowQuorum(snapshot, head),
+            outlook: RestoreOutlook(facts, wanting: context.settings),
+            offlineHolders: survey.counter.holders.offline.intersection(try await context.holdingNodes()))
+    }
+
+    /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
+    private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
+        var page = try await context.catalog.chunksBelowQuorum(after: nil, limit: 256)
+        guard !page.isEmpty else { return 0 }
+        var wanted = WantedChunks(context)
+        try await wanted.add(snapshot)
+        try await wanted.add(head)
+        var count = 0
+        while let last = page.last {
+            count += try await context.catalog.numbers(of: page.map(\.id)).values.count { wanted.contains($0) }
+            page = try await context.catalog.chunksBelowQuorum(after: last.id, limit: 256)
+        }
+        return count
+    }
+
+    /// A run that was interrupted leaves chunks on fewer nodes than wanted, and this one found them known.
+    private func repair() async throws {
+        do {
+            _ = try await Heal(context, tree: tree, observer: observer).run()
+        } catch let error as CatalogError {
+            throw error
+        } catch {
+            try Task.checkCancellation()
+            observer(
+                .note(Note(.placingBehind, "what earlier runs left on too few nodes is not complete yet: \(error)")))
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import QuloudCore
+
+/// What a backup would save, and how much of it would have to be read.
+package struct EstimateResult: Sendable, Equatable {
+    package var files = 0
+    package var directories = 0
+    package var bytes: Int64 = 0
+    /// Files that are new, or have changed since they were read last.
+    package var changedFiles = 0
+    package var changedBytes: Int64 = 0
+}
+
+/// Tells what a backup would do, and does nothing.
+package struct Estimate: Sendable {
+    private let context: OwnerContext
+    private let tree: any SourceTree
+    private let observer: Observer
+
+    package init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+        self.context = context
+        self.tree = tree
+        self.observer = observer
+    }
+
+    package func run(_ task: BackupTask) async throws -> EstimateResult {
+        let survey = try await BackupSurvey(tree: tree).run(task)
+        for missing in survey.unreadable { observer(.note(missing.note)) }
+        let exceptions = TreeWalk.Exceptions(
+            rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
+            forcesReading: task.forcesReading)
+        let look = LookAhead(
+            tree: tree, survey: survey, exceptions: exceptions, oneFileSystem: context.settings.oneFileSystem)
+        var result = EstimateResult()
+        var volumes = VolumeTable()
+        try await look.run { folder, entries in
+            volumes = await volumes.including(entries, in: folder, of: tree)
+            let known = Dictionary(
+                try await context.catalog.cached(in: folder).map { ($0.name, $0) }, uniquingKeysWith: { $1 })
+            for entry in entries {
+                if entry.kind == .directory { result.directories += 1 }
+                guard entry.kind == .file else { continue }
+                result.files += 1
+                result.bytes += entry.stamp.size
+                let cached = known[entry.name]
+                guard !exceptions.isUnchanged(entry, cached, on: volumes) else { continue }
+                result.changedFiles += 1
+                result.changedBytes += entry.stamp.size
+                let path = PathText.text(TreeWalk.join(folder, entry.name))
+                observer(.note(Note(.fileListed, subject: path, cached == nil ? "new" : "changed")))
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,59 @@
+import QuloudCore
+
+/// Which paths a backup leaves out: of the patterns that match, the last one decides, and what is in a folder that is left
+/// out is not even looked at, so that no pattern brings it back.
+package struct ExcludeRules: Sendable {
+    package enum Verdict: Sendable, Equatable {
+        case keep
+        case leaveOut
+        /// It depends on whether the path is a directory's.
+        case ifDirectory
+    }
+
+    private let patterns: [ExcludePattern]
+    private let index: PatternIndex
+
+    package init(_ patterns: [ExcludePattern]) {
+        self.patterns = patterns
+        index = PatternIndex(patterns)
+    }
+
+    var isEmpty: Bool { patterns.isEmpty }
+    package var sources: [[UInt8]] { patterns.map(\.source) }
+
+    /// - Parameters:
+    ///   - path: absolute, of something in `root`, with no folder in between that is left out.
+    ///   - isDirectory: nil when that is not known yet.
+    /// - Returns: the verdict, and which pattern decided.
+    package func verdict(
+        on path: SystemPath, in root: SystemPath, isDirectory: Bool?
+    ) -> (verdict: Verdict, pattern: Int?) {
+        verdict(on: path, from: root.count + 1, isDirectory: isDirectory)
+    }
+
+    private func verdict(on path: SystemPath, from start: Int?, isDirectory: Bool?) -> (verdict: Verdict, pattern: Int?)
+    {
+        for number in index.candidates(for: path, from: start) where patterns[number].matches(path, from: start) {
+            let pattern = patterns[number]
+            if pattern.forDirectories {
+                guard let isDirectory else { return (.ifDirectory, nil) }
+                if !isDirectory { continue }
+            }
+            return (pattern.isNegated ? .keep : .leaveOut, number)
+        }
+        return (.keep, nil)
+    }
+
+    /// The pattern that excludes a named path itself. One that excludes a folder above it is no contradiction: the path is
+    /// saved, and the rest of that folder is not.
+    /// - Parameter all: named folders, where patterns start.
+    package func pattern(leavingOut named: SystemPath, isDirectory: Bool, all: [SystemPath]) -> [UInt8]? {
+        let starts: [Int?] = [nil] + all.filter { $0 != named && named.isAt(orBelow: $0) }.map { $0.count + 1 }
+        return starts.lazy.compactMap { source(leavingOut: named, from: $0, isDirectory) }.first
+    }
+
+    private func source(leavingOut path: SystemPath, from start: Int?, _ isDirectory: Bool) -> [UInt8]? {
+        let found = verdict(on: path, from: start, isDirectory: isDirectory)
+        return found.verdict == .leaveOut ? found.pattern.map { patterns[$0].source } : nil
+    }
+}

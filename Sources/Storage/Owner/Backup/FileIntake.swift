@@ -1,0 +1,119 @@
+import QuloudCore
+import QuloudCrypto
+
+/// What was read of one file.
+struct TakenFile: Sendable {
+    let runs: [PendingSegment]
+    let size: Int64
+    let attributes: EntryAttributes
+    /// What content and attributes belong to; nil when the file changed while it was read.
+    let stamp: FileStamp?
+    /// About the attributes.
+    var note: String?
+    var database: DatabaseTraces?
+
+    /// Its stamp tells the next run whether it has changed: not where the file system makes sizes up.
+    var hasTrueSize: Bool { stamp?.size == size }
+}
+
+/// Reads files for a backup, so that content and attributes are those of one moment, or the change is told.
+struct FileIntake: Sendable {
+    /// Bytes read of a large file at a time: what the cutter leaves over is copied once for each.
+    static let readSize = 2 << 20
+
+    let tree: any SourceTree
+    let stage: SealingStage
+    let bundle: BundleBuilder
+    let cutter: Cutter
+    /// Files up to this many bytes are bundled.
+    let bundledMax: Int
+    let progress: ProgressMeter<BackupProgress>
+
+    /// - Parameter content: read ahead, with the stamp of the entry before and after.
+    func small(_ entry: SourceEntry, _ content: Result<[UInt8], TreeError>, at path: SystemPath) async throws
+        -> TakenFile
+    {
+        let bytes: [UInt8]
+        switch content {
+        case .success(let read): bytes = read
+        // It is not what was listed: take it as any file, as it is now.
+        case .failure(let error) where error.kind == .changed: return try await large(entry, at: path)
+        case .failure(let error): throw error
+        }
+        count(bytes.count)
+        let runs = bytes.isEmpty ? [] : [try await bundle.add(bytes, path: path)]
+        return TakenFile(runs: runs, size: Int64(bytes.count), attributes: entry.attributes, stamp: entry.stamp)
+    }
+
+    /// - Parameter entry: as it was listed; when the file has changed since, its attributes are looked at again.
+    func large(_ entry: SourceEntry, at path: SystemPath) async throws -> TakenFile {
+        let file = try await tree.open(path)
+        var (attributes, note) = (entry.attributes, String?.none)
+        if file.stamp != entry.stamp { (attributes, note) = try await file.attributes() }
+        let content = try await content(of: file, at: path)
+        let now = try await file.currentStamp()
+        let isSettled = now == file.stamp
+        // What was cut off while it was read is not made up for with zeros; nor is a size that was never true.
+        let size = content.endsEarly && isSettled ? content.end : max(content.end, min(file.stamp.size, now.size))
+        return TakenFile(
+            runs: content.runs, size: size, attributes: attributes, stamp: isSettled ? file.stamp : nil, note: note)
+    }
+
+    private struct Content {
+        var runs: [PendingSegment] = []
+        /// Behind the last byte that was read.
+        var end: Int64 = 0
+        /// There was less than the size said.
+        var endsEarly = false
+    }
+
+    private func content(of file: any AttributedSourceFile, at path: SystemPath) async throws -> Content {
+        var cutting = FileCutter(cutter, path: path)
+        var content = Content()
+        // Some file systems give every file the size 0, and what is in it only to those who read.
+        let ranges = file.stamp.size == 0 ? [0..<Int64.max] : try await file.dataRanges()
+        for range in ranges {
+            var offset = range.lowerBound
+            while offset < range.upperBound {
+                let count = Int(min(range.upperBound - offset, Int64(Self.readSize)))
+                let rest = cutting.rest
+                let bytes = try await file.read(at: offset, count: count, behind: rest)
+                let read = bytes.count - rest.count
+                if read == 0 {
+                    content.endsEarly = file.stamp.size > 0
+                    break
+                }
+                cutting.take(bytes, at: offset)
+                offset += Int64(read)
+                content.end = max(content.end, offset)
+                self.count(read)
+                for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &content.runs) }
+            }
+        }
+        for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &content.runs) }
+        return content
+    }
+
+    func submit(_ cut: FileCutter.Cut, into runs: inout [PendingSegment]) async throws {
+        let slot = try await stage.submit(cut.plaintext, source: cut.source, purpose: .data)
+        var offset = 0
+        for run in cut.runs {
+            let start = cut.plaintext.startIndex + offset
+            let digest =
+                cut.runs.count == 1
+                ? nil : cut.plaintext[start..<start + run.length].withUnsafeBytes { SHA256.tree($0) }
+            runs.append(
+                PendingSegment(
+                    fileOffset: run.offset, length: run.length, slot: slot, chunkOffset: offset,
+                    digest: digest))
+            offset += run.length
+        }
+    }
+
+    func count(_ bytes: Int) {
+        progress.update {
+            $0.bytes += Int64(bytes)
+            $0.readBytes += Int64(bytes)
+        }
+    }
+}

@@ -1,0 +1,28 @@
+import QuloudCore
+
+/// A folder that was asked for cannot be read at all.
+package struct RootUnreadable: Error, Sendable {
+    package let path: SystemPath
+    package let error: TreeError
+
+    package init(path: SystemPath, error: TreeError) {
+        self.path = path
+        self.error = error
+    }
+
+    var note: Note {
+        Note(.fileUnread, subject: PathText.text(path.isEmpty ? [UInt8(ascii: "/")] : path), error.description)
+    }
+}
+
+extension RootUnreadable: ExplainedError {
+    package var failure: Failure {
+        // Of the root directory nothing but the whole is refused.
+        path.isEmpty
+            ? Failure(
+                .usage, "/: \(error.description)",
+                hint: "quloud backup /etc /home, for example, backs up two of its folders")
+            : Failure(
+                .failed, "\(PathText.text(path)): \(error.description)", hint: "check the path and its permissions")
+    }
+}

@@ -1,0 +1,108 @@
+import QuloudCore
+
+/// Compares the roots of a new snapshot with the last snapshots in which they were whole.
+struct SourceCheck: Sendable {
+    struct Result: Sendable {
+        var marks: [ShrinkMark] = []
+        var notes: [Note] = []
+    }
+
+    private let context: OwnerContext
+
+    init(_ context: OwnerContext) { self.context = context }
+
+    /// - Parameter lacksRoots: some folder that was named could not be read, so a root that is gone was not dropped on
+    ///   purpose.
+    func run(_ new: Snapshot, after all: [Snapshot], lacksRoots: Bool) async throws -> Result {
+        let set = new.notes.set
+        guard let last = all.last(where: { $0.notes.set == set && (!set.isEmpty || $0.roots == new.roots) }) else {
+            return Result()
+        }
+        let earlier = last.baselines(among: all) + [last]
+        if earlier.count == 1, last.manifest == new.manifest { return Result() }
+        let missing = lacksRoots ? Set(earlier.flatMap(\.roots)).subtracting(new.roots).sorted() : []
+        let roots = new.roots + missing
+        let former = earlier.map { Self.counterparts(of: roots, in: $0) }
+        var result = Result()
+        var before: [[ShrinkRule.Contents]] = []
+        for (snapshot, roots) in zip(earlier, former) {
+            before.append(try await contents(of: roots, in: snapshot, &result))
+        }
+        let after = try await contents(of: roots, in: new, &result)
+        for (index, root) in roots.enumerated() {
+            let marks = earlier.indices.map { number in
+                let (baseline, root) = (earlier[number], former[number][index])
+                let place = baseline.roots.firstIndex { $0.contains(root) || root.contains($0) }
+                return ShrinkMark(baseline: baseline, root: place ?? 0)
+            }
+            guard
+                let (number, loss) = ShrinkRule.loss(
+                    since: before.map { $0[index] }, to: after[index],
+                    isMarked: marks.contains(where: last.notes.shrinkMarks.contains))
+            else { continue }
+            result.notes.append(Self.note(loss, in: root, earlier[number]))
+            let isProtected = result.marks.contains { $0.names(earlier[number]) }
+            guard !result.marks.contains(marks[number]), !isProtected || result.marks.count < Self.marksMax else {
+                continue
+            }
+            result.marks.append(marks[number])
+        }
+        return result
+    }
+
+    /// Marks are tags, and a snapshot has room for few. Beyond this, one mark stands for all roots of its snapshot.
+    private static let marksMax = 4
+
+    /// What each root was called in an earlier snapshot. Roots are stored resolved, so a link that now points to an
+    /// empty folder looks like one root dropped and another added.
+    private static func counterparts(of roots: [TreePath], in snapshot: Snapshot) -> [TreePath] {
+        func isUnrelated(_ root: TreePath, to others: [TreePath]) -> Bool {
+            !others.contains { $0.contains(root) || root.contains($0) }
+        }
+        let dropped = snapshot.roots.filter { isUnrelated($0, to: roots) }
+        let added = roots.filter { isUnrelated($0, to: snapshot.roots) }
+        guard dropped.count == added.count else { return roots }
+        let renamed = Dictionary(zip(added, dropped), uniquingKeysWith: { $1 })
+        return roots.map { renamed[$0] ?? $0 }
+    }
+
+    private func contents(
+        of roots: [TreePath], in snapshot: Snapshot, _ result: inout Result
+    ) async throws -> [ShrinkRule.Contents] {
+        var tallies = roots.map { _ in FolderTally() }
+        do {
+            var current = 0
+            try await ManifestReader(context).records(of: snapshot) { records in
+                for record in records {
+                    guard let path = record.path else { continue }
+                    if !roots[current].contains(path) {
+                        guard let index = roots.firstIndex(where: { $0.contains(path) }) else { continue }
+                        current = index
+                    }
+                    tallies[current].count(record, at: path.bytes.dropFirst(roots[current].bytes.count + 1))
+                }
+            }
+            return tallies.map { $0.finished() }
+        } catch  where error is ChunkUnavailable || error is ManifestError {
+            result.notes.append(
+                Note(
+                    .backupDoubtful, subject: "snapshot \(snapshot.id.short)",
+                    "its file list cannot be read, so the folders were compared with its totals only"))
+            let share = ShrinkRule.Size(
+                files: snapshot.files / max(snapshot.roots.count, 1),
+                bytes: snapshot.bytes / Int64(max(snapshot.roots.count, 1)))
+            return roots.map { ShrinkRule.Contents(size: snapshot.roots.contains($0) ? share : ShrinkRule.Size()) }
+        }
+    }
+
+    private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
+        let folder = PathText.text(SystemPath.normalised(SystemPath().appending(root) + "/".utf8 + loss.subfolder))
+        func text(_ size: ShrinkRule.Size) -> String {
+            size.files == 0 ? "no files" : "\(size.files) \(size.files == 1 ? "file" : "files") (\(size.bytes) bytes)"
+        }
+        return Note(
+            .backupDoubtful, subject: folder,
+            "has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short): is the disk mounted?"
+        )
+    }
+}

@@ -1,0 +1,25 @@
+import QuloudCore
+
+extension SourceTree {
+    /// Like `entries`, but a name has vanished only when the directory does not list it any more. Programs remove files and make them anew
+    /// all the time, journals a hundred times a second: so what is still listed is looked at again.
+    func steadyEntries(
+        _ names: [[UInt8]], in directory: SystemPath
+    ) async throws(TreeError) -> [Result<SourceEntry, TreeError>] {
+        var looked = try await entries(names, in: directory)
+        var open = Array(looked.indices)
+        for looksLeft in (0...10).reversed() {
+            open = open.filter { if case .failure(let error) = looked[$0] { error.kind == .vanished } else { false } }
+            guard !open.isEmpty, let again = try? await self.names(in: directory) else { return looked }
+            let listed = Set(again.names.map(\.bytes))
+            open = open.filter { listed.contains(names[$0]) }
+            guard looksLeft > 0, !open.isEmpty, let found = try? await entries(open.map { names[$0] }, in: directory)
+            else { break }
+            for (place, result) in zip(open, found) { looked[place] = result }
+        }
+        for place in open {
+            looked[place] = .failure(TreeError(.failed, "it is listed, but the file system does not know it"))
+        }
+        return looked
+    }
+}

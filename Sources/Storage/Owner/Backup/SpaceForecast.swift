@@ -1,0 +1,27 @@
+import QuloudCore
+import Synchronization
+
+/// Warns once, as soon as a backup has seen more new data than the holders have space for.
+final class SpaceForecast: Sendable {
+    private let context: OwnerContext
+    /// The size of the newest snapshot of each set. Only growth beyond that is certainly new.
+    private let storedBytes: Int64
+    private let hasWarned = Atomic(false)
+
+    init(_ context: OwnerContext) async throws {
+        self.context = context
+        storedBytes = try await context.catalog.snapshots().newestOfEach.reduce(0) { $0 + $1.bytes }
+    }
+
+    /// Passes on `progress`, after the warning if it is due.
+    func report(_ progress: BackupProgress, to observer: Observer) {
+        // Measured against what is left, so what was uploaded already must not count again.
+        let ahead = min(progress.totalBytes - storedBytes, progress.totalBytes - progress.securedBytes)
+        if let note = context.attendance.space.warning(adding: ahead, with: context.settings),
+            !hasWarned.exchange(true, ordering: .relaxed)
+        {
+            observer(.note(note))
+        }
+        observer(.backup(progress))
+    }
+}

@@ -1,0 +1,184 @@
+import QuloudCore
+
+/// What a walk does with the files it finds: takes over what is unchanged, and reads the rest.
+extension TreeWalk {
+    /// A file on its way into the snapshot.
+    struct File {
+        let entry: SourceEntry
+        let path: TreePath
+        let system: SystemPath
+        let directory: SystemPath
+        let cached: CachedFile?
+        /// What belongs to it may be in a file beside it.
+        let hasMore: Bool
+        /// Before it was looked at.
+        let seenAt: Timestamp
+    }
+
+    /// - Returns: whether it is a database that is in the snapshot as it was at one moment; `nil` for an unchanged file or a link, of which that is not known.
+    func visitFile(
+        _ file: File, small: () async -> Result<[UInt8], TreeError>
+    ) async throws -> Bool? {
+        let (entry, path, system) = (file.entry, file.path, file.system)
+        // A log belongs to one name of a database: under another one it was copied without it.
+        if let original = links.original(of: entry.stamp), !(await isDatabaseWithMore(file)) {
+            items.append(Item(content: .record(.hardLink(path, original: original))))
+            return nil
+        }
+        progress.update { $0.files += 1 }
+        let size = entry.stamp.size
+        if !file.hasMore, let cached = file.cached, exceptions.isUnchanged(entry, cached, on: volumes),
+            !(await isWrittenBeside(file, cached)), let segments = try await storedSegments(of: cached)
+        {
+            links.note(path, read: entry.stamp)
+            add(file, size, segments)
+            progress.update { $0.unchangedFiles += 1 }
+            return nil
+        }
+        do {
+            let content = size <= context.settings.chunkSizes.bundled ? await small() : nil
+            let (taken, isDatabase) = try await take(file, content)
+            guard let taken else { return true }
+            links.note(path, read: taken.stamp)
+            if let database = taken.database {
+                let saved = SavedDatabase(path: path, size: taken.size, digest: database.digest)
+                databases.append(saved)
+                if file.cached?.database != saved.digest { newVersions.append(saved) }
+            }
+            // Holes were counted with it.
+            let read = taken.runs.reduce(0) { $0 + Int64($1.length) }
+            if read != size { progress.update { $0.countedBytes += read - size } }
+            if taken.size == 0, let cached = file.cached, taken.stamp?.promisesContent(of: cached.stamp) == true {
+                progress.update { $0.unchangedFiles += 1 }
+            }
+            let record = Item.Content.file(
+                path, taken.attributes, size: taken.size, taken.runs, cache: cacheTarget(taken, of: file))
+            items.append(Item(content: record))
+            if let text = taken.note { report(system, text) }
+            if taken.stamp == nil { report(system, "changed while it was read; kept as read") }
+            return isDatabase
+        } catch let error as TreeError {
+            progress.update { $0.countedBytes -= size }
+            report(system, error.description)
+            return false
+        }
+    }
+
+    /// Takes what an earlier backup has of a file.
+    private func add(_ file: File, _ size: Int64, _ segments: [Segment]) {
+        items.append(Item(content: .cached(file.path, file.entry.attributes, size: size, segments)))
+        if let digest = file.cached?.database {
+            databases.append(SavedDatabase(path: file.path, size: size, digest: digest))
+        }
+        progress.update {
+            $0.bytes += size
+            $0.securedBytes += size
+        }
+    }
+
+    /// - Parameter content: of a small file.
+    /// - Returns: `nil` when the file is a database of which there is no good copy now, and the last one stays.
+    private func take(
+        _ file: File, _ content: Result<[UInt8], TreeError>?
+    ) async throws -> (taken: TakenFile?, isDatabase: Bool) {
+        let (entry, system) = (file.entry, file.system)
+        // What a pipe brings can be read once: it has no size, and every database has one.
+        if entry.stamp.size > 0, exceptions.copiesDatabases, let copier = context.databases,
+            await isDatabase(system, content)
+        {
+            let segments = if let cached = file.cached { try await storedSegments(of: cached) } else { [Segment]?.none }
+            let pages = try await context.catalog.pages(of: entry.name, in: file.directory)
+            let trusted = exceptions.forcesReading ? nil : segments
+            let earlier = trusted.map {
+                FileIntake.EarlierDatabase(segments: $0, pages: PageHashes(encoded: pages))
+            }
+            do {
+                return (try await intake.database(entry, at: system, by: copier, earlier: earlier), true)
+            } catch let error as DatabaseCopyError {
+                if let segments, !pages.isEmpty {
+                    report(system, "no copy of this database could be made, so the last good one stays: \(error)")
+                    let size = segments.map(\.range.upperBound).max() ?? 0
+                    add(file, size, segments)
+                    progress.update { $0.countedBytes += size - entry.stamp.size }
+                    return (nil, true)
+                }
+                report(
+                    system,
+                    "no copy of this database could be made; it is kept as it was read, and may not open: \(error)")
+            }
+        }
+        guard let content else { return (try await intake.large(entry, at: system), false) }
+        return (try await intake.small(entry, content, at: system), false)
+    }
+
+    private func isDatabase(_ path: SystemPath, _ content: Result<[UInt8], TreeError>?) async -> Bool {
+        // What changed since it was listed was not read.
+        guard case .success(let bytes)? = content else { return await intake.isDatabase(at: path) }
+        return DatabaseFormat.isDatabase(bytes)
+    }
+
+    /// Whether there is more to a database whose file is as it was. What lies beside it may be left out of the backup, or was gone when the folder
+    /// was looked at, because it was written into the file just then.
+    private func isWrittenBeside(_ file: File, _ cached: CachedFile) async -> Bool {
+        guard cached.database != nil, exceptions.copiesDatabases, context.databases != nil else { return false }
+        for log in DatabaseCompanions.logs(of: file.system) {
+            if let entry = try? await intake.tree.entry(at: log), entry.kind == .file, entry.stamp.size > 0 {
+                return true
+            }
+        }
+        return (try? await intake.tree.entry(at: file.system))?.stamp != file.entry.stamp
+    }
+
+    private func isDatabaseWithMore(_ file: File) async -> Bool {
+        file.hasMore ? await intake.isDatabase(at: file.system) : false
+    }
+
+    // MARK: - Cache
+
+    func cachedFiles(in directory: SystemPath, listed: Set<[UInt8]>?) async throws -> [[UInt8]: CachedFile] {
+        let cached = exceptions.usesCache ? try await context.catalog.cached(in: directory) : []
+        guard !cached.isEmpty else { return [:] }
+        if let listed {
+            let gone = cached.map(\.name).filter { !listed.contains($0) }
+            if !gone.isEmpty { await manifest.forget(gone, in: directory) }
+        }
+        return Dictionary(cached.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
+    }
+
+    /// The content of an unchanged file, if holders have all of its chunks.
+    private func storedSegments(of file: CachedFile) async throws -> [Segment]? {
+        guard let segments = try? FileContent.decode(file.content),
+            segments.allSatisfy({ epochs.contains($0.chunk.epoch) })
+        else { return nil }
+        // Nearly always none: small files share their chunks.
+        let unknown = Set(segments.lazy.map(\.chunk.id).filter { [stored] in !stored.contains($0) })
+        if !unknown.isEmpty {
+            let known = try await context.catalog.chunks(Array(unknown))
+            guard known.count == unknown.count, known.values.allSatisfy(\.isThere) else { return nil }
+            stored.formUnion(unknown)
+        }
+        return segments
+    }
+
+    /// A file that changed a moment before it was looked at may have changed again without its times telling: it is read again next time.
+    private func cacheTarget(_ taken: TakenFile, of file: File) -> ManifestWriter.CacheTarget? {
+        guard exceptions.usesCache, let stamp = taken.stamp else { return nil }
+        let coarse = stamp.modifiedNanoseconds == 0 && stamp.changedNanoseconds == 0
+        let newest = max(
+            Self.moment(stamp.modifiedSeconds, stamp.modifiedNanoseconds),
+            Self.moment(stamp.changedSeconds, stamp.changedNanoseconds))
+        let isSettled =
+            taken.hasTrueSize && !file.hasMore
+            && file.seenAt.since(newest) > (coarse ? .seconds(2) : .milliseconds(100))
+        // The pages of a database are worth remembering all the same.
+        guard isSettled || taken.database != nil else { return nil }
+        return ManifestWriter.CacheTarget(
+            directory: file.directory, name: file.entry.name,
+            stamp: isSettled ? volumes[stamp].remembering(stamp) : stamp.promisingNothing,
+            database: taken.database)
+    }
+
+    private static func moment(_ seconds: Int64, _ nanoseconds: UInt32) -> Timestamp {
+        Timestamp(seconds: seconds).advanced(by: .nanoseconds(Int64(nanoseconds)))
+    }
+}

@@ -1,0 +1,344 @@
+import QuloudCore
+
+/// Walks the owner's folders for one backup: finds what changed, reads it, and tells the manifest, in order. What goes wrong
+/// with an entry is told of that entry, and the rest goes on.
+actor TreeWalk {
+    typealias Item = ManifestWriter.Item
+
+    /// A folder or file that was named, or lies in a directory that is being walked.
+    struct Root: Sendable {
+        let path: TreePath
+        let entry: SourceEntry
+    }
+
+    /// What a walk leaves out.
+    struct Exceptions: Sendable {
+        var rules = ExcludeRules([])
+        var leavesOut = LeftOut()
+        /// Directories that are this node's own, by whatever path they are reached.
+        var own = OwnData()
+        /// Files are read whatever is remembered of them.
+        var forcesReading = false
+        /// Databases are taken from a copy of one moment.
+        var copiesDatabases = true
+        /// The files are this machine's, and are remembered for the next backup.
+        var usesCache = true
+
+        func isUnchanged(_ entry: SourceEntry, _ cached: CachedFile?, on volumes: VolumeTable) -> Bool {
+            guard let cached, !forcesReading else { return false }
+            return volumes[entry.stamp].isUnchanged(entry.stamp, since: cached.stamp)
+        }
+    }
+
+    let context: OwnerContext
+    private let tree: any SourceTree
+    let manifest: ManifestWriter
+    let progress: ProgressMeter<BackupProgress>
+    private let note: @Sendable (Note) -> Void
+    let exceptions: Exceptions
+    private let bundle: BundleBuilder
+    let intake: FileIntake
+    /// What is remembered of a file counts if it was sealed in one of these: the epochs of the vault.
+    let epochs: Set<EpochID>
+    var items: [Item] = []
+    /// Chunks that the catalog has been seen to have on holders.
+    var stored: Set<ChunkID> = []
+    var links = LinkTable()
+    private(set) var volumes = VolumeTable()
+    /// Those that are in the snapshot as they were at one moment, in order.
+    var databases: [SavedDatabase] = []
+    /// Those of them that are not what the last backup had.
+    var newVersions: [SavedDatabase] = []
+    /// What was named was looked at just before.
+    private let beganAt: Timestamp
+    /// Directories above what was named that have been recorded.
+    private var announced: Set<TreePath> = []
+    /// All paths that were named, also those in other ones.
+    private var named = NamedPaths([])
+    /// Those of them that the walk has not come to yet.
+    private var unreached: Set<SystemPath> = []
+    /// Patterns that decided something, by number.
+    private var effective: Set<Int> = []
+
+    init(
+        _ context: OwnerContext, tree: any SourceTree, stage: SealingStage, manifest: ManifestWriter,
+        epochs: Set<EpochID>, exceptions: Exceptions, progress: ProgressMeter<BackupProgress>,
+        note: @escaping @Sendable (Note) -> Void
+    ) {
+        beganAt = context.time.now
+        self.epochs = epochs
+        self.context = context
+        self.tree = tree
+        self.manifest = manifest
+        self.progress = progress
+        self.note = note
+        self.exceptions = exceptions
+        let gear = GearTable(key: stage.vault.chunking)
+        let sizes = context.settings.chunkSizes
+        bundle = BundleBuilder(
+            rule: BundleRule(key: stage.vault.chunking, sizes: sizes), stage: stage)
+        intake = FileIntake(
+            tree: tree, stage: stage, bundle: bundle,
+            cutter: Cutter(context.settings.cutting, gear: gear, sizes: sizes), bundledMax: sizes.bundled,
+            progress: progress)
+    }
+
+    /// Backs up the roots.
+    /// - Parameter named: all that was named, also what lies in a root.
+    func run(roots: [Root], named: [SystemPath]) async throws {
+        self.named = NamedPaths(named)
+        unreached = self.named.all
+        for root in roots { try await visit(root) }
+        // A read that was interrupted looks like an unreadable file, and must not end up in a snapshot as one.
+        try Task.checkCancellation()
+        for path in named where unreached.remove(path) != nil {
+            report(path, "not backed up: it could no longer be reached")
+        }
+        try await bundle.close()
+        try await flush(all: true)
+    }
+
+    /// Patterns that have decided nothing so far.
+    var idleExcludes: [[UInt8]] {
+        exceptions.rules.sources.enumerated().filter { !effective.contains($0.offset) }.map(\.element)
+    }
+
+    private func visit(_ root: Root) async throws {
+        await announceParents(of: root.path)
+        let path = Self.system(root.path)
+        let parent = Folder(
+            path: root.path.parent, system: Self.parent(of: path), root: path, device: root.entry.stamp.device)
+        try await visit(Listing(entries: [root.entry]), in: parent, seenAt: beganAt)
+    }
+
+    /// Directories above a root are recorded, so that a restore can make them.
+    private func announceParents(of root: TreePath) async {
+        var parents: [TreePath] = []
+        var parent = root.parent
+        while parent != .base {
+            parents.append(parent)
+            parent = parent.parent
+        }
+        for parent in parents.reversed() where announced.insert(parent).inserted {
+            let path = Self.system(parent)
+            do {
+                let attributes = try await tree.entry(at: path).attributes
+                items.append(Item(content: .record(.directory(parent, attributes))))
+            } catch {
+                report(path, error.description)
+            }
+        }
+    }
+
+    // MARK: Directories
+
+    private struct Folder {
+        let path: TreePath
+        let system: SystemPath
+        /// The named folder that all of it belongs to.
+        let root: SystemPath
+        /// Of the file system that the walk stays on, if it is to stay on one.
+        let device: UInt64
+    }
+
+    /// What is to be saved of a directory.
+    private struct Listing {
+        /// In the order of their names.
+        var entries: [SourceEntry] = []
+        /// All names that are not excluded; nil if the directory was not listed.
+        var names: Set<[UInt8]>?
+        /// Directories among the entries that are entered only for the named paths below them.
+        var passages: Set<[UInt8]> = []
+    }
+
+    private func visitDirectory(
+        _ entry: SourceEntry, path: TreePath, system: SystemPath, in parent: Folder, isPassage: Bool
+    ) async throws {
+        items.append(Item(content: .record(.directory(path, entry.attributes))))
+        progress.update { $0.directories += 1 }
+        let device = named.contains(system) ? entry.stamp.device : parent.device
+        let folder = Folder(path: path, system: system, root: parent.root, device: device)
+        let isBeyond = !isPassage && context.settings.oneFileSystem && entry.stamp.device != device
+        if isBeyond {
+            let text =
+                "not backed up: one_file_system is set, and this is a mount or a btrfs subvolume; "
+                + "add it to the paths, or exclude it"
+            note(Note(.mountSkipped, subject: Self.text(system), text))
+        }
+        let seenAt = context.time.now
+        let listing = await addingNamed(to: isPassage || isBeyond ? Listing() : list(folder), in: folder)
+        if listing.names != nil || !listing.entries.isEmpty { try await visit(listing, in: folder, seenAt: seenAt) }
+    }
+
+    /// Every named path is saved, whatever kept the walk from it: a pattern, a cache tag, a mount, an unreadable folder.
+    private func addingNamed(to listing: Listing, in folder: Folder) async -> Listing {
+        let ways = named.ways(from: folder.system)
+        guard !ways.isEmpty else { return listing }
+        var listing = listing
+        for name in ways.subtracting(listing.entries.map(\.name)).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            let system = Self.join(folder.system, name)
+            let isNamed = named.contains(system)
+            // What stays unreached is reported at the end.
+            guard let entry = try? await tree.entry(at: system), isNamed || entry.kind == .directory else { continue }
+            listing.entries.append(entry)
+            listing.names?.insert(name)
+            if !isNamed { listing.passages.insert(name) }
+        }
+        listing.entries.sort { $0.name.lexicographicallyPrecedes($1.name) }
+        return listing
+    }
+
+    private func list(_ folder: Folder) async -> Listing {
+        do throws(TreeError) {
+            let found = try await tree.names(in: folder.system)
+            // What could be listed is saved all the same.
+            if let failure = found.failure { report(folder.system, failure.description) }
+            let names = await kept(found.names, in: folder)
+            guard !names.isEmpty else { return Listing(names: []) }
+            let looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system)
+            return Listing(entries: entries(names, looked, in: folder), names: Set(names.map(\.bytes)))
+        } catch {
+            report(folder.system, error.description)
+            return Listing()
+        }
+    }
+
+    /// The names that are worth a look.
+    private func kept(_ all: [DirectoryNames.Name], in folder: Folder) async -> [DirectoryNames.Name] {
+        var names =
+            named.contains(folder.system) ? all : await exceptions.leavesOut.kept(all, in: folder.system, of: tree)
+        if names.count < all.count { progress.update { $0.excluded += all.count - names.count } }
+        let own = await exceptions.own.names(among: all, in: folder.system, of: tree)
+        if !own.isEmpty {
+            note(Note(.fileLeftOut, subject: Self.text(folder.system), "this node's own data, left out"))
+            names.removeAll { own.contains($0.bytes) }
+        }
+        guard !exceptions.rules.isEmpty else { return names }
+        return names.filter { isKept(Self.join(folder.system, $0.bytes), in: folder, isDirectory: $0.isDirectory) }
+    }
+
+    /// What can be backed up of what was looked at; the rest is reported.
+    private func entries(
+        _ names: [DirectoryNames.Name], _ looked: [Result<SourceEntry, TreeError>], in folder: Folder
+    ) -> [SourceEntry] {
+        var entries: [SourceEntry] = []
+        for (name, result) in zip(names, looked) {
+            let system = Self.join(folder.system, name.bytes)
+            switch result {
+            case .success(let entry):
+                // Names alone did not say whether a pattern for directories matters.
+                let isDirectory = entry.kind == .directory
+                if name.isDirectory == nil, !isKept(system, in: folder, isDirectory: isDirectory) { continue }
+                if !exceptions.leavesOut.takes(entry), !named.contains(system) {
+                    progress.update { $0.excluded += 1 }
+                    continue
+                }
+                if RestoreLeftover.includes(entry), !named.contains(system) {
+                    note(Note(.fileLeftOut, subject: Self.text(system), "left by an interrupted restore, left out"))
+                } else if exceptions.own.contains(entry) {
+                    note(Note(.fileLeftOut, subject: Self.text(system), "this node's own data, left out"))
+                } else {
+                    entries.append(entry)
+                }
+            // What was removed meanwhile is nobody's loss.
+            case .failure(let error) where error.kind == .vanished: break
+            case .failure(let error): report(system, error.description)
+            }
+        }
+        return entries
+    }
+
+    /// Excludes are applied before anything is looked at.
+    private func isKept(_ system: SystemPath, in folder: Folder, isDirectory: Bool?) -> Bool {
+        let (verdict, pattern) = exceptions.rules.verdict(on: system, in: folder.root, isDirectory: isDirectory)
+        if let pattern { effective.insert(pattern) }
+        if verdict == .leaveOut { progress.update { $0.excluded += 1 } }
+        return verdict != .leaveOut
+    }
+
+    // MARK: Entries
+
+    /// Entries of one directory, in order.
+    /// - Parameter seenAt: before they were looked at.
+    private func visit(_ listing: Listing, in folder: Folder, seenAt: Timestamp) async throws {
+        let entries = listing.entries
+        let cached = try await cachedFiles(in: folder.system, listed: listing.names)
+        volumes = await volumes.including(entries, in: folder.system, of: tree)
+        let unchanged = entries.indices.filter {
+            exceptions.isUnchanged(entries[$0], cached[entries[$0].name], on: volumes)
+        }
+        let contents = SmallFileReader(
+            tree: tree, directory: folder.system, entries: entries, sizeMax: context.settings.chunkSizes.bundled,
+            unchanged: Set(unchanged))
+        let hasNamed = !named.ways(from: folder.system).isEmpty
+        let companions = DatabaseCompanions(exceptions.copiesDatabases && context.databases != nil ? entries : [])
+        // Databases whose companions are in them.
+        var complete: Set<[UInt8]> = []
+        for (index, entry) in entries.enumerated() {
+            try Task.checkCancellation()
+            let system = Self.join(folder.system, entry.name)
+            if hasNamed { unreached.remove(system) }
+            guard let path = folder.path.appending(entry.name) else {
+                report(system, "its path is too long; skipped")
+                continue
+            }
+            if let text = entry.note { report(system, text) }
+            switch entry.kind {
+            case .special(let special):
+                items.append(Item(content: .record(.special(path, entry.attributes, special))))
+            case .unknown: report(system, "an entry of a kind that this version does not know; skipped")
+            case .symlink(let target):
+                items.append(Item(content: .record(.symlink(path, entry.attributes, target: target))))
+            case .directory:
+                let isPassage = listing.passages.contains(entry.name)
+                try await visitDirectory(entry, path: path, system: system, in: folder, isPassage: isPassage)
+            case .file:
+                if let database = DatabaseCompanions.database(of: entry.name), complete.contains(database) {
+                    progress.update { $0.countedBytes -= entry.stamp.size }
+                    continue
+                }
+                let file = File(
+                    entry: entry, path: path, system: system, directory: folder.system, cached: cached[entry.name],
+                    hasMore: companions.holdMore(than: entry.name), seenAt: seenAt)
+                var isDatabase = try await visitFile(file) { await contents.content(at: index) }
+                guard companions.isInUse(entry.name) else { continue }
+                if isDatabase == nil { isDatabase = await intake.isDatabase(at: system) }
+                if isDatabase == true { complete.insert(entry.name) }
+            }
+            if items.count >= 128 { try await flush(all: false) }
+        }
+    }
+
+    // MARK: Paths and reports
+
+    private func flush(all: Bool) async throws {
+        let batch = items
+        items = []
+        try await manifest.add(batch)
+        if all { return }
+        if await manifest.backlog > 8192 {
+            try await bundle.close()
+            try await manifest.catchUp()
+        }
+    }
+
+    func report(_ path: SystemPath, _ text: String) {
+        guard !Task.isCancelled else { return }
+        progress.update { $0.problems += 1 }
+        note(Note(.fileUnread, subject: Self.text(path), text))
+    }
+
+    private static func text(_ path: SystemPath) -> String {
+        path.isEmpty ? "/" : PathText.text(path)
+    }
+
+    private static func system(_ path: TreePath) -> SystemPath { SystemPath().appending(path) }
+
+    static func join(_ directory: SystemPath, _ name: [UInt8]) -> SystemPath {
+        directory + [UInt8(ascii: "/")] + name
+    }
+    static func parent(of path: SystemPath) -> SystemPath {
+        guard let slash = path.lastIndex(of: UInt8(ascii: "/")) else { return [] }
+        return Array(path[..<slash])
+    }
+}

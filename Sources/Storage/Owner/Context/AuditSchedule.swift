@@ -1,0 +1,27 @@
+import QuloudCore
+
+/// When replicas are challenged. Each is due at a moment drawn at random from the second half of its covering period: the
+/// load spreads evenly, no node can tell when it is asked, and nothing goes unproved for longer than the period.
+package enum AuditSchedule {
+    /// - Parameter draw: uniform in `0 ..< 1`.
+    package static func next(after proof: Timestamp, cover: Duration, draw: Double) -> Timestamp {
+        proof.advanced(by: cover * (0.5 + 0.45 * min(max(draw, 0), 1)))
+    }
+
+    /// A receipt is a promise, made by somebody who may have stored nothing: whoever made it is asked for a proof within minutes,
+    /// each replica at a moment of its own.
+    /// - Parameter draw: uniform in `0 ..< 1`.
+    package static func first(after receipt: Timestamp, cover: Duration, draw: Double) -> Timestamp {
+        receipt.advanced(by: min(firstWithin, cover) * (0.2 + 0.8 * min(max(draw, 0), 1)))
+    }
+    private static let firstWithin: Duration = .seconds(600)
+
+    /// The chance that a random sample of `count` replicas hits one that a holder lost which keeps its part of them: 1 − (1 − f/h)^s. They are drawn
+    /// from all that any holder keeps.
+    package static func detection(sample count: Int, lostFraction: Double, holders: Int) -> Double {
+        let fraction = lostFraction / Double(max(holders, 1))
+        var missed = 1.0
+        for _ in 0..<max(0, count) { missed *= 1 - fraction }
+        return 1 - missed
+    }
+}

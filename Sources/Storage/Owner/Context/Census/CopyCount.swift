@@ -1,0 +1,47 @@
+import QuloudCore
+
+/// How many copies of one chunk exist, and where. For an erasure-coded chunk, each distinct piece is one copy.
+package struct CopyCount: Hashable, Sendable {
+    /// Copies that a restore needs.
+    package var needed = 1
+    /// Copies that the catalog wants.
+    package var wanted = 1
+    package var isInPieces = false
+    /// Acknowledged, and not known to be lost.
+    package var stored = 0
+    /// Stored on a holder that answers and has not failed to prove it.
+    package var online = 0
+    package var storedOffSite = 0
+    package var onlineOffSite = 0
+
+    package init() {}
+
+    package var isRestorable: Bool { online >= needed }
+
+    /// Counts one copy that any of `replicas` can supply.
+    mutating func add(_ replicas: [Replica], _ holders: HolderStates) {
+        let stored = replicas.filter(\.state.counts)
+        let online = stored.filter {
+            ($0.state == .valid || $0.state == .unproved) && !holders.offline.contains($0.node)
+        }
+        self.stored += min(stored.count, 1)
+        self.online += min(online.count, 1)
+        if stored.contains(where: { !holders.atThisSite.contains($0.node) }) { storedOffSite += 1 }
+        if online.contains(where: { !holders.atThisSite.contains($0.node) }) { onlineOffSite += 1 }
+    }
+
+    /// The copies of the catalog head.
+    package init(headKeepers keepers: Set<NodeID>, wanted: Int, _ holders: HolderStates) {
+        let online = keepers.subtracting(holders.offline)
+        (self.wanted, stored, self.online) = (wanted, keepers.count, online.count)
+        storedOffSite = keepers.subtracting(holders.atThisSite).count
+        onlineOffSite = online.subtracting(holders.atThisSite).count
+    }
+}
+
+/// Stored bytes by the copy count of their chunks. Its size does not grow with the number of chunks.
+package typealias CopyCensus = [CopyCount: Int64]
+
+extension CopyCensus {
+    package mutating func add(_ other: CopyCensus) { merge(other, uniquingKeysWith: +) }
+}

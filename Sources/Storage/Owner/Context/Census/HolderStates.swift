@@ -1,0 +1,30 @@
+import QuloudCore
+
+/// What the owner last observed of its holders.
+package struct HolderStates: Sendable, Equatable {
+    /// Holders that missed their last request, speak another protocol, or are assumed to be gone. Their copies protect nothing.
+    package var offline: Set<NodeID> = []
+    /// Holders with this machine's label.
+    package var atThisSite: Set<NodeID> = []
+    /// Whether a holder elsewhere could take copies.
+    package var hasOffSiteHolder = false
+
+    package init() {}
+
+    package init(_ summary: CatalogSummary, in context: OwnerContext) {
+        let (now, retired) = (context.time.now, context.attendance.retired)
+        for holder in summary.byNode {
+            let id = holder.node.id
+            let isOffline = holder.silence.missedAt != nil || retired.contains(id) || holder.isIncompatible
+            if isOffline { offline.insert(id) }
+            let isRecent = !isOffline && now.since(holder.node.lastSeen) < Self.recent
+            if context.settings.isThisSite(holder.node.label) {
+                atThisSite.insert(id)
+            } else if holder.replicas.counting > 0 || isRecent {
+                hasOffSiteHolder = true
+            }
+        }
+    }
+
+    private static let recent: Duration = .seconds(30 * 86_400)
+}

@@ -1,0 +1,119 @@
+import QuloudCore
+
+/// Finds out which holders are there, and compares its clock with theirs. There is no list of peers: every node that hears
+/// the question may answer.
+package struct Discovery: Sendable {
+    private let context: OwnerContext
+    private let patience: Duration
+
+    /// - Parameter patience: how long it listens; as the settings say if not given.
+    package init(_ context: OwnerContext, patience: Duration? = nil) {
+        self.context = context
+        self.patience = patience ?? context.settings.placement.discovery
+    }
+
+    /// Announcements with valid signatures, one for each node, this daemon's own left out; most free space first.
+    /// - Parameters:
+    ///   - expected: it ends as soon as all of these have answered; without any it listens for the whole time.
+    ///   - first: gets those with room as soon as there are `quorum` of them.
+    ///   - isForThem: nobody else is heard, so that others cannot crowd them out; and since they alone are not to decide what the time
+    ///     is, clocks are not compared.
+    package func holders(
+        expecting expected: Set<NodeID> = [], quorum: Int = .max, isForThem: Bool = false,
+        first: @escaping @Sendable ([Announcement]) async -> Void = { _ in }
+    ) async throws -> [Announcement] {
+        let found = Gathered<Announcement>()
+        let leads = Gathered<(NodeID, Duration)>()
+        let areHere = Promise<Void>()
+        let (time, asked) = (context.time, context.time.now)
+        let listening = Task {
+            do {
+                try await listen(to: isForThem ? expected : nil) { one in
+                    leads.add((one.node, ClockRule.lead(asked: asked, answered: time.now, other: one.time)))
+                    let all = found.add(one)
+                    // Holders at this site answer first, and must not get the first chunks for it.
+                    let takers = all.filter { $0.takesChunks && !context.settings.isThisSite($0.label) }
+                    if takers.count == quorum, takers.last?.node == one.node {
+                        Task { await first(Self.sorted(takers)) }
+                    }
+                    if !expected.isEmpty, expected.isSubset(of: all.map(\.node)) { areHere.fulfil(.success(())) }
+                }
+                areHere.fulfil(.success(()))
+            } catch {
+                areHere.fulfil(.failure(error))
+            }
+        }
+        defer { listening.cancel() }
+        try await areHere.value()
+        if !isForThem { context.attendance.note(answering: found.all.count) }
+        if !isForThem { try await compare(Dictionary(leads.all, uniquingKeysWith: { first, _ in first })) }
+        return Self.sorted(found.all)
+    }
+
+    /// The words of those count that proved to hold chunks of this owner: other ids cost nothing, and receipts little. Where there are
+    /// none yet, the broker has to agree before this machine's clock is held to be wrong.
+    private func compare(_ leads: [NodeID: Duration]) async throws {
+        context.clock.noteForReading(leads)
+        let nodes = try await context.catalog.summary().byNode
+        let proved = Set(nodes.filter { $0.replicas.valid > 0 }.map(\.node.id))
+        var words = leads.filter { proved.contains($0.key) }
+        if words.isEmpty {
+            words = leads
+            if case .own = ClockRule.judge(leads, words: words),
+                ClockRule.isOff(try await context.leadOverBroker()) == false
+            {
+                return
+            }
+        }
+        context.clock.note(leads, words: words)
+    }
+
+    /// The nodes that were here lately, if there are enough of them: when all of them have answered, waiting for others would
+    /// only cost time. Who is new and slow is met by the daemon, which looks around every hour.
+    func expected() async throws -> Set<NodeID> {
+        let lately = context.time.now.advanced(by: .zero - .seconds(3 * 86_400))
+        let nodes = try await context.catalog.nodes().filter { $0.lastSeen > lately && $0.id != context.ownNode }
+        return nodes.count >= context.settings.places ? Set(nodes.map(\.id)) : []
+    }
+
+    private static func sorted(_ found: [Announcement]) -> [Announcement] {
+        found.sorted { ($0.freeBytes, $0.node) > ($1.freeBytes, $1.node) }
+    }
+
+    private func listen(
+        to these: Set<NodeID>?, _ each: @Sendable (Announcement) -> Void
+    ) async throws(FabricError) {
+        let (context, sent, ownNode, heard) = (context, Captured(), context.ownNode, Heard<NodeID>())
+        _ = try await context.fabric.askAll(.announce, patience: patience, limit: 1024) { address in
+            let head = RequestContext.fresh(
+                for: nil, returnAddress: address, time: context.clock, entropy: context.entropy)
+            return sent.keep {
+                OpenRequest(
+                    .announceRequest, context: head, body: OpenRequest.missed(after: context.settings.missedAfter)
+                ).encoded
+            }
+        } accept: { answer -> Announcement? in
+            guard let announcement = try? Announcement.verified(answer, request: sent.hash),
+                announcement.node != ownNode, these?.contains(announcement.node) ?? true,
+                heard.isNew(announcement.node)
+            else { return nil }
+            each(announcement)
+            return announcement
+        }
+    }
+}
+
+extension [Announcement] {
+    /// Of those that want copies moved away.
+    var notices: [NodeID: LeaveNotice] {
+        Dictionary(compactMap { one in one.notice.map { (one.node, $0) } }, uniquingKeysWith: { $1 })
+    }
+}
+
+extension Announcement {
+    package func known(at moment: Timestamp) -> KnownNode {
+        KnownNode(id: node, agreementKey: agreementKey, label: label, lastSeen: moment)
+    }
+    /// Has room for at least a few chunks, and stays.
+    package var takesChunks: Bool { notice == nil && freeBytes >= Int64(4 * Limits.sealedChunkSizeMax) }
+}

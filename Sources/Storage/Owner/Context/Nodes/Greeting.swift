@@ -1,0 +1,86 @@
+import QuloudCore
+import Synchronization
+
+/// Exchanges versions with holders, and records theirs in the catalog.
+struct Greeting: Sendable {
+    private let context: OwnerContext
+    private static let patience: Duration = .seconds(3)
+
+    init(_ context: OwnerContext) { self.context = context }
+
+    /// Greets those of the holders that have started since they were greeted last. They have forgotten this owner's
+    /// features, and may have been upgraded.
+    func greet(_ holders: [Announcement]) async throws(CatalogError) {
+        let (now, log) = (context.time.uptime, context.attendance.greetings)
+        let due = holders.filter { log.isDue($0, at: now) }
+        guard !due.isEmpty else { return }
+        let answers = await ask(due.filter { $0.version != ProgramVersion.unnumbered }.map(\.node))
+        var profiles: [NodeID: NodeProfile] = [:]
+        for holder in due {
+            log.note(holder, isAnswered: answers[holder.node] != nil, at: now)
+            let profile = answers[holder.node] ?? .base(announcing: holder.version)
+            // It has just announced itself in a protocol that this version speaks, whatever it claims.
+            profiles[holder.node] = profile.worksWith(.own) ? profile : .base(announcing: holder.version)
+        }
+        try await context.catalog.note(profiles)
+    }
+
+    /// Those of the nodes that did not answer only because their protocol is another one. A node that was incompatible
+    /// and now says nothing at all is silent like any other.
+    func incompatible(among unheard: Set<NodeID>) async throws(CatalogError) -> Set<NodeID> {
+        guard !unheard.isEmpty else { return [] }
+        let answers = await ask(unheard.sorted())
+        if !answers.isEmpty { try await context.catalog.note(answers) }
+        let incompatible = Set(answers.filter { !$0.value.worksWith(.own) }.keys)
+        context.attendance.greetings.forget(incompatible)
+        return incompatible
+    }
+
+    private func ask(_ nodes: [NodeID]) async -> [NodeID: NodeProfile] {
+        await withTaskGroup(of: Hello?.self) { group in
+            for node in nodes { group.addTask { try? await ask(node) } }
+            var profiles: [NodeID: NodeProfile] = [:]
+            for await case let hello? in group { profiles[hello.node] = hello.profile }
+            return profiles
+        }
+    }
+
+    private func ask(_ node: NodeID) async throws(FabricError) -> Hello {
+        let (context, sent) = (context, Captured())
+        return try await context.fabric.ask(node, .hello, timeout: Self.patience) { address in
+            let head = RequestContext.fresh(
+                for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+            return sent.keep { HelloRequest(context: head, profile: .own).encoded }
+        } accept: {
+            try? Hello.verified(Array($0), from: node, request: sent.hash)
+        }
+    }
+}
+
+/// When this process greeted each holder, by its own uptime.
+final class GreetingLog: Sendable {
+    private struct Entry {
+        let version: String
+        let at: Duration
+        let isAnswered: Bool
+    }
+    private let entries = Mutex<[NodeID: Entry]>([:])
+    /// No answer may mean a slow line, so the question is repeated, but not at every backup.
+    private static let retryAfter: Duration = .seconds(3600)
+    /// An announcement spends some time on the way, and counts whole seconds.
+    private static let slack: Duration = .seconds(5)
+
+    func isDue(_ holder: Announcement, at now: Duration) -> Bool {
+        guard let last = entries.withLock({ $0[holder.node] }), last.version == holder.version else { return true }
+        // In doubt it has: a second greeting costs one request.
+        let hasRestarted = holder.uptime < now - last.at + Self.slack
+        return last.isAnswered ? hasRestarted : now - last.at > Self.retryAfter
+    }
+
+    func note(_ holder: Announcement, isAnswered: Bool, at now: Duration) {
+        let entry = Entry(version: holder.version, at: now, isAnswered: isAnswered)
+        entries.withLock { $0[holder.node] = entry }
+    }
+
+    func forget(_ nodes: Set<NodeID>) { entries.withLock { $0 = $0.filter { !nodes.contains($0.key) } } }
+}

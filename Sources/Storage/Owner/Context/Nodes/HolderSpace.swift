@@ -1,0 +1,40 @@
+import QuloudCore
+import Synchronization
+
+/// The space that holders have left for this owner, as they said last.
+package final class HolderSpace: Sendable {
+    package struct Holder: Sendable, Equatable {
+        package let label: String
+        package var freeBytes: Int64
+
+        /// It has too little left to be offered a backup of any size.
+        package var isFull: Bool { freeBytes < Announcement.roomMin }
+    }
+    private let state = Mutex<[NodeID: Holder]>([:])
+
+    /// Those that answered the last request to all, and are not leaving.
+    package var holders: [NodeID: Holder] { state.withLock { $0 } }
+
+    func note(_ answers: [Announcement]) {
+        let staying = answers.filter { $0.notice == nil }.map {
+            ($0.node, Holder(label: $0.label, freeBytes: $0.freeBytes))
+        }
+        state.withLock { $0 = Dictionary(staying, uniquingKeysWith: { $1 }) }
+    }
+
+    func noteRefusal(by node: NodeID) { state.withLock { $0[node]?.freeBytes = 0 } }
+
+    /// A warning if `bytes` of new data would not fit at the redundancy of `settings`, unless they compress.
+    package func warning(adding bytes: Int64, with settings: OwnerSettings) -> Note? {
+        let free = holders.values.map { Double($0.freeBytes) }
+        guard bytes > 0, !free.isEmpty else { return nil }
+        let places = Double(min(settings.pieces?.total ?? settings.copies, free.count))
+        // No holder takes more than one copy, or one piece, of a chunk.
+        let share = Double(bytes) / Double(settings.pieces?.needed ?? 1)
+        guard free.reduce(0, { $0 + min($1, share) }) < share * places else { return nil }
+        return Note(
+            .placingBehind,
+            "about \((bytes >> 20) + 1) MiB of new data may not fit: the fullest holder has "
+                + "\(Int64(min(free.min() ?? 0, 1e18)) >> 20) MiB left for this node")
+    }
+}

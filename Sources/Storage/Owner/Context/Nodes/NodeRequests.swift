@@ -1,0 +1,120 @@
+import QuloudCore
+import QuloudCrypto
+
+/// The owner's requests to single nodes, put together, signed and checked.
+package struct NodeRequests: Sendable {
+    let context: OwnerContext
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    /// A sealed chunk from one node, checked against its id.
+    package func retrieve(_ chunk: ChunkHandle, from node: NodeID, timeout: Duration) async throws -> IdentifiedChunk {
+        try await retrieve(chunk, from: node, timeout: timeout) { IdentifiedChunk(Array($0), checkedFor: chunk.id) }
+    }
+
+    /// What `body` makes of a sealed chunk from one node, which was checked against its id; the memory is valid only during
+    /// the call.
+    func retrieve<Value: Sendable>(
+        _ chunk: ChunkHandle, from node: NodeID, timeout: Duration, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
+    ) async throws -> Value {
+        let cameWrong = Latest(false)
+        let right = try await context.vaults.right(to: [chunk])
+        do {
+            return try await ask(node, .retrieve, .retrieve, [chunk.id], right.keys, timeout: timeout) {
+                answer, request -> Result<Value, RetrievalError>? in
+                if SealedChunk.id(of: answer) == chunk.id { return .success(body(answer)) }
+                guard let outcome = try? Outcome.verified(Array(answer), from: node, request: request),
+                    let code = outcome.codes.first
+                else {
+                    cameWrong.set(true)
+                    return nil
+                }
+                return switch code {
+                case .busy: .failure(.busy)
+                case .damaged: .failure(.damaged)
+                case .missing: .failure(.notHeld)
+                case .refused, .done: .failure(.notHeld)
+                }
+            }.get()
+        } catch let error as FabricError where error.kind == .timeout && cameWrong.value {
+            throw RetrievalError.wrongBytes
+        }
+    }
+
+    /// - Parameter run: the mailbox that the node's receipt came to.
+    package func commit(_ chunk: ChunkHandle, winners: [NodeID], of run: MailboxID, at node: NodeID) async {
+        _ = try? await change(node, .commit, .commit(winners: winners, of: run), [chunk], timeout: .seconds(5))
+    }
+
+    /// What the node says of each chunk, in their order: the lease that it granted, which may be shorter than what was asked.
+    package func renew(_ chunks: [ChunkHandle], at node: NodeID) async throws -> StandingResponse {
+        try await change(
+            node, .renew, .renew(lease: context.settings.lease, guardFor: context.settings.guardFor), chunks)
+    }
+
+    /// Asks a node to let go of chunks. Returns what it says of each, in their order.
+    package func release(_ chunks: [ChunkHandle], at node: NodeID) async throws -> [StandingAnswer] {
+        let shares = try await context.vaults.all().shares
+        guard chunks.contains(where: { shares.contains($0.epoch) }) else {
+            return try await change(node, .release, .release, chunks).answers
+        }
+        // Others have the keys of what was sealed for a share.
+        var answers: [ChunkID: StandingAnswer] = [:]
+        for (isShared, some) in Dictionary(grouping: chunks, by: { shares.contains($0.epoch) }) {
+            let told = try await change(node, .release, isShared ? .discard : .release, some).answers
+            for (chunk, answer) in zip(some, told) { answers[chunk.id] = answer }
+        }
+        return chunks.map { answers[$0.id] ?? .refused }
+    }
+
+    private func change(
+        _ node: NodeID, _ kind: QuestionKind, _ terms: OwnershipRequest.Terms, _ chunks: [ChunkHandle],
+        timeout: Duration = .seconds(30)
+    ) async throws -> StandingResponse {
+        let right = try await context.vaults.claims(to: chunks)
+        return try await ask(node, kind, terms, chunks.map(\.id), right.keys, timeout: timeout) { answer, request in
+            try? StandingResponse.verified(Array(answer), from: node, request: request, count: chunks.count)
+        }
+    }
+
+    /// - Parameters:
+    ///   - keys: what the right to each chunk is proved with.
+    ///   - accept: what an answer says, given the hash of the request; `nil` when it is none to this request.
+    private func ask<Answer: Sendable>(
+        _ node: NodeID, _ kind: QuestionKind, _ terms: OwnershipRequest.Terms, _ chunks: [ChunkID],
+        _ keys: @escaping @Sendable (ChunkID) throws(CryptoError) -> ClaimKeys, timeout: Duration,
+        accept: @Sendable (_ answer: UnsafeRawBufferPointer, _ request: Bytes32) -> Answer?
+    ) async throws -> Answer {
+        let sent = Captured()
+        let context = context
+        return try await sent.checked { () throws(FabricError) in
+            try await context.fabric.ask(node, kind, timeout: timeout) { address in
+                let time: any TimeSource = kind == .retrieve ? context.clock.reading(from: node) : context.clock
+                let head = RequestContext.fresh(
+                    for: node, returnAddress: address, time: time, entropy: context.entropy)
+                return sent.keep {
+                    try OwnershipRequest(terms, context: head, chunks: chunks).signed(
+                        with: keys, entropy: context.entropy)
+                }
+            } accept: {
+                accept($0, sent.hash)
+            }
+        }
+    }
+}
+
+package enum RetrievalError: Error, Sendable, Equatable {
+    /// What came does not have the id that was asked for.
+    case wrongBytes
+    /// The node's signed word that it does not have the chunk, or that its copy is damaged.
+    case notHeld, damaged
+    case busy
+}
+
+extension OwnerContext {
+    /// With the epochs that they were sealed in; without those that the catalog does not have.
+    func handles(of chunks: [ChunkID]) async throws(CatalogError) -> [ChunkHandle] {
+        let known = try await catalog.chunks(chunks)
+        return chunks.compactMap { known[$0]?.handle }
+    }
+}

@@ -1,0 +1,196 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Who answered a look around.
+package struct Roll: Sendable, Equatable {
+    package var present: Set<NodeID> = []
+    /// Nodes that hold chunks of this owner and did not answer, with their silences as they are now.
+    package var silent: [NodeID: Silence] = [:]
+    /// Those of them that were given up now, with how many replicas.
+    package var givenUp: [NodeID: Int] = [:]
+    /// Nodes that hold chunks and speak another protocol. They are not silent, and never given up by themselves.
+    package var incompatible: Set<NodeID> = []
+    /// Those that answered, hold something and whose clocks are off: by how much they are ahead.
+    package var clocksOff: [NodeID: Duration] = [:]
+    /// Of those that answered, have something of this owner's and want it moved away.
+    package var leaving: [NodeID: LeaveNotice] = [:]
+    package init() {}
+}
+
+/// Looks around, and keeps count of the silence of nodes that hold something: one question to all, and one more to those that
+/// did not answer it.
+package struct RollCall: Sendable {
+    private let context: OwnerContext
+    /// How often the running node looks around, at least.
+    package static let every: Duration = .seconds(600)
+    /// For nodes that are slow to answer.
+    private static let secondPatience: Duration = .seconds(3)
+    private static let giveUpBatch = 10_000
+    /// How long a node that was given up is waited for in particular; later it has to answer as fast as strangers.
+    private static let returning: Duration = .seconds(30 * 86_400)
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    /// A roll that is at most so old, or a new one.
+    func run(atMost age: Duration) async throws -> Roll {
+        if context.clock.finding != .unknown, let roll = context.attendance.roll(since: context.time.uptime - age) {
+            try context.clock.check()
+            return roll
+        }
+        return try await run()
+    }
+
+    /// - Throws: `FabricError` when nobody answers and the broker does not work either, `ClockIsOff` when this machine's clock
+    ///   is the reason: then nothing is known of anybody.
+    package func run() async throws -> Roll {
+        try await dropRetired()
+        let askedAt = context.time.uptime
+        let holding = Set(try await context.catalog.nextAudits().keys)
+        // Who was given up has nothing that counts, and may be back.
+        let expected = holding.union(try await recentlyGivenUp())
+        var found = try await Discovery(context).holders(expecting: expected)
+        let missing = expected.subtracting(found.map(\.node))
+        if !missing.isEmpty {
+            found += try await Discovery(context, patience: Self.secondPatience).holders(
+                expecting: missing, isForThem: true)
+        }
+        var roll = Roll()
+        roll.present = Set(found.map(\.node))
+        if roll.present.isEmpty { try await compareClocks() }
+        try context.clock.check()
+        roll.clocksOff = context.clock.off.filter { holding.contains($0.key) }
+        let released = Set(try await context.catalog.pendingReleases().keys)
+        roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
+        let now = context.time.now
+        try await context.catalog.saw(found.map { $0.known(at: now) })
+        try await Greeting(context).greet(found)
+        context.attendance.space.note(found)
+        context.attendance.reinstate(roll.present, askedAt: askedAt)
+        try await note(answered: roll.present)
+        let silent = try await silent(among: holding.subtracting(roll.present))
+        roll.silent = try await note(missed: silent, owesProof: false)
+        roll.incompatible = holding.subtracting(roll.present).subtracting(silent)
+        try await context.note(
+            Dictionary(uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: !silent.contains($0))) }))
+        for (node, silence) in roll.silent where LossRule.isLost(silence, grace: context.settings.grace) {
+            roll.givenUp[node] = try await giveUp(node)
+        }
+        context.attendance.keep(roll, at: context.time.uptime)
+        return roll
+    }
+
+    /// Brings up to date which holders answer, so that a backup counts no copy on one that does not.
+    /// - Parameter heard: nodes that answered a moment ago, and need not be asked.
+    /// - Returns: holders that could not be asked. Nothing is recorded against them, and nothing is known of them.
+    func confirmHolders(besides heard: Set<NodeID>) async throws -> Set<NodeID> {
+        try await dropRetired()
+        let unheard = try await context.holdingNodes().subtracting(heard)
+        let survey = HeadSurvey(context)
+        do {
+            // By name: a slow holder is waited for, and one that is not connected costs no time.
+            try await survey.ask(unheard)
+            if heard.isEmpty, survey.missing(of: unheard) == unheard { try await compareClocks() }
+        } catch  where error is FabricError || error is ClockIsOff {
+            // The silence is not the holders' fault, and the snapshot exists by now.
+            try Task.checkCancellation()
+            return survey.missing(of: unheard)
+        }
+        let present = heard.union(unheard.subtracting(survey.missing(of: unheard)))
+        try await note(answered: present.subtracting(context.attendance.retired))
+        try await note(missed: silent(among: unheard.subtracting(present)), owesProof: false)
+        return []
+    }
+
+    /// The nodes without those that only speak another protocol.
+    private func silent(among unheard: Set<NodeID>) async throws(CatalogError) -> Set<NodeID> {
+        let incompatible = try await Greeting(context).incompatible(among: unheard)
+        try await note(answered: incompatible, challenge: true)
+        return unheard.subtracting(incompatible)
+    }
+
+    /// Gives up replicas that were recorded after their node was retired.
+    private func dropRetired() async throws(CatalogError) {
+        let retired = context.attendance.retired
+        guard !retired.isEmpty else { return }
+        _ = try await declareLost(retired.intersection(try await context.holdingNodes()))
+    }
+
+    private func recentlyGivenUp() async throws -> Set<NodeID> {
+        let now = context.time.now
+        let silences = try await context.catalog.silences()
+        return Set(silences.filter { $0.value.missedAt.map { now.since($0) < Self.returning } ?? false }.keys)
+    }
+
+    /// When nobody answers at all, the reason may be here: a broker that stores nothing, or a clock that makes every request one
+    /// of another time.
+    private func compareClocks() async throws {
+        let lead = try await context.leadOverBroker()
+        guard !ClockRule.isOff(lead) else { throw ClockIsOff(lead: lead, isBrokers: true) }
+    }
+
+    /// Nodes gave an answer of any kind, or one to a challenge.
+    func note(answered nodes: Set<NodeID>, challenge: Bool = false) async throws(CatalogError) {
+        guard !nodes.isEmpty else { return }
+        context.attendance.answered(nodes)
+        if challenge { context.attendance.answeredChallenge(nodes) }
+        try await context.catalog.answered(nodes.sorted(), challenge: challenge)
+    }
+
+    /// Nodes let a question go by while the broker worked. Returns their silences.
+    @discardableResult
+    package func note(missed nodes: Set<NodeID>, owesProof: Bool) async throws(CatalogError) -> [NodeID: Silence] {
+        guard !nodes.isEmpty else { return [:] }
+        let (uptime, now) = (context.time.uptime, context.time.now)
+        let known = try await context.catalog.silences()
+        let missed = nodes.sorted().map { node in
+            MissedAnswer(
+                node,
+                span: LossRule.span(
+                    since: context.attendance.missed(node, at: uptime), recorded: known[node]?.missedAt,
+                    uptime: uptime, now: now), owesProof: owesProof)
+        }
+        return try await context.catalog.missed(missed, at: now)
+    }
+
+    /// Nobody hears these nodes any more: what they have is lost at once, and found again should they come back. Returns how many replicas.
+    package func expel(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
+        context.attendance.retire(nodes, at: context.time.uptime)
+        return try await declareLost(nodes)
+    }
+
+    private func declareLost(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
+        guard !nodes.isEmpty else { return 0 }
+        let missed = nodes.sorted().map { MissedAnswer($0, span: context.settings.grace, owesProof: false) }
+        _ = try await context.catalog.missed(missed, at: context.time.now)
+        var count = 0
+        for node in nodes.sorted() { count += try await giveUp(node) }
+        return count
+    }
+
+    /// Gives up all that a node holds. Returns how many replicas.
+    func giveUp(_ node: NodeID) async throws(CatalogError) -> Int {
+        var count = 0
+        while true {
+            let lost = try await context.catalog.giveUp(
+                node, silentFor: context.settings.grace, at: context.time.now, limit: Self.giveUpBatch)
+            count += lost
+            if lost < Self.giveUpBatch { return count }
+        }
+    }
+}
+
+extension NodeRecord {
+    /// Of one look around.
+    fileprivate init(wasThere: Bool) {
+        self.init()
+        if wasThere { answered = 1 } else { missed = 1 }
+    }
+}
+
+extension OwnerContext {
+    /// Nodes that count as places of this owner's chunks.
+    package func holdingNodes() async throws(CatalogError) -> Set<NodeID> {
+        let nodes = try await catalog.summary().byNode.filter { $0.replicas.counting > 0 }
+        return Set(nodes.map(\.node.id)).subtracting([ownNode].compactMap(\.self))
+    }
+}

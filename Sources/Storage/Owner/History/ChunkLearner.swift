@@ -1,0 +1,121 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Brings chunks into the catalog that are known from manifests only, with the holders that say they have them.
+actor ChunkLearner {
+    private let context: OwnerContext
+    private var known: Set<ChunkID> = []
+    private var missing = 0
+    private var replicas = 0
+    private let holders: Set<NodeID>
+
+    private static let batch = 256
+
+    /// Leaves alone what the catalog has.
+    private let isForNews: Bool
+
+    /// - Parameter holders: those that are known to be there.
+    init(_ context: OwnerContext, holders: Set<NodeID>, isForNews: Bool = false) {
+        self.context = context
+        self.holders = holders
+        self.isForNews = isForNews
+    }
+
+    var counts: (known: Int, missing: Int, replicas: Int) { (known.count, missing, replicas) }
+
+    /// - Parameter pieces: of those that lie in pieces.
+    func learn(_ refs: [ChunkRef], purpose: ChunkPurpose, pieces: [PieceList] = []) async throws {
+        var fresh = refs.filter { known.insert($0.id).inserted }
+        if isForNews {
+            let there = try await context.catalog.chunks(fresh.map(\.id))
+            fresh.removeAll { there[$0.id]?.isThere == true }
+        }
+        let lists = Dictionary(pieces.map { ($0.chunk, $0) }, uniquingKeysWith: { $1 })
+        var batch: [LearntChunk] = []
+        for chunk in fresh.map({ LearntChunk($0, purpose, lists[$0.id]) }) {
+            if batch.reduce(chunk.held.count, { $0 + $1.held.count }) > Self.batch, !batch.isEmpty {
+                try await learn(batch)
+                batch = []
+            }
+            batch.append(chunk)
+        }
+        if !batch.isEmpty { try await learn(batch) }
+    }
+
+    /// All that a snapshot needs.
+    /// - Throws: `ChunkUnavailable` when its manifest cannot be read: then some of its chunks are known to nobody.
+    nonisolated func learn(_ snapshot: Snapshot) async throws {
+        let reader = ManifestReader(context)
+        try await learn([snapshot.manifest], purpose: .metadata)
+        try await keep([snapshot.manifest])
+        let parts = try await reader.root(of: snapshot).parts
+        try await learn(parts.flatMap(\.self), purpose: .metadata)
+        for part in parts {
+            try await keep(part)
+            let (records, pieces) = try await reader.content(of: part)
+            try await learn(records.flatMap { $0.segments.map(\.chunk) }, purpose: .data, pieces: pieces)
+        }
+    }
+
+    /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
+    private nonisolated func keep(_ manifest: [ChunkRef]) async throws {
+        guard !context.isReader else { return }
+        for ref in manifest where try await context.catalog.sealed(ref.id) == nil {
+            try await context.catalog.keepSealed(try await ChunkFetcher(context).sealed(ref.handle).bytes, of: ref.id)
+        }
+    }
+
+    private func learn(_ batch: [LearntChunk]) async throws {
+        let found = try await find(batch.flatMap(\.held))
+        let now = context.clock.now
+        try await context.catalog.prepare(batch.map { $0.prepared(context.settings, at: now) })
+        let held = found.sorted { $0.key < $1.key }.flatMap(\.value)
+        var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, context: context) }
+        accepted += try await taken(outOfTrash: held.filter(\.receipt.isOfTrash))
+        for chunk in batch where chunk.liesInPieces { chunk.keepOneEach(&accepted) }
+        if !accepted.isEmpty { try await context.catalog.record(accepted) }
+        replicas += accepted.count
+        missing += batch.count { chunk in chunk.held.count { found[$0.id] != nil } < chunk.needed }
+    }
+
+    /// What lies in the trash counts for nothing. It is wanted, so its nodes are asked to go on keeping it.
+    private func taken(outOfTrash receipts: [SignedReceipt]) async throws -> [AcceptedReplica] {
+        var taken: [AcceptedReplica] = []
+        for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
+            do {
+                let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
+                let answers = try await NodeRequests(context).renew(chunks, at: node).answers
+                taken += zip(mine, answers).compactMap { signed, answer in
+                    answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, context: context) }
+                }
+            } catch let error as FabricError where !error.isOfBroker {
+                try Task.checkCancellation()
+            }
+        }
+        return taken
+    }
+
+    private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
+        let patience = Locator(context).patience(for: chunks.count)
+        var found = try await ask(chunks, answers: max(holders.count, 1), within: patience)
+        let heard = Set(found.receipts.values.joined().map(\.receipt.node))
+        if found.isCut, !holders.isSubset(of: heard) {
+            // Answers bear no name: one node that sends many must not hide what others have. They are about as fast.
+            let wanted = min(holders.count, context.settings.quorum)
+            let thin = chunks.filter { found.receipts[$0.id, default: []].count { !$0.receipt.isOfTrash } < wanted }
+            found.add(try await ask(thin, within: min(patience, max(Self.leastWait, found.slowest * 4))))
+        }
+        // What nobody told of is worth all the time there is.
+        let unknown = chunks.filter { found.receipts[$0.id] == nil }
+        found.add(try await ask(unknown, within: patience))
+        return found.receipts
+    }
+    private static let leastWait: Duration = .milliseconds(300)
+
+    private func ask(_ chunks: [ChunkHandle], answers: Int? = nil, within patience: Duration) async throws
+        -> Locator.Found
+    {
+        guard !chunks.isEmpty else { return Locator.Found() }
+        return try await Locator(context).find(chunks, answers: answers, within: patience)
+    }
+}

@@ -1,0 +1,246 @@
+import QuloudCore
+import QuloudCrypto
+
+/// What became of giving a head to the holders.
+package struct HeadCopies: Sendable, Equatable {
+    /// Nodes that keep it now.
+    package var kept: Set<NodeID> = []
+    /// Nodes that answered, and do not.
+    package var refused: Set<NodeID> = []
+    /// A node keeps a head of this owner that its history does not contain.
+    package var rival: HeadMark?
+    package init() {}
+}
+
+/// The catalog head and where it lives: on the holders, so that the recovery words and a broker are enough to find it.
+package struct HeadKeeper: Sendable {
+    private let context: OwnerContext
+    private let signing: Ed25519.KeyPair
+
+    /// - Parameter keys: of another head than that of the owner's history.
+    package init(_ context: OwnerContext, signing keys: Ed25519.KeyPair? = nil) {
+        (self.context, signing) = (context, keys ?? context.keys.head)
+    }
+
+    /// Signs the head that follows the newest known one.
+    /// - Throws: `HistoryError.ended` when none can follow.
+    package func next(after previous: HeadRecord?, content: HeadContent) throws -> HeadRecord {
+        let last = previous?.sequence ?? 0
+        let (sequence, isOver) = last.addingReportingOverflow(1)
+        guard !isOver else { throw HistoryError.ended(at: last) }
+        let head = CatalogHead(
+            key: context.keys.headKey, sequence: sequence,
+            previous: previous.map(\.mark.hash) ?? Bytes32(), issued: context.time.now,
+            sealedContent: try context.keys.sealHead(content.encoded))
+        return HeadRecord(sequence: head.sequence, bytes: head.signed(by: context.keys.head))
+    }
+
+    /// Gives the head to every node that holds a chunk of this owner, and notes which keep it. Once a quorum does, the others
+    /// are given a moment more: the daemon goes round again every hour. Nodes that are away are tried again for a while.
+    /// - Throws: `HistoryError` when a node keeps a head that this history does not contain; `CatalogError`.
+    @discardableResult
+    package func spread(_ head: HeadRecord) async throws -> HeadCopies {
+        let nodes = try await context.holdingNodes()
+        let enough = min(max(1, context.settings.historyCopies), nodes.count)
+        let start = context.time.uptime
+        var copies = HeadCopies()
+        while copies.rival == nil {
+            let left = nodes.subtracting(copies.kept).subtracting(copies.refused)
+            guard copies.kept.count < enough, !left.isEmpty else { break }
+            try await give(head, to: left, enough: enough, copies: &copies)
+            let patience = copies.kept.isEmpty ? Self.nobodyPatience : Self.awayPatience
+            guard copies.kept.count < enough, context.time.uptime - start < patience else { break }
+            try await context.time.sleep(for: .milliseconds(500))
+        }
+        if !copies.kept.isEmpty || !copies.refused.isEmpty {
+            try await context.catalog.noteHead(head.sequence, keptBy: copies.kept, notBy: copies.refused)
+        }
+        if let rival = copies.rival { throw HistoryError(found: rival, known: head.sequence) }
+        return copies
+    }
+
+    /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history
+    /// that goes on. One chunk vouches for it, so that it takes no place from the head that does: a chunk speaks for one.
+    func takeLeave(after last: HeadRecord, for successor: HeadKey, at nodes: Set<NodeID>) async throws {
+        let content = try HeadContent(encoded: context.keys.openHead(CatalogHead.verified(last.bytes).sealedContent))
+        let head = try next(after: last, content: HeadContent(list: content.list, successor: successor))
+        for node in nodes.sorted() {
+            let vouchers = try await vouchers(at: node)
+            guard vouchers.count > 1, let one = vouchers.last else { continue }
+            _ = try? await ask(head, replacing: last.mark.hash, at: node, [one])
+        }
+    }
+
+    /// How long nodes that are not there are tried.
+    private static let awayPatience: Duration = .seconds(5)
+    /// While nobody keeps it at all: those that took chunks a moment ago are slow rather than away.
+    private static let nobodyPatience: Duration = .seconds(30)
+
+    private enum Part: Sendable {
+        case kept(NodeID)
+        case refused(NodeID)
+        case rival(HeadMark)
+        case silent
+        case timeUp
+    }
+
+    private func give(
+        _ head: HeadRecord, to nodes: Set<NodeID>, enough: Int, copies: inout HeadCopies
+    ) async throws {
+        var done = copies
+        try await withThrowingTaskGroup(of: Part.self) { group in
+            for node in nodes.sorted() { group.addTask { try await put(head, at: node) } }
+            var open = nodes.count
+            var isLate = false
+            while open > 0, let part = try await group.next() {
+                open -= 1
+                switch part {
+                case .kept(let node): done.kept.insert(node)
+                case .refused(let node): done.refused.insert(node)
+                case .rival(let mark): done.rival = mark
+                case .silent: break
+                case .timeUp: open = 0
+                }
+                if done.rival != nil { break }
+                if done.kept.count >= enough, !isLate {
+                    isLate = true
+                    let (time, wait) = (context.time, context.settings.placement.discovery * 2)
+                    group.addTask {
+                        try? await time.sleep(for: wait)
+                        return .timeUp
+                    }
+                }
+            }
+            group.cancelAll()
+        }
+        copies = done
+    }
+
+    /// Gives the head to one node. Whoever missed some of the history keeps an older head: it is told then that this one
+    /// comes after it.
+    private func put(_ head: HeadRecord, at node: NodeID) async throws -> Part {
+        let chunks = try await vouchers(at: node)
+        guard !chunks.isEmpty else { return .refused(node) }
+        var named: [Bytes32] = [Bytes32()]
+        while let replaced = named.last, named.count <= HeadPutRule.triesMax {
+            let held: HeadMark?
+            do {
+                held = try await ask(head, replacing: replaced, at: node, chunks)
+            } catch is FabricError {
+                return .silent
+            }
+            let isOther = held != nil && held != head.mark
+            let history = isOther ? Set(try await context.catalog.history()) : []
+            let covered = isOther ? try await covered(by: head) : []
+            switch HeadPutRule.next(after: held, put: head.mark, named: named, history: history, covered: covered) {
+            case .kept: return .kept(node)
+            case .refused: return .refused(node)
+            case .rival(let mark): return .rival(mark)
+            case .again(let hash): named.append(hash)
+            }
+        }
+        return .refused(node)
+    }
+
+    /// The heads that came before this one for whoever signed it: what its list leads to holds what theirs do. A recovery may
+    /// know of more by now, which only the next head will lead to.
+    private func covered(by head: HeadRecord) async throws -> Set<HeadMark> {
+        do {
+            let signed = try CatalogHead.verified(head.bytes)
+            let content = try HeadContent(encoded: context.keys.openHead(signed.sealedContent))
+            return Set(try await ChunkFetcher(context).snapshotList(in: content.list).history)
+        } catch let error as CatalogError {
+            throw error
+        } catch {
+            // Nobody can tell what it leads to.
+            try Task.checkCancellation()
+            return []
+        }
+    }
+
+    /// Chunks that the node holds, by what this owner knows: some, in case that a few are gone. Those of shares vouch for the heads of these.
+    private func vouchers(at node: NodeID) async throws -> [ChunkHandle] {
+        let shares = try await context.vaults.all().shares
+        var found: Set<ChunkHandle> = []
+        // From anywhere to the end, then from the beginning.
+        let anywhere = (chunk: ChunkID(context.entropy.bytes32()), node: NodeID(Bytes32()))
+        for start in [anywhere, nil] {
+            var position = start
+            for _ in 0..<Self.pagesMax where found.count < Limits.headVouchersMax {
+                let page = try await context.catalog.replicas(after: position, on: node, limit: Self.page)
+                found.formUnion(try await context.handles(of: page.map(\.chunk)).filter { !shares.contains($0.epoch) })
+                guard page.count == Self.page, let last = page.last else { break }
+                position = (last.chunk, last.node)
+            }
+        }
+        return Array(found.sorted { $0.id < $1.id }.prefix(Limits.headVouchersMax))
+    }
+    private static let (page, pagesMax) = (32, 256)
+
+    /// The head that the node keeps then; `nil` for none.
+    private func ask(
+        _ head: HeadRecord, replacing replaced: Bytes32, at node: NodeID, _ vouchers: [ChunkHandle]
+    ) async throws -> HeadMark? {
+        try await offer(head, replacing: replaced, at: node, vouchers).map { kept in
+            HeadMark(sequence: kept.head.sequence, hash: SHA256.hash(kept.bytes))
+        }
+    }
+
+    /// The same, with all that it says.
+    package func offer(
+        _ head: HeadRecord, replacing replaced: Bytes32, at node: NodeID, _ vouchers: [ChunkHandle]
+    ) async throws -> (head: CatalogHead, bytes: [UInt8])? {
+        let (context, sent, chunks, signing) = (context, Captured(), vouchers.map(\.id), signing)
+        let right = try await context.vaults.claims(to: vouchers)
+        let held = try await sent.checked { () throws(FabricError) in
+            try await context.fabric.ask(node, .keep, timeout: context.settings.placement.headPatience) { address in
+                let request = RequestContext.fresh(
+                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+                return sent.keep {
+                    let put = HeadPut.signed(
+                        head.bytes, replacing: replaced, context: request, chunks: chunks, by: signing)
+                    return try OwnershipRequest(.keepHead(put), context: request, chunks: chunks).signed(
+                        with: right.keys, entropy: context.entropy)
+                }
+            } accept: {
+                try? HeadHeld.verified(Array($0), from: node, request: sent.hash)
+            }
+        }
+        guard let kept = try? CatalogHead.verified(held.head), kept.key == HeadKey(signing.publicKey) else {
+            return nil
+        }
+        return (kept, held.head)
+    }
+}
+
+/// What an owner does next with a holder that it gives a head to: pure.
+enum HeadPutRule {
+    enum Step: Equatable {
+        case kept
+        case refused
+        /// The holder keeps a head that the one put descends from: it is named now.
+        case again(replacing: Bytes32)
+        /// The history went on elsewhere.
+        case rival(HeadMark)
+    }
+
+    /// A holder is told this many times at most: one that always shows another old head keeps nothing.
+    static let triesMax = 3
+
+    /// - Parameters:
+    ///   - held: the head that the holder keeps after it was asked to keep `put`.
+    ///   - named: what was named to it until now.
+    ///   - history: what this owner knows of.
+    ///   - covered: what the signer of `put` knew of.
+    static func next(
+        after held: HeadMark?, put: HeadMark, named: [Bytes32], history: Set<HeadMark>, covered: Set<HeadMark>
+    ) -> Step {
+        guard let held else { return .refused }
+        if held == put { return .kept }
+        guard history.contains(held) else { return .rival(held) }
+        // This very owner has signed a newer one meanwhile, or the holder does not take what it is shown.
+        // Nor is another branch given up for a head that does not lead to its snapshots: the next one will.
+        guard held.sequence < put.sequence, covered.contains(held), !named.contains(held.hash) else { return .refused }
+        return .again(replacing: held.hash)
+    }
+}

@@ -1,0 +1,82 @@
+import QuloudCore
+
+package enum HistoryError: Error, Sendable, Equatable {
+    /// Holders keep a newer head than this catalog knows: the catalog is an old copy, or the key is used elsewhere too.
+    case behind(known: UInt64, found: UInt64)
+    /// Holders keep a head of a number that this catalog has another for: the key was used in two places.
+    case forked(at: UInt64)
+    /// The newest head has the highest number that there is.
+    case ended(at: UInt64)
+
+    /// - Parameters:
+    ///   - found: a head of this owner that its history does not contain.
+    ///   - known: the number of the newest head that it does.
+    init(found: HeadMark, known: UInt64) {
+        self = found.sequence > known ? .behind(known: known, found: found.sequence) : .forked(at: found.sequence)
+    }
+}
+
+/// Compares the catalog's history with the heads that holders keep, before anything is built upon it. A catalog out of a
+/// restored disk image, or one of two with the same key, would otherwise fork the history unseen. Heads are signed, so nobody
+/// but the owner can bring this about.
+///
+/// Every node that holds a chunk is waited for, and asked by name if it is slow: a disk that sleeps takes some seconds. One that
+/// is not there, or silent for `PlacementPolicy.headPatience`, is not. When nobody answers there is nothing to compare with,
+/// and the work goes on: holders refuse what does not extend what they keep.
+package actor HistoryGuard {
+    private let context: OwnerContext
+    private let survey: HeadSurvey
+    private var hasAsked = false
+
+    package init(_ context: OwnerContext) {
+        self.context = context
+        survey = HeadSurvey(context)
+    }
+
+    /// May be repeated: then those are asked that have become holders, or come back, since.
+    /// - Throws: `HistoryError`, `CatalogError`.
+    package func check() async throws {
+        let known = try await context.holdingNodes()
+        do {
+            if hasAsked {
+                try await survey.ask(known)
+            } else {
+                try await survey.askAll(expecting: known, others: context.settings.placement.discovery)
+                hasAsked = true
+            }
+        } catch is FabricError {
+            try Task.checkCancellation()
+        }
+        // Looked at last: what this owner itself signed meanwhile is in the catalog by then.
+        let found = survey.found
+        guard !found.isEmpty else { return }
+        let newest = try await context.catalog.head()?.sequence ?? 0
+        let history = Set(try await context.catalog.history())
+        guard let rival = found.map(\.record.mark).first(where: { !history.contains($0) }) else { return }
+        throw HistoryError(found: rival, known: newest)
+    }
+}
+
+extension HistoryError: ExplainedError {
+    /// What to do about a catalog that is not the newest.
+    package static let advice =
+        "one machine per owner: stop the other, if there is one; then stop this node and run quloud recover, which brings back "
+        + "the newest state in this data directory"
+
+    package var failure: Failure {
+        switch self {
+        case .behind(let known, let found):
+            other("holders have catalog head \(found), but the newest head in this catalog is \(known)")
+        case .forked(let head): other("holders have another catalog head \(head) than this catalog")
+        case .ended(let head):
+            Failure(
+                .history, "catalog head \(head) is the last one there can be: nothing can be added to this history",
+                hint: "restoring goes on; make a new owner with quloud init in a fresh data directory for what comes")
+        }
+    }
+
+    private func other(_ what: String) -> Failure {
+        Failure(
+            .history, what + ": it is an old copy, or the same owner is used on another machine", hint: Self.advice)
+    }
+}

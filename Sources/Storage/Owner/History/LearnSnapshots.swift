@@ -1,0 +1,28 @@
+import QuloudCore
+
+/// Reads the manifests, and the custody log, that a recovery could not have, as soon as their holders are back: until then nobody knows which
+/// chunks those snapshots need, and none of them is proved, renewed or healed.
+package struct LearnSnapshots: Sendable {
+    private let context: OwnerContext
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    package func run() async throws {
+        let unlearnt = try await context.catalog.unlearnt()
+        let isLogLearnt = try await context.catalog.custody().isLearnt
+        guard !unlearnt.isEmpty || !isLogLearnt else { return }
+        let holders = Set(try await Discovery(context).holders().map(\.node))
+        if !isLogLearnt {
+            let learner = ChunkLearner(context, holders: holders, isForNews: true)
+            do { try await LearnCustody(context, learner).run() } catch is ChunkUnavailable {}
+        }
+        for snapshot in try await context.catalog.snapshots() where unlearnt.contains(snapshot.id) {
+            do {
+                try await ChunkLearner(context, holders: holders, isForNews: true).learn(snapshot)
+                try await context.catalog.noteLearnt(snapshot.id)
+            } catch is ChunkUnavailable {
+                continue
+            }
+        }
+    }
+}

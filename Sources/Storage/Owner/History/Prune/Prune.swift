@@ -1,0 +1,112 @@
+import QuloudCore
+
+/// What a pruning lets go, or would.
+package struct PruneResult: Sendable, Equatable {
+    package var chunks = 0
+    /// Sealed bytes of these, one copy.
+    package var bytes: Int64 = 0
+    /// What that is at each node.
+    package var byNode: [NodeID: PendingReleases] = [:]
+    package init() {}
+}
+
+package enum PruneError: Error, Sendable, Equatable {
+    /// Snapshots whose manifests nobody has given back since a recovery: what they need is not known.
+    case unlearnt(Int)
+    /// Too few nodes keep the head that tells what was forgotten: a recovery might miss the others' chunks.
+    case headUnkept(by: Int, wanted: Int)
+    /// A later version wrote a record, which may need chunks that look unused.
+    case unknownRecord(String)
+}
+
+/// Lets go of chunks that no snapshot needs, one batch after the other: after a crash the next run finds what is left. Nobody may write
+/// history or place chunks meanwhile.
+package struct Prune: Sendable {
+    private let context: OwnerContext
+    private static let batch = 512
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    /// - Parameters:
+    ///   - isDry: changes nothing.
+    ///   - dropsUnfinished: also lets go of the chunks that the next backup would otherwise resume from, and asks again
+    ///     for copies whose deletion lock a holder may have lifted.
+    /// - Throws: `PruneError`, `HistoryError`, `ChunkUnavailable` when a manifest cannot be read.
+    package func run(isDry: Bool = false, dropsUnfinished: Bool = false) async throws -> PruneResult {
+        let unlearnt = try await context.catalog.unlearnt().count
+        guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
+        guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
+        if let name = try await unknownRecord() { throw PruneError.unknownRecord(name) }
+        try await HistoryGuard(context).check()
+        var wanted = WantedChunks(context)
+        if let head = try await context.catalog.head() {
+            if !isDry { try await spread(head) }
+            try await wanted.add(head)
+        }
+        try await wanted.addCustody()
+        for snapshot in try await context.catalog.snapshots() { try await wanted.add(snapshot) }
+        var result = PruneResult()
+        var position = 0
+        while true {
+            try Task.checkCancellation()
+            var page = try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
+            if page.isEmpty, dropsUnfinished {
+                page = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.batch)
+            }
+            guard let last = page.last else { break }
+            position = last.number
+            let unwanted = page.filter { !wanted.contains($0.number) }
+            guard !unwanted.isEmpty else { continue }
+            try await count(unwanted, into: &result)
+            if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
+        }
+        if dropsUnfinished, !isDry {
+            for node in try await context.catalog.pendingReleases().keys.sorted() {
+                try await context.catalog.hastenReleases(at: node)
+            }
+        }
+        return result
+    }
+
+    private func unknownRecord() async throws(CatalogError) -> String? {
+        if let name = try await context.catalog.subjects(of: .extended).first { return name }
+        return try await context.catalog.proposals(limit: .max).first { $0.entry.kind == .extended }?.entry.subject
+    }
+
+    /// An older head leads to chunks that go now.
+    private func spread(_ head: HeadRecord) async throws {
+        let copies = try await HeadKeeper(context).spread(head).kept.count
+        let wanted = min(context.settings.copies, try await context.holdingNodes().count)
+        guard copies >= wanted else { throw PruneError.headUnkept(by: copies, wanted: wanted) }
+    }
+
+    private func count(_ chunks: [NumberedChunk], into result: inout PruneResult) async throws(CatalogError) {
+        result.chunks += chunks.count
+        result.bytes += chunks.reduce(0) { $0 + Int64($1.sealedSize) }
+        let pieces = try await context.catalog.pieces(of: chunks.map(\.id)).values.joined()
+        let held = chunks.map { ($0.id, $0.sealedSize) } + pieces.map { ($0.id, $0.sealedSize) }
+        let replicas = try await context.catalog.replicas(of: held.map(\.0))
+        for (id, size) in held {
+            for replica in replicas[id, default: []] where replica.state.counts {
+                result.byNode[replica.node, default: PendingReleases()].copies += 1
+                result.byNode[replica.node, default: PendingReleases()].bytes += Int64(size)
+            }
+        }
+    }
+}
+
+extension PruneError: ExplainedError {
+    package var failure: Failure {
+        switch self {
+        case .unknownRecord(let name): .needsNewerVersion("pruning a history with a \"\(name)\" record")
+        case .unlearnt(let count):
+            Failure(
+                .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was let go",
+                hint: "start the holders that keep their manifests, then run quloud heal; or forget these snapshots")
+        case .headUnkept(let copies, let wanted):
+            Failure(
+                .partly, "\(copies) of \(wanted) holders have the newest catalog head: nothing was let go",
+                hint: "start more of the holders and prune again")
+        }
+    }
+}

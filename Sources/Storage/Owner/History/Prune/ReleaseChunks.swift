@@ -1,0 +1,103 @@
+import QuloudCore
+
+/// What came of asking nodes to let go of copies.
+package struct Releases: Sendable, Equatable {
+    package var released = 0
+    /// Copies that their nodes keep for a while all the same, since they are guarded.
+    package var guarded = 0
+    package init(released: Int = 0, guarded: Int = 0) {
+        self.released = released
+        self.guarded = guarded
+    }
+}
+
+/// Tells nodes what they need not keep any more. Who is away is asked when it is back; what was asked for and not confirmed is asked
+/// for again. An old copy of a catalog, which does not know what is wanted by now, asks for nothing.
+package struct ReleaseChunks: Sendable {
+    private let context: OwnerContext
+    private static let batch = 256
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    /// - Parameter nodes: only these.
+    /// - Throws: `HistoryError`, `CatalogError`, `FabricError` when the broker is away for good.
+    package func run(at nodes: Set<NodeID>? = nil) async throws -> Releases {
+        try await context.catalog.dropReleases(endedBefore: context.clock.now)
+        let pending = try await context.catalog.pendingReleases().keys.filter { nodes?.contains($0) ?? true }
+        guard !pending.isEmpty else { return Releases() }
+        try await HistoryGuard(context).check()
+        return try await withThrowingTaskGroup(of: Releases.self) { group in
+            for node in pending.sorted() { group.addTask { try await release(at: node) } }
+            return try await group.reduce(into: Releases()) { sum, one in
+                sum.released += one.released
+                sum.guarded += one.guarded
+            }
+        }
+    }
+
+    private func release(at node: NodeID) async throws -> Releases {
+        var sum = Releases()
+        while let batch = try await context.releaseLock.releasing(context.time, { try await releaseBatch(at: node) }) {
+            sum.released += batch.released
+            sum.guarded += batch.guarded
+        }
+        return sum
+    }
+
+    /// `nil` when nothing is due, or the node does not answer.
+    private func releaseBatch(at node: NodeID) async throws -> Releases? {
+        try Task.checkCancellation()
+        let now = context.clock.now
+        let chunks = try await context.catalog.releases(at: node, by: now, limit: Self.batch)
+        guard !chunks.isEmpty, let answers = try await ask(node, for: chunks) else { return nil }
+        let asked = chunks.map(\.id)
+        // Whatever it says, it is not asked again at once.
+        let (soonest, latest) = (now.advanced(by: context.settings.retryAfter), now.advanced(by: Limits.leaseMax))
+        var later: [ChunkID: Timestamp] = [:]
+        for (chunk, answer) in zip(asked, answers) {
+            if case .guarded(let end) = answer { later[chunk] = min(max(end, soonest), latest) }
+        }
+        let gone = asked.filter { later[$0] == nil }
+        if !later.isEmpty { try await context.catalog.postponeReleases(later, at: node) }
+        try await context.catalog.noteReleased(gone, at: node)
+        try await keep(gone, at: node)
+        return Releases(released: gone.count, guarded: later.count)
+    }
+
+    /// Has a node let go of what no book tells of: in which epoch it was sealed, the node finds out. Books that are not whole
+    /// release nothing.
+    func release(_ strays: [ChunkID], at node: NodeID) async throws {
+        guard try await context.catalog.unlearnt().isEmpty, try await context.catalog.custody().isLearnt else { return }
+        do { try await HistoryGuard(context).check() } catch is HistoryError { return }
+        _ = try await context.releaseLock.releasing(context.time) { try await releaseUnrecorded(strays, at: node) }
+    }
+
+    private func releaseUnrecorded(_ strays: [ChunkID], at node: NodeID) async throws {
+        // An upload may have recorded some of them while the lock was awaited.
+        let recorded = try await context.catalog.replicas(of: strays)
+        var left = strays.filter { !recorded[$0, default: []].contains { $0.node == node } }
+        for epoch in try await context.vaults.all().epochs.map(\.id) + [context.keys.own.epoch] where !left.isEmpty {
+            guard let answers = try await ask(node, for: left.map { ChunkHandle($0, in: epoch) }) else { return }
+            left = zip(left, answers).compactMap { $1 == .refused ? $0 : nil }
+        }
+        try await keep(strays, at: node)
+    }
+
+    /// `nil` when the node does not answer.
+    private func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [StandingAnswer]? {
+        do {
+            return try await NodeRequests(context).release(chunks, at: node)
+        } catch let error as FabricError where !error.isOfBroker {
+            try Task.checkCancellation()
+            return nil
+        }
+    }
+
+    /// What was placed there again meanwhile is taken out of the trash.
+    private func keep(_ released: [ChunkID], at node: NodeID) async throws {
+        let wanted = try await context.catalog.replicas(of: released).values.joined().filter {
+            $0.node == node && $0.state.counts
+        }
+        if !wanted.isEmpty { _ = try await RenewLeases(context).renew(Array(wanted), at: node) }
+    }
+}

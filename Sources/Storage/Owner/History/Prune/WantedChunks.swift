@@ -1,0 +1,60 @@
+import QuloudCore
+import QuloudCrypto
+
+/// The chunks that snapshots and heads lead to. What several snapshots share of their manifests is read once.
+package struct WantedChunks: Sendable {
+    private let context: OwnerContext
+    private let reader: ManifestReader
+    private var marks = ChunkMarks()
+    /// Chunks of manifests whose records were gone through.
+    private var read = ChunkMarks()
+
+    package init(_ context: OwnerContext) {
+        self.context = context
+        reader = ManifestReader(context)
+    }
+
+    /// - Parameter number: the chunk's in the catalog.
+    package func contains(_ number: Int) -> Bool { marks.contains(number) }
+
+    /// - Throws: `ChunkUnavailable` when a manifest cannot be read: then it is not known what is wanted.
+    package mutating func add(_ snapshot: Snapshot) async throws {
+        guard try await isNew([snapshot.manifest]) else { return }
+        for part in try await reader.root(of: snapshot).parts where try await isNew(part) {
+            try Task.checkCancellation()
+            let chunks = Set(try await reader.records(in: part).flatMap { $0.segments.map(\.chunk.id) })
+            for number in try await context.catalog.numbers(of: Array(chunks)).values { marks.insert(number) }
+        }
+    }
+
+    /// Where the entries of the custody log lie, and what those name that count, or will.
+    package mutating func addCustody() async throws {
+        try await add([try await context.custodyLogReference()])
+        try await context.catalog.liveReferences { try await add($0) }
+    }
+
+    package mutating func add(_ references: [CustodyReference]) async throws {
+        _ = try await isNew(references.flatMap(\.chunks))
+        let fetcher = ChunkFetcher(context)
+        for reference in references {
+            if let snapshot = try await reference.snapshot(fetcher) { try await add(snapshot) }
+        }
+    }
+
+    /// The list of snapshots that the head leads to.
+    package mutating func add(_ head: HeadRecord) async throws {
+        let sealed = try CatalogHead.verified(head.bytes).sealedContent
+        _ = try await isNew(HeadContent(encoded: context.keys.openHead(sealed)).list)
+    }
+
+    /// Marks chunks of a manifest. False when all of them were gone through before.
+    private mutating func isNew(_ refs: [ChunkRef]) async throws(CatalogError) -> Bool {
+        let numbers = try await context.catalog.numbers(of: refs.map(\.id))
+        var isNew = numbers.count < Set(refs.map(\.id)).count
+        for number in numbers.values {
+            marks.insert(number)
+            if read.insert(number) { isNew = true }
+        }
+        return isNew
+    }
+}

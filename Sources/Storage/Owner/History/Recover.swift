@@ -1,0 +1,278 @@
+import QuloudCore
+import QuloudCrypto
+
+package struct RecoverResult: Sendable {
+    package let headSequence: UInt64
+    package let snapshots: [Snapshot]
+    package let chunks: Int
+    /// Chunks that no holder that answered has.
+    package let missingChunks: Int
+    package let replicas: Int
+    /// Snapshots whose manifests no holder gave back: what they need is not looked after until one does.
+    package let unlearnt: Int
+    /// What some head leads to could not be read, and was given up.
+    package let isListLost: Bool
+}
+
+package enum RecoverError: Error, Sendable, Equatable {
+    /// No holder that answered keeps a head of this owner.
+    case noHead
+    /// No head was found, but not every holder said that it has none.
+    case unanswered(HoldersSilent)
+    /// No holder gives back the list of snapshots that the newest head leads to, or another branch's.
+    /// - Parameter readable: the newest head whose list can be read.
+    case unreadable(head: UInt64, readable: UInt64?)
+    /// A list that is there, and that this version cannot read.
+    case foreign(head: UInt64)
+    /// The owner has had other words since.
+    case replaced
+}
+
+/// Rebuilds a catalog from nothing but the owner's keys and a fabric: finds the newest valid head, checks its chain, reads
+/// the manifests it leads to, and asks who holds their chunks.
+package struct Recover: Sendable {
+    private let context: OwnerContext
+    private let observer: Observer
+    private let withoutList: Bool
+    private let withForgotten: Bool
+    private let early: @Sendable ([Snapshot]) async throws -> Void
+
+    /// - Parameters:
+    ///   - early: gets all snapshots that were found, in order, before their chunks are looked for.
+    ///   - withoutList: gives up what only lists lead to that cannot be read, instead of throwing `unreadable`.
+    ///   - withForgotten: brings back snapshots, too, that lists of earlier heads name and the newest does not.
+    package init(
+        _ context: OwnerContext, observer: @escaping Observer, withoutList: Bool = false, withForgotten: Bool = false,
+        early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
+    ) {
+        self.context = context
+        self.observer = observer
+        self.withoutList = withoutList
+        self.withForgotten = withForgotten
+        self.early = early
+    }
+
+    package func run() async throws -> RecoverResult {
+        let here = Set(try await Discovery(context).holders().map(\.node))
+        if let note = context.clock.warning("the recovery") { observer(.note(note)) }
+        let (heads, earlier) = try await heads(expecting: here)
+        guard let newest = heads.first ?? earlier.first else { throw RecoverError.noHead }
+        // Whoever stole these words could have said so, too.
+        if !withForgotten, heads.contains(where: { successor(to: $0.head) != nil }) { throw RecoverError.replaced }
+        let learner = ChunkLearner(context, holders: here)
+        var (branches, unread) = try await branches(of: heads, learner: learner)
+        for found in earlier {
+            // Whatever it named that is still there came with a later one.
+            if let list = try? await list(of: found.head, learner: learner) { branches.append((found, list)) }
+            try Task.checkCancellation()
+        }
+        // Whatever is signed next tells holders to let go of the heads that it follows, and so of their snapshots.
+        if let lost = unread.first, !withoutList {
+            throw RecoverError.unreadable(head: lost.head.sequence, readable: branches.first?.found.head.sequence)
+        }
+        let known = Set(heads.map(\.record.mark) + branches.flatMap(\.list.history) + previous(of: heads))
+        return try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
+    }
+
+    /// Every head that nodes keep, newest first. Each node's word counts once, and everybody who announced itself is waited
+    /// for: one node must not hide what an honest one keeps. So is the head that this machine signed itself, if it did.
+    private func heads(
+        expecting here: Set<NodeID>
+    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found]) {
+        let survey = HeadSurvey(context, wantsEarlier: withForgotten)
+        try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
+        var heads = survey.found
+        if heads.isEmpty, survey.earlier.isEmpty, let silence = survey.silence(of: here) {
+            throw RecoverError.unanswered(silence)
+        }
+        if let own = try await context.catalog.head(), !heads.contains(where: { $0.record == own }),
+            let head = try? CatalogHead.verified(own.bytes), !heads.isEmpty
+        {
+            heads.append(HeadSurvey.Found(head: head, record: own, nodes: []))
+        }
+        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier)
+    }
+
+    /// A head names the one before it.
+    private func previous(of heads: [HeadSurvey.Found]) -> [HeadMark] {
+        heads.filter { $0.head.sequence > 1 }.map {
+            HeadMark(sequence: $0.head.sequence - 1, hash: $0.head.previous)
+        }
+    }
+
+    private typealias Branch = (found: HeadSurvey.Found, list: SnapshotList)
+
+    /// The newest head whose list can be read; and where the history forked, those of the other branches, since all of it is
+    /// the owner's. A head that a newer one's list names is no branch of its own. What only an unread list leads to is lost
+    /// with it.
+    private func branches(
+        of heads: [HeadSurvey.Found], learner: ChunkLearner
+    ) async throws -> (read: [Branch], unread: [HeadSurvey.Found]) {
+        var branches: [Branch] = []
+        var unread: [HeadSurvey.Found] = []
+        // This machine knows the snapshots of the heads that it signed.
+        let own = Set(try await context.catalog.history())
+        var named: Set<HeadMark> = []
+        for found in heads where !named.contains(found.record.mark) {
+            do {
+                let list = try await list(of: found.head, learner: learner)
+                named.formUnion(list.history)
+                branches.append((found, list))
+            } catch let error as ChunkUnavailable {
+                if !own.contains(found.record.mark) { unread.append(found) }
+                warn(found, "no holder gives back its list of snapshots (chunk \(error.chunk.short))")
+            } catch  where error is SealError || error is WireError || error is ManifestError {
+                // To go on without it would give up what a newer version backed up.
+                throw RecoverError.foreign(head: found.head.sequence)
+            }
+        }
+        for branch in branches.dropFirst() where !Self.isAncestor(branch.found.head, of: unread.map(\.head)) {
+            warn(
+                branch.found,
+                "the history forked here: the key was used in two places; the snapshots of both are recovered")
+        }
+        return (branches, unread)
+    }
+
+    /// The head right below one whose list cannot be read is no branch.
+    private static func isAncestor(_ head: CatalogHead, of unread: [CatalogHead]) -> Bool {
+        unread.contains { $0.sequence > head.sequence }
+    }
+
+    private func warn(_ found: HeadSurvey.Found, _ text: String) {
+        observer(.note(Note(.recoveryGap, subject: "head \(found.head.sequence)", text)))
+    }
+
+    /// - Parameter known: every head that what is signed next comes after, whichever the snapshots are from.
+    private func rebuild(
+        _ branches: [Branch], without unread: [HeadSurvey.Found], after newest: HeadSurvey.Found, known: Set<HeadMark>,
+        learner: ChunkLearner
+    ) async throws -> RecoverResult {
+        let found = SnapshotList.joining(branches.map(\.list.snapshots)).inHistoryOrder
+        try await early(found)
+        var unlearnt: Set<SnapshotID> = []
+        // What newer ones say of a chunk is what holds.
+        for snapshot in found.reversed() {
+            do {
+                try await learner.learn(snapshot)
+            } catch let error as ChunkUnavailable {
+                unlearnt.insert(snapshot.id)
+                observer(
+                    .note(
+                        Note(
+                            .recoveryGap, subject: "snapshot \(snapshot.id.short)",
+                            "its manifest cannot be read (chunk \(error.chunk.short))")))
+            }
+        }
+        for lost in unread { warn(lost, "the snapshots that only its list names are given up") }
+        // What this machine knew stays; unless history went on from there: what a later list lacks was forgotten.
+        let own = try await context.catalog.head()?.mark
+        let isOutdated = branches.contains { branch in own.map(branch.list.history.contains) ?? false }
+        let snapshots = isOutdated ? found : SnapshotList.joining([found, try await context.catalog.snapshots()])
+        let history = known.union(try await context.catalog.history())
+        try await context.catalog.replace(
+            snapshots: snapshots, unlearnt: unlearnt, head: newest.record, history: history.sorted(),
+            custody: try await custody(of: branches.map(\.list.custody)))
+        try await context.catalog.noteHead(newest.record.sequence, keptBy: newest.nodes, notBy: [])
+        try await learnCustody(learner)
+        let (chunks, missing, replicas) = await learner.counts
+        return RecoverResult(
+            headSequence: branches.first?.found.head.sequence ?? newest.head.sequence, snapshots: snapshots,
+            chunks: chunks, missingChunks: missing,
+            replicas: replicas, unlearnt: unlearnt.count, isListLost: !unread.isEmpty)
+    }
+
+    /// The log goes on as the newest branch has it. What only others say, and what was yet to be said here, is proposed again.
+    private func custody(of branches: [CustodyPart]) async throws -> CustodyAddition? {
+        let (lacking, same) = (try await lacking(in: branches), try await knownEntries(of: branches.first))
+        let own = try await context.catalog.proposals(limit: .max)
+        let waiting = (lacking + own.map(\.entry)).compactMap(\.carriedOver)
+        return branches.first?.beginning(by: context.keys, waiting: waiting, replacing: own.last?.number, known: same)
+    }
+
+    private func lacking(in branches: [CustodyPart]) async throws -> [CustodyEntry] {
+        guard let newest = branches.first else { return [] }
+        var lacking: [CustodyEntry] = []
+        for other in branches.dropFirst() {
+            do {
+                lacking += try await newest.entries(lacking: other, ChunkFetcher(context))
+            } catch let error as ChunkUnavailable {
+                warnOfLog("entries of another branch cannot be read (chunk \(error.chunk.short))")
+            }
+        }
+        return lacking
+    }
+
+    /// How many entries this catalog has of a log already. Where any is damaged, all are read again.
+    private func knownEntries(of part: CustodyPart?) async throws -> UInt64 {
+        let fetcher = ChunkFetcher(context)
+        guard let part, let own = try? await VerifyCustody(context).run(), own.places.isEmpty,
+            let here = try? await own.book.log.shelf.content(open: fetcher.bytes).leaves,
+            let found = try? await part.log.shelf.content(open: fetcher.bytes).leaves
+        else { return 0 }
+        return UInt64(zip(here, found).prefix { $0 == $1 }.count * CustodyLeaves.count)
+    }
+
+    private func learnCustody(_ learner: ChunkLearner) async throws {
+        do {
+            try await LearnCustody(context, learner).run()
+        } catch let error as ChunkUnavailable {
+            warnOfLog("some of it cannot be read (chunk \(error.chunk.short))")
+            if withoutList { try await context.catalog.noteCustodyLearnt() }
+        } catch let error as CustodyError {
+            warnOfLog(error.failure.message)
+        }
+    }
+
+    private func warnOfLog(_ text: String) {
+        observer(.note(Note(.recoveryGap, subject: "custody log", text)))
+    }
+
+    private func successor(to head: CatalogHead) -> HeadKey? {
+        (try? HeadContent(encoded: context.keys.openHead(head.sealedContent)))?.successor
+    }
+
+    /// What a head leads to.
+    private func list(of head: CatalogHead, learner: ChunkLearner) async throws -> SnapshotList {
+        let content = try HeadContent(encoded: context.keys.openHead(head.sealedContent))
+        // Read first: a list that nobody gives back is not wanted any more, and must not be missed for ever.
+        let list = try await ChunkFetcher(context).snapshotList(in: content.list)
+        try await context.vaults.join(list.ring)
+        try await learner.learn(content.list, purpose: .metadata)
+        return list
+    }
+}
+
+extension RecoverError: ExplainedError {
+    package var failure: Failure {
+        switch self {
+        case .noHead:
+            return Failure(
+                .notFound, "no holder that answered keeps a catalog of this owner",
+                hint: "check the words, whether there are newer ones, the broker's address, and that the holders run")
+        case .unanswered(let silence):
+            return Failure(
+                .failed, "cannot look for the catalog: \(silence.message)",
+                hint:
+                    "start the holders, or add --wait 10m. If the lost machine ran the broker, use --listen; if it had joined "
+                    + "a friend, use \"quloud join ADDRESS CODE --recover\"")
+        case .replaced:
+            return Failure(
+                .wrongKey, "these words were replaced by new ones",
+                hint: "use the newer words; if those are lost, or somebody else replaced them, add --with-forgotten")
+        case .foreign(let head):
+            return Failure(
+                .failed, "the list of snapshots that catalog head \(head) leads to is none that this version can read",
+                hint: "use the version of quloud that made the last backup, or a newer one")
+        case .unreadable(let head, let readable):
+            let without =
+                readable.map { "goes on with the snapshots of head \($0), and gives up later ones" }
+                ?? "gives up all earlier snapshots, so that backups can go on"
+            return Failure(
+                .failed, "no holder gives back the list of snapshots that catalog head \(head) leads to",
+                hint:
+                    "start more of the holders and try again; if the others are gone for good, --without-list \(without)"
+            )
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import QuloudCore
+
+extension RenewLeases {
+    /// Renews every lease on a holder, due or not. The holder books what is renewed to the node that asked, so this
+    /// moves the usage of a lost machine to its successor. False when the holder does not answer.
+    package func renewAll(at node: NodeID, in catalog: any OwnerCatalog) async throws -> Bool {
+        var position: (chunk: ChunkID, node: NodeID)?
+        while true {
+            try Task.checkCancellation()
+            let page = try await catalog.replicas(after: position, on: node, limit: 256)
+            guard let last = page.last else { return true }
+            guard try await renew(page, at: node) != nil else { return false }
+            position = (last.chunk, last.node)
+        }
+    }
+}
+
+extension OwnerContext {
+    /// When the first lease of a replica ends, unless it is renewed; nil without replicas.
+    package func firstLeaseEnd() async throws(CatalogError) -> Timestamp? {
+        var ends: [Timestamp] = []
+        for node in try await catalog.nextAudits().keys {
+            ends += try await catalog.replicasExpiring(
+                from: Timestamp(milliseconds: .min), before: Timestamp(milliseconds: .max), on: node, after: nil,
+                limit: 1
+            ).map(\.leaseUntil)
+        }
+        return ends.min()
+    }
+}

@@ -1,0 +1,273 @@
+import QuloudCore
+import QuloudCrypto
+
+/// A run of a file's bytes whose chunk may not be sealed yet.
+package struct PendingSegment: Sendable {
+    package let fileOffset: Int64
+    package let length: Int
+    package let slot: ChunkSlot
+    package let chunkOffset: Int
+    /// SHA-256 of these bytes; `nil` when they are the whole chunk, which knows it.
+    package let digest: Bytes32?
+
+    package init(fileOffset: Int64, length: Int, slot: ChunkSlot, chunkOffset: Int, digest: Bytes32?) {
+        (self.fileOffset, self.length, self.slot) = (fileOffset, length, slot)
+        (self.chunkOffset, self.digest) = (chunkOffset, digest)
+    }
+}
+
+/// Puts the manifest together in the order of the walk. Entries wait for their chunks to be sealed; what is ready is cut
+/// by content, like any data, so that unchanged parts of the tree share their chunks with the snapshot before. Each cut lies
+/// between two records.
+package actor ManifestWriter {
+    package struct Item: Sendable {
+        package enum Content: Sendable {
+            case record(ManifestRecord)
+            case file(TreePath, EntryAttributes, size: Int64, [PendingSegment], cache: CacheTarget?)
+            /// More content of the last file.
+            case more([PendingSegment])
+            /// An unchanged file, with the content the cache has of it.
+            case cached(TreePath, EntryAttributes, size: Int64, [Segment])
+        }
+        package let content: Content
+
+        package init(content: Content) { self.content = content }
+    }
+
+    /// Where the cache is to remember a file once its chunks are sealed.
+    package struct CacheTarget: Sendable {
+        let directory: SystemPath
+        let name: [UInt8]
+        let stamp: FileStamp
+        var database: DatabaseTraces?
+    }
+
+    private let stage: SealingStage
+    private let catalog: any ChunkCatalog & FileCache
+    /// What others are given who read it.
+    private let grant: ReadGrant?
+    private let cutter: Cutter
+    private static let listsMax = 32
+    private var pending: [Item] = []
+    private var stream = WireWriter()
+    /// Where the records of the stream end.
+    private var ends: [Int] = []
+    /// The path of each of them, but of those that go on with a file.
+    private var paths: [TreePath?] = []
+    /// The chunks that they lead to, each with the end of its record.
+    private var chunks: [(end: Int, chunk: ChunkHandle)] = []
+    /// Of chunks that this run cut into pieces, until they are written.
+    private var cutNow: [ChunkID: PieceList] = [:]
+    private var parts: [[ChunkSlot]] = []
+    /// The `PathList` of each part that it was not kept of yet.
+    private var lists: [(part: ChunkSlot, paths: [UInt8])] = []
+    private var changes: [SystemPath: (changed: [CachedFile], removed: [[UInt8]])] = [:]
+    private var changeCount = 0
+    /// SHA-256 of the root chunk's plaintext, once it is finished.
+    private(set) var digest = Bytes32()
+
+    package init(stage: SealingStage, catalog: any ChunkCatalog & FileCache, grant: ReadGrant? = nil) {
+        self.stage = stage
+        self.catalog = catalog
+        self.grant = grant
+        cutter = Cutter(.content, gear: GearTable(key: stage.vault.chunking))
+    }
+
+    package func add(_ items: [Item]) async throws {
+        pending += items
+        var ready = 0
+        while ready < pending.count, Self.isReady(pending[ready]) { ready += 1 }
+        try await write(ready)
+    }
+
+    /// Entries that wait for their chunks.
+    package var backlog: Int { pending.count }
+
+    /// Waits until nothing is left to wait for. Every chunk of the entries must have been submitted.
+    package func catchUp() async throws { try await write(pending.count) }
+
+    func forget(_ names: [[UInt8]], in directory: SystemPath) {
+        changes[directory, default: ([], [])].removed += names
+        changeCount += names.count
+    }
+
+    /// Writes what is left and returns the reference of the root chunk.
+    /// - Parameter databases: those among the entries, in their order.
+    package func finish(naming databases: [SavedDatabase]) async throws -> ChunkRef {
+        try await write(pending.count)
+        try await cut(isEnd: true)
+        try await applyChanges()
+        try await keepLists()
+        var refs: [[ChunkRef]] = []
+        for part in parts {
+            refs.append([])
+            for chunk in part { refs[refs.count - 1].append(try await chunk.value().ref) }
+        }
+        let root = ManifestRoot.naming(databases, parts: refs).encoded
+        guard root.count <= SealedChunk.plainSizeMax else { throw ManifestError.tooLarge }
+        digest = SHA256.hash(root)
+        return try await stage.submit(root[...], source: [], purpose: .metadata).value().ref
+    }
+
+    private static func isReady(_ item: Item) -> Bool {
+        switch item.content {
+        case .file(_, _, _, let segments, _), .more(let segments): segments.allSatisfy { $0.slot.current != nil }
+        case .record, .cached: true
+        }
+    }
+
+    private func write(_ count: Int) async throws {
+        guard count > 0 else { return }
+        let items = pending.prefix(count)
+        pending.removeFirst(count)
+        for item in items {
+            switch item.content {
+            case .record(let record): write(record)
+            case .cached(let path, let attributes, let size, let segments):
+                writeFile(path, attributes, size, segments)
+            case .more(let waiting): write(.more(try await settled(waiting)))
+            case .file(let path, let attributes, let size, let waiting, let target):
+                let segments = try await settled(waiting)
+                writeFile(path, attributes, size, segments)
+                if let target { remember(target, segments) }
+            }
+            if stream.bytes.count >= 4 * cutter.sizeMax { try await cut(isEnd: false) }
+        }
+        if changeCount >= 2048 { try await applyChanges() }
+    }
+
+    private func settled(_ waiting: [PendingSegment]) async throws -> [Segment] {
+        var segments: [Segment] = []
+        segments.reserveCapacity(waiting.count)
+        for segment in waiting {
+            let chunk = try await segment.slot.value()
+            if let pieces = chunk.pieces { cutNow[chunk.ref.id] = pieces }
+            segments.append(
+                Segment(
+                    fileOffset: segment.fileOffset, length: segment.length, chunk: chunk.ref,
+                    chunkOffset: segment.chunkOffset, digest: segment.digest ?? chunk.digest))
+        }
+        return segments
+    }
+
+    private func writeFile(_ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment]) {
+        let limit = ManifestRecord.segmentsMax
+        write(.file(path, attributes, size: size, Array(segments.prefix(limit))))
+        for start in stride(from: limit, to: segments.count, by: limit) {
+            write(.more(Array(segments[start..<min(start + limit, segments.count)])))
+        }
+    }
+
+    private func write(_ record: ManifestRecord) {
+        record.write(to: &stream)
+        ends.append(stream.bytes.count)
+        for segment in record.segments { chunks.append((stream.bytes.count, segment.chunk.handle)) }
+        paths.append(record.path)
+    }
+
+    private func remember(_ target: CacheTarget, _ segments: [Segment]) {
+        var file = CachedFile(name: target.name, stamp: target.stamp, content: FileContent.encode(segments))
+        file.database = target.database?.digest
+        file.pages = target.database?.pages.encoded ?? []
+        changes[target.directory, default: ([], [])].changed.append(file)
+        changeCount += 1
+    }
+
+    private func applyChanges() async throws {
+        guard changeCount > 0 else { return }
+        let batch = changes.map { CacheChange(directory: $0.key, changed: $0.value.changed, removed: $0.value.removed) }
+        changes = [:]
+        changeCount = 0
+        try await catalog.apply(batch)
+    }
+
+    private func keepLists() async throws {
+        guard !lists.isEmpty else { return }
+        let batch = lists
+        lists = []
+        var named: [ChunkID: [UInt8]] = [:]
+        for list in batch { named[try await list.part.value().ref.id] = list.paths }
+        try await catalog.keepPaths(named)
+    }
+
+    private func cut(isEnd: Bool) async throws {
+        let bytes = stream.take()
+        var start = 0
+        var rest = ends[...]
+        while start < bytes.count, isEnd || bytes.count - start >= cutter.sizeMax {
+            let length = bytes.withUnsafeBytes { cutter.cut(UnsafeRawBufferPointer(rebasing: $0[start...])) }
+            let end = Self.end(of: rest, from: start, near: start + length)
+            let content = try await Array(bytes[start..<end]) + pieceLists(upTo: end)
+            var part: [ChunkSlot] = []
+            for first in stride(from: 0, to: content.count, by: SealedChunk.plainSizeMax) {
+                let chunk = content[first..<min(first + SealedChunk.plainSizeMax, content.count)]
+                part.append(try await stage.submit(chunk, source: [], purpose: .metadata))
+            }
+            parts.append(part)
+            start = end
+            let first = rest.startIndex
+            rest = rest.drop { $0 <= end }
+            if let slot = part.first {
+                lists.append((slot, PathList.encode(paths[first..<rest.startIndex].lazy.compactMap(\.self))))
+            }
+        }
+        ends = rest.map { $0 - start }
+        chunks = chunks.map { ($0.end - start, $0.chunk) }
+        paths.removeFirst(paths.count - ends.count)
+        if lists.count >= Self.listsMax { try await keepLists() }
+        stream.put(raw: bytes[start...])
+    }
+
+    /// Where the chunks lie that the records up to there lead to, as far as they lie in pieces.
+    private func pieceLists(upTo end: Int) async throws -> [UInt8] {
+        let led = Set(chunks.prefix { $0.end <= end }.map(\.chunk))
+        let named = Set(led.map(\.id))
+        chunks.removeFirst(chunks.prefix { $0.end <= end }.count)
+        var lists = cutNow.filter { named.contains($0.key) }
+        let earlier = named.filter { lists[$0] == nil }
+        let pieces = try await catalog.pieces(of: Array(earlier))
+        if !pieces.isEmpty {
+            for (id, chunk) in try await catalog.chunks(Array(pieces.keys)) {
+                lists[id] = PieceList(of: chunk, pieces[id, default: []])
+            }
+        }
+        if !cutNow.isEmpty {
+            let waiting = Set(chunks.map(\.chunk.id))
+            cutNow = cutNow.filter { waiting.contains($0.key) || !named.contains($0.key) }
+        }
+        var writer = WireWriter()
+        for list in lists.values.sorted(by: { $0.chunk < $1.chunk }) { list.write(to: &writer) }
+        if let grant {
+            ReadKeyList.write(try await grant.keys(of: led, in: Array(lists.values)), to: &writer)
+        }
+        return writer.bytes
+    }
+
+    /// The end of the record that the cut falls in; the one before it where that would be too much for a chunk.
+    private static func end(of records: ArraySlice<Int>, from start: Int, near cut: Int) -> Int {
+        let behind = records.firstIndex { $0 >= cut } ?? records.endIndex - 1
+        guard records[behind] - start > SealedChunk.plainSizeMax, behind > records.startIndex else {
+            return records[behind]
+        }
+        return records[behind - 1]
+    }
+}
+
+package enum ManifestError: Error, Sendable, Equatable {
+    /// More files than one snapshot can describe.
+    case tooLarge
+    case damaged
+    case newerVersion
+
+    /// Manifests are authenticated, so a version or a record that is unknown here is not damage.
+    init(_ error: any Error) {
+        if case WireError.newerVersion = error { self = .newerVersion } else { self = .damaged }
+    }
+}
+
+extension ManifestError: ExplainedError {
+    package var failure: Failure {
+        guard self != .newerVersion else { return .needsNewerVersion("the snapshot") }
+        return Failure(.failed, "the snapshot's manifest is damaged or too large", hint: "try an older snapshot")
+    }
+}

@@ -1,0 +1,93 @@
+import QuloudCore
+
+/// Counts the copies of chunks from the catalog's replica map.
+package struct CopyCounter: Sendable {
+    private let context: OwnerContext
+    package let holders: HolderStates
+    /// Keeps each catalog call short, so that running work is not held up.
+    private static let page = 512
+
+    package init(_ context: OwnerContext, holders: HolderStates) { (self.context, self.holders) = (context, holders) }
+
+    /// A chunk that the catalog does not know has no copies.
+    package func counts(of ids: [ChunkID]) async throws -> [ChunkID: CopyCount] {
+        let unique = Array(Set(ids))
+        var counts: [ChunkID: CopyCount] = [:]
+        for start in stride(from: 0, to: unique.count, by: Self.page) {
+            try Task.checkCancellation()
+            let page = Array(unique[start..<min(start + Self.page, unique.count)])
+            let chunks = try await context.catalog.chunks(page)
+            let coded = chunks.values.filter { $0.pieces != nil }.map(\.id)
+            let pieces = coded.isEmpty ? [:] : try await context.catalog.pieces(of: coded)
+            let replicas = try await context.catalog.replicas(of: page + pieces.values.joined().map(\.id))
+            for id in page { counts[id] = count(chunks[id], pieces: pieces[id] ?? [], replicas) }
+        }
+        return counts
+    }
+
+    package func census(of refs: [ChunkRef]) async throws -> CopyCensus {
+        let sizes = Dictionary(refs.map { ($0.id, Int64($0.sealedSize)) }, uniquingKeysWith: max)
+        var census = CopyCensus()
+        for (id, count) in try await counts(of: Array(sizes.keys)) { census[count, default: 0] += sizes[id] ?? 0 }
+        return census
+    }
+
+    /// The catalog head, the snapshot list and the custody log: where a recovery begins.
+    package func historyCensus() async throws -> CopyCensus {
+        var census = try await census(of: try await context.historyChunks())
+        let keepers = try await context.catalog.headKeepers()
+        census[CopyCount(headKeepers: keepers, wanted: context.settings.historyCopies, holders), default: 0] += 0
+        return census
+    }
+
+    /// Every chunk that some snapshot may need.
+    func catalogCensus() async throws -> CopyCensus {
+        var (census, position) = (CopyCensus(), 0)
+        while true {
+            let page = try await context.catalog.chunks(numberedAfter: position, limit: Self.page)
+            guard let last = page.last else { return census }
+            position = last.number
+            let counts = try await counts(of: page.map(\.id))
+            for chunk in page { census[counts[chunk.id] ?? CopyCount(), default: 0] += Int64(chunk.sealedSize) }
+        }
+    }
+
+    /// How many chunks with a copy on `node` could not be restored from the holders that are not offline.
+    package func unrestorableChunks(on node: NodeID) async throws -> Int {
+        var (total, position) = (0, ChunkID?.none)
+        while true {
+            let page = try await context.catalog.replicas(
+                after: position.map { ($0, node) }, on: node, limit: Self.page)
+            guard let last = page.last else { return total }
+            position = last.chunk
+            let whole = try await context.catalog.chunks(page.map(\.chunk)).values.map { $0.piece?.chunk ?? $0.id }
+            total += try await counts(of: whole).values.count { !$0.isRestorable }
+        }
+    }
+
+    private func count(_ chunk: CatalogChunk?, pieces: [CatalogChunk], _ replicas: [ChunkID: [Replica]]) -> CopyCount {
+        var count = CopyCount()
+        guard let chunk else { return count }
+        (count.needed, count.wanted, count.isInPieces) = (chunk.pieces?.needed ?? 1, chunk.quorum, chunk.pieces != nil)
+        if count.isInPieces {
+            for piece in pieces { count.add(replicas[piece.id] ?? [], holders) }
+        } else {
+            for replica in replicas[chunk.id] ?? [] { count.add([replica], holders) }
+        }
+        return count
+    }
+}
+
+extension OwnerContext {
+    /// The chunks of the newest snapshot list and of the custody log.
+    func historyChunks() async throws -> [ChunkRef] {
+        guard let head = try await catalog.head() else { return [] }
+        let list = try HeadContent(encoded: keys.openHead(CatalogHead.verified(head.bytes).sealedContent)).list
+        do {
+            return try await list + custodyLogReference().chunks
+        } catch is ChunkUnavailable {
+            // Only the index of a very long log can be missing here, and only after a recovery.
+            return list
+        }
+    }
+}

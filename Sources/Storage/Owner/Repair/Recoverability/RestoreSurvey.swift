@@ -1,0 +1,70 @@
+import QuloudCore
+
+/// Gathers the facts for a `RestoreOutlook` from the catalog. It never uses the network.
+package struct RestoreSurvey: Sendable {
+    private let context: OwnerContext
+    package let counter: CopyCounter
+    private let stamp: CensusCache.Stamp
+    private let ignoresUploads: Bool
+    private var shared = RestoreOutlook.Facts()
+
+    /// - Parameters:
+    ///   - gone: holders to treat as offline.
+    ///   - ignoresUploads: reuses earlier counts unless something was lost, as suits a status during a long upload.
+    package init(_ context: OwnerContext, without gone: Set<NodeID> = [], ignoresUploads: Bool = false) async throws {
+        let summary = try await context.catalog.summary()
+        var holders = HolderStates(summary, in: context)
+        holders.offline.formUnion(gone)
+        (self.context, self.ignoresUploads) = (context.local, ignoresUploads)
+        counter = CopyCounter(self.context, holders: holders)
+        stamp = CensusCache.Stamp(summary, holders)
+        shared.index = try await counter.historyCensus()
+        shared.hasOffSiteHolder = holders.hasOffSiteHolder
+        shared.hasExpiredLeases = try await RenewLeases(context).ended(atMost: 1) > 0
+    }
+
+    package func census(of snapshot: Snapshot) async throws -> SnapshotCensus {
+        let manifest = snapshot.manifest.id
+        if let known = context.censuses.census(of: manifest, at: stamp, ignoresUploads: ignoresUploads) { return known }
+        let census = try await SnapshotCensus(snapshot, in: context, counter)
+        context.censuses.keep(census, of: manifest, at: stamp)
+        return census
+    }
+
+    /// - Parameter index: what leads from the history to the content.
+    package func facts(content: CopyCensus, index: CopyCensus = [:]) -> RestoreOutlook.Facts {
+        var facts = shared
+        facts.content = content
+        facts.index.add(index)
+        return facts
+    }
+
+    /// Calls `body` for each file of a snapshot that the online holders could not restore.
+    /// - Parameters:
+    ///   - reader: may fetch a manifest that the catalog does not keep.
+    ///   - isIndexLost: nothing leads to the snapshot any more, so that every file is lost.
+    package func unrestorableFiles(
+        of snapshot: Snapshot, _ reader: ManifestReader, isIndexLost: Bool, _ body: (TreePath, _ size: Int64) -> Void
+    ) async throws {
+        var file: (path: TreePath, size: Int64)?
+        // Hashes take less memory than paths, and are enough to recognise the further names of a lost file.
+        var lost: Set<Int> = []
+        try await reader.records(of: snapshot) { records in
+            let counts = try await counter.counts(of: records.flatMap { $0.segments.map(\.chunk.id) })
+            for record in records {
+                if case .file(let path, _, let size, _) = record {
+                    file = (path, size)
+                } else if record.path != nil {
+                    file = nil
+                }
+                if case .hardLink(let path, let original) = record, lost.contains(original.hashValue) { body(path, 0) }
+                guard let found = file,
+                    isIndexLost || record.segments.contains(where: { counts[$0.chunk.id]?.isRestorable != true })
+                else { continue }
+                lost.insert(found.path.hashValue)
+                body(found.path, found.size)
+                file = nil
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+import QuloudCore
+
+/// Restores a snapshot, or paths in it: every chunk from any holder that has it, verified before it is used.
+package struct Restore: Sendable {
+    private let context: OwnerContext
+    private let target: any RestoreTree
+    private let observer: Observer
+    private let namedMax: Int
+
+    /// - Parameter namedMax: paths that are named of those that could not be restored, and of those that are not in all as they
+    ///   were saved.
+    package init(
+        _ context: OwnerContext, target: any RestoreTree, observer: @escaping Observer, namedMax: Int = 100
+    ) {
+        self.context = context.forNewWork()
+        self.namedMax = namedMax
+        self.target = target
+        self.observer = observer
+    }
+
+    /// Whether an entry is left out because another restore brings a newer version. Not asked of folders.
+    package typealias Superseded = @Sendable (TreePath) async -> Bool
+
+    /// - Parameter select: paths of the snapshot; all of it when empty.
+    package func run(_ snapshot: Snapshot, select: [TreePath], without superseded: Superseded? = nil) async throws
+        -> RestoreProgress
+    {
+        try await compareClocks()
+        let progress = ProgressMeter(
+            RestoreProgress(), time: context.time, tell: { [observer] in observer(.restore($0)) })
+        if select.isEmpty {
+            progress.update {
+                $0.totalFiles = snapshot.files
+                $0.totalBytes = snapshot.bytes
+                $0.isCounted = true
+            }
+        }
+        context.paces.giving.forgetIdle()
+        let fetches = WorkQueue<FetchedChunk>()
+        let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
+        let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
+        let reader = RestoreReader(
+            selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, isCounted: select.isEmpty,
+            target: target,
+            gate: ByteGate(capacity: context.settings.memoryMax), fetches: fetches, writer: writer)
+        try await withThrowingTaskGroup(of: Duration?.self) { group in
+            group.addTask {
+                try await read(snapshot, select.isEmpty ? [.base] : select, with: reader)
+                progress.update { $0.isCounted = true }
+                fetches.close()
+                writer.close()
+                return nil
+            }
+            group.addTask {
+                try await writer.work()
+                return nil
+            }
+            var window = FetchWindow()
+            var fetching = window.width
+            for _ in 0..<fetching { group.addTask { try await fetch(from: fetches) } }
+            // Not `waitForAll`: that waits for the others, too, when one has failed and nobody stops them.
+            for try await took in group {
+                // A stage that ended, or a fetch that found no more chunks, is not followed by another.
+                guard let took else { continue }
+                window.note(took)
+                fetching -= 1
+                while fetching < window.width {
+                    fetching += 1
+                    group.addTask { try await fetch(from: fetches) }
+                }
+            }
+        }
+        progress.finish()
+        return progress.value
+    }
+
+    /// Nothing is risked by reading with the time of others; with a time of its own, nobody answered.
+    private func compareClocks() async throws {
+        let discovery = Discovery(context)
+        if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
+        if let note = context.clock.warning("restoring") { observer(.note(note)) }
+    }
+
+    private func read(_ snapshot: Snapshot, _ paths: [TreePath], with reader: RestoreReader) async throws {
+        try await reader.begin(isGuest: context.isReader)
+        let manifest = ManifestReader(context)
+        try await manifest.records(of: snapshot, around: paths) { try await reader.read($0) }
+        try await reader.finish()
+        let orphans = await reader.orphanLinks
+        guard !orphans.isEmpty else { return }
+        try await manifest.records(of: snapshot, around: Array(orphans.keys)) {
+            try await reader.readOriginals($0, wanted: orphans)
+        }
+        try await reader.finishOriginals()
+    }
+
+    /// Fetches the next chunk. How long that took; nil when there are no more. A chunk that cannot be had concerns its files
+    /// alone; a broker that stays away ends the restore.
+    private func fetch(from queue: WorkQueue<FetchedChunk>) async throws -> Duration? {
+        guard let chunk = await queue.take().first else { return nil }
+        let start = context.time.uptime
+        do {
+            chunk.plaintext.fulfil(.success(try await ChunkFetcher(context).open(chunk.ref)))
+        } catch {
+            chunk.plaintext.fulfil(.failure(error))
+            if let error = error as? FabricError, error.isOfBroker { throw error }
+        }
+        return context.time.uptime - start
+    }
+}

@@ -1,0 +1,113 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Finds holders of chunks without knowing any: asks all, and takes the receipts of those that have them.
+package struct Locator: Sendable {
+    private struct Place: Hashable {
+        let chunk: ChunkID
+        let node: NodeID
+    }
+
+    private let context: OwnerContext
+
+    package init(_ context: OwnerContext) { self.context = context }
+
+    /// What came of a question.
+    struct Found: Sendable {
+        var receipts: [ChunkID: [SignedReceipt]] = [:]
+        /// As many answers came as were to be waited for: there may be more.
+        var isCut = false
+        /// How long the last answer took that told something.
+        var slowest = Duration.zero
+
+        /// What another question brought, too.
+        mutating func add(_ other: Found) {
+            for (chunk, signed) in other.receipts {
+                let known = Set(receipts[chunk, default: []].map(\.receipt.node))
+                receipts[chunk, default: []] += signed.filter { !known.contains($0.receipt.node) }
+            }
+        }
+    }
+
+    /// Genuine receipts for each chunk that some holder has; at most `ReceiptEnvelope.receiptsMax` chunks a call.
+    package func locate(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
+        try await find(chunks, within: patience(for: chunks.count)).receipts
+    }
+
+    /// How long everybody has for so many chunks: a receipt for each is signed.
+    func patience(for chunks: Int) -> Duration {
+        context.settings.placement.discovery * 2 + .milliseconds(chunks * 4)
+    }
+
+    /// The same, with an end of one's own.
+    /// - Parameter answers: how many are waited for at most. Anybody may send them: whoever counts them asks again without, if what
+    ///   came is not enough.
+    func find(_ chunks: [ChunkHandle], answers: Int? = nil, within patience: Duration) async throws -> Found {
+        let keys = try context.keys.mailbox(number: context.entropy.uint64())
+        let sent = Captured()
+        let context = context
+        let terms = OwnershipRequest.Terms.locate(answerTo: MailboxID(keys.publicKey))
+        let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
+        let expected = try await addressees(ids, right, claims(to: chunks), MailboxID(keys.publicKey))
+        let (ownNode, heard, limit) = (context.ownNode, Heard<Place>(), answers ?? 1024)
+        let (time, start, times) = (context.time, context.time.uptime, Gathered<Duration>())
+        let answers = try await sent.checked { () throws(FabricError) in
+            try await context.fabric.askAll(
+                .locate, patience: patience, limit: limit
+            ) { address in
+                let head = RequestContext.fresh(
+                    for: nil, returnAddress: address, time: context.clock.reading(from: nil), entropy: context.entropy)
+                return sent.keep {
+                    try OwnershipRequest(terms, context: head, chunks: ids).signed(
+                        with: right.keys, entropy: context.entropy)
+                }
+            } accept: { answer -> [SignedReceipt]? in
+                guard let (genuine, forged) = try? ReceiptEnvelope.open(answer, with: keys) else { return nil }
+                // That a node has none of them is an answer, too, where answers are counted.
+                if genuine.isEmpty, forged == 0, answers != nil { return [] }
+                let news = genuine.filter {
+                    expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
+                        && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
+                }
+                guard !news.isEmpty else { return nil }
+                times.add(time.uptime - start)
+                return news
+            }
+        }
+        var found: [ChunkID: [NodeID: SignedReceipt]] = [:]
+        for signed in answers.joined() { found[signed.receipt.chunk, default: [:]][signed.receipt.node] = signed }
+        return Found(
+            receipts: found.mapValues { Array($0.values) }, isCut: answers.count >= limit,
+            slowest: times.all.max() ?? .zero)
+    }
+
+    /// `nil` for chunks that somebody else owns.
+    private func claims(to chunks: [ChunkHandle]) async throws -> ClaimRight? {
+        context.isReader ? nil : try await context.vaults.claims(to: chunks)
+    }
+
+    /// Whom receipts must be for: a holder that keeps a chunk for somebody else gives this owner nothing.
+    private struct Expected: Sendable {
+        let retrievalKey: Bytes32
+        /// `nil` for whoever may read, and need not know who owns it.
+        let ownershipKey: Bytes32?
+        let mailbox: MailboxID
+
+        func fits(_ addressee: Addressee) -> Bool {
+            addressee.retrievalKey == retrievalKey && addressee.mailbox == mailbox
+                && (ownershipKey.map { $0 == addressee.ownershipKey } ?? true)
+        }
+    }
+
+    private func addressees(
+        _ chunks: [ChunkID], _ right: ReadRight, _ claims: ClaimRight?, _ mailbox: MailboxID
+    ) throws(CryptoError) -> [ChunkID: Expected] {
+        var addressees: [ChunkID: Expected] = [:]
+        for chunk in chunks {
+            addressees[chunk] = Expected(
+                retrievalKey: try right.keys(of: chunk).publicPoint.encoded,
+                ownershipKey: try claims?.keys(of: chunk).publicPoint.encoded, mailbox: mailbox)
+        }
+        return addressees
+    }
+}

@@ -1,0 +1,177 @@
+import QuloudCore
+
+/// Nobody is there to take chunks.
+package struct NoHolders: Error, Sendable {
+    package init() {}
+}
+
+/// Too few are there for pieces to bring anything back.
+package struct TooFewHolders: Error, Sendable, Equatable {
+    package let found: Int
+    package let needed: Int
+}
+
+/// Finds the nodes that have room for chunks, for one run of a `Placer`: first as many as a quorum needs, then all that answer
+/// in time, and anew when some of them let the run down.
+actor CandidateSearch {
+    private let context: OwnerContext
+    private let least: Int
+    private let triesFull: Bool
+    /// Of the last look, from holders without room.
+    private var full: [Announcement] = []
+    /// A quorum of holders with room is here, and: all are that answer in time.
+    private let (enough, everyone) = (Promise<Void>(), Promise<Void>())
+    private var lastLook: Duration = .zero
+    /// The longest that was listened for answers.
+    private var patience: Duration = .zero
+
+    private var candidates: Candidates
+    /// Removed members for which no other holder was found.
+    private var irreplaceable: Set<NodeID> = []
+
+    /// Holders with room, best first.
+    var found: [Candidates.Holder] { candidates.withRoom }
+    /// Holders that announced themselves, whether they have room or not.
+    var holders: Int { candidates.holders.count }
+
+    /// - Parameters:
+    ///   - needsLittle: only small chunks are to be placed.
+    ///   - least: as for `Placer`.
+    ///   - triesFull: if all holders are full, the run may still be small enough for them.
+    init(_ context: OwnerContext, needsLittle: Bool = false, least: Int = 1, triesFull: Bool = false) {
+        self.triesFull = triesFull
+        self.least = least
+        self.context = context
+        candidates = Candidates(needsLittle: needsLittle)
+    }
+
+    /// Waits until a quorum is there, while others may still answer.
+    func waitForQuorum() async throws { try await enough.value() }
+
+    /// The candidates, once all have answered that do in time. Holders that are slow are given more time, if too few of the
+    /// others may take what is to be placed: each order names how many it wants, and who may not be among them.
+    func all(for orders: [(wanted: Int, excluded: Set<NodeID>)]) async throws -> [Candidates.Holder] {
+        try await everyone.value()
+        while orders.contains(where: { order in found.count { !order.excluded.contains($0.node) } < order.wanted }),
+            try await lookLonger(most: 4)
+        {}
+        return found
+    }
+
+    /// Looks once. Holders that are slow are given more time, if too few came.
+    func run() async throws {
+        do {
+            let records = try await context.records()
+            candidates.avoided = Set(records.filter { RecordRule.complaint(about: $0.value) != nil }.keys)
+            try await look(within: nil)
+            let known = try await Discovery(context).expected()
+            while found.count < context.settings.places,
+                try await lookLonger(most: found.isEmpty || !isHere(known) ? 4 : 2)
+            {}
+            if found.isEmpty, !full.isEmpty { try await fallBackOnFullHolders() }
+            guard !found.isEmpty else { throw NoHolders() }
+            guard found.count >= least else { throw TooFewHolders(found: found.count, needed: least) }
+            for promise in [enough, everyone] { promise.fulfil(.success(())) }
+        } catch {
+            for promise in [enough, everyone] { promise.fulfil(.failure(error)) }
+            throw error
+        }
+    }
+
+    /// Holders take a few small chunks beyond a quota, so that a full owner can still forget snapshots. A backup uses
+    /// that reserve only at holders that will get space back, or have a little left.
+    private func fallBackOnFullHolders() async throws {
+        let releasing = try await context.catalog.pendingReleases()
+        let usable = full.filter { triesFull && ($0.freeBytes > 0 || releasing[$0.node] != nil) }
+        guard usable.count >= least else { throw HoldersFull(Set(full.map(\.node)), in: context) }
+        candidates = Candidates(needsLittle: true)
+        candidates.update(with: usable)
+    }
+
+    /// Whether all of them have answered.
+    private func isHere(_ nodes: Set<NodeID>) -> Bool { nodes.isSubset(of: candidates.holders.map(\.node)) }
+
+    /// Looks for twice as long as before. False when it was as long as `most` times the usual already.
+    private func lookLonger(most: Int) async throws -> Bool {
+        let usual = context.settings.placement.discovery
+        guard patience < usual * most else { return false }
+        patience = max(patience, usual) * 2
+        try await look(within: patience)
+        return true
+    }
+
+    /// Looks again, but not all the time.
+    func renew() async throws {
+        guard context.time.uptime - lastLook >= .seconds(10) else { return }
+        try await look(within: nil)
+    }
+
+    /// Looks for holders to stand in for those that were removed from the fabric during the run.
+    /// - Returns: the nodes that are no longer candidates. While there is no other they stay, so that chunks wait for one.
+    func replaceRetired() async throws -> Set<NodeID> {
+        let retired = context.attendance.retired.intersection(candidates.holders.map(\.node)).subtracting(irreplaceable)
+        guard !retired.isEmpty else { return [] }
+        var others: Int { found.count { !retired.contains($0.node) } }
+        if others < context.settings.places { patience = .zero }
+        while others < context.settings.places, try await lookLonger(most: others == 0 ? 4 : 2) {}
+        guard others > 0 else {
+            irreplaceable.formUnion(retired)
+            return []
+        }
+        let gone = retired.intersection(context.attendance.retired)
+        candidates.remove(gone)
+        return gone
+    }
+
+    /// A quorum has answered. The word of it may come late, when all are known.
+    private func begin(with first: [Announcement]) {
+        let off = context.clock.off
+        candidates.meet(first.filter { off[$0.node] == nil && context.mayUpload(to: $0.node) })
+        // Chunks get as many copies as there are candidates when they set out.
+        if found.count >= context.settings.places { enough.fulfil(.success(())) }
+    }
+
+    private func look(within patience: Duration?) async throws {
+        let askedAt = context.time.uptime
+        lastLook = askedAt
+        let discovery = Discovery(context, patience: patience)
+        let answers = try await discovery.holders(
+            expecting: patience == nil ? discovery.expected() : [], quorum: context.settings.places
+        ) { [context] first in
+            // The call below reports a catalog that fails.
+            try? await Greeting(context).greet(first)
+            await self.begin(with: first)
+        }
+        try context.clock.check()
+        context.attendance.reinstate(Set(answers.map(\.node)), askedAt: askedAt)
+        // They would take no ticket, or grant leases by a time of their own.
+        let off = context.clock.off
+        let all = answers.filter { off[$0.node] == nil }
+        let permitted = all.filter { context.mayUpload(to: $0.node) }
+        try await Greeting(context).greet(permitted)
+        candidates.update(with: permitted, needed: context.settings.places)
+        full = permitted.filter { !$0.takesChunks && $0.notice == nil }
+        context.attendance.space.note(permitted)
+        let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
+        if !seen.isEmpty { try await context.catalog.saw(seen) }
+        // Whoever is given chunks now must not be given up for a silence that is over.
+        try await RollCall(context).note(answered: Set(all.map(\.node)))
+    }
+}
+
+extension TooFewHolders: ExplainedError {
+    package var failure: Failure {
+        Failure(
+            .failed,
+            "a chunk needs \(needed) holders with free space to come back from its pieces, and \(found) answered: nothing was stored",
+            hint: "try again when more are there, or let fewer pieces suffice: [owner] pieces")
+    }
+}
+
+extension NoHolders: ExplainedError {
+    package var failure: Failure {
+        Failure(
+            .partly, "no holder with free space answered: nothing was stored",
+            hint: "start quloud node on other machines with the same broker, then run this again")
+    }
+}

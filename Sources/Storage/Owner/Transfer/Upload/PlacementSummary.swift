@@ -1,0 +1,37 @@
+import QuloudCore
+
+package struct PlacementSummary: Sendable, Equatable {
+    /// Chunks that got all the replicas they were to get.
+    package var complete = 0
+    /// Chunks with some, but fewer.
+    package var partial = 0
+    /// Chunks without any.
+    package var failed = 0
+    package var replicas = 0
+    /// Genuine receipts that do not count: for another owner or another run, or with a lease that is over.
+    package var foreignReceipts = 0
+    package var endedReceipts = 0
+    /// The fewest nodes that any chunk of the run ended up on, as if all were wanted on `OwnerSettings.places`.
+    package var fewest: Int?
+    package init() {}
+
+    /// What came of genuine receipts that did not count, for whoever runs the node.
+    var notes: [Note] {
+        var notes: [Note] = []
+        if foreignReceipts > 0 {
+            notes.append(
+                Note(
+                    .receiptsVoid,
+                    "holders sent \(foreignReceipts) receipts that are for another owner or another run; they do not count"
+                ))
+        }
+        if endedReceipts > 0 {
+            notes.append(
+                Note(
+                    .receiptsVoid,
+                    "holders sent \(endedReceipts) receipts whose leases are over by this machine's clock; they do not count"
+                ))
+        }
+        return notes
+    }
+}

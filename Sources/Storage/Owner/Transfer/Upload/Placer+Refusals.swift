@@ -1,0 +1,71 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Holders without space.
+extension Placer {
+    /// Offers refused chunks to other holders at once. Ignores anything that is not a genuine refusal.
+    func takeRefusal(_ payload: [UInt8]) async throws {
+        guard payload.count <= Limits.messageSizeMax, let opened = try? mailbox.keys.open(payload),
+            let refusal = try? SpaceRefusal.verified(opened, for: mailbox.id)
+        else { return }
+        // A holder that was slow to announce itself may have space.
+        let candidates = try await search.all(for: [])
+        for id in refusal.chunks {
+            guard let flight = flights[id], flight.placement.refuse(refusal.node) else { continue }
+            refusing.insert(refusal.node)
+            context.attendance.space.noteRefusal(by: refusal.node)
+            if let passage = flight.passages.removeValue(forKey: refusal.node) {
+                context.paces.taking.forget(passage, at: refusal.node)
+            }
+            let others = usable(candidates, for: flight.order, outstanding: outstanding())
+            let step = flight.placement.replaceRefusers(from: isOutOfSpace ? [] : others, now: context.time.uptime)
+            try await perform(step, on: id)
+        }
+    }
+
+    /// Whether an order need not go to the broker, because the run is ending or every holder would refuse it.
+    func isHopeless(_ order: Order) async -> Bool {
+        let candidates = await search.found
+        let size = order.sealed.count
+        guard size > Limits.smallChunkSizeMax, !candidates.isEmpty, candidates.allSatisfy({ $0.freeBytes < size })
+        else {
+            return isOutOfSpace
+        }
+        refusing.formUnion(candidates.map(\.node))
+        return true
+    }
+
+    /// Ends a run that cannot succeed. It first waits for the tickets that are out, since a copy whose receipt is not
+    /// recorded would use up the quota and could not be pruned.
+    func stopIfOutOfSpace() throws(HoldersFull) {
+        guard isOutOfSpace, !flights.values.contains(where: \.isPublished) else { return }
+        throw HoldersFull(refusing, in: context)
+    }
+}
+
+/// The holders that could take a chunk have no space for it.
+package struct HoldersFull: Error, Sendable, Equatable {
+    /// With their labels.
+    package let holders: [NodeID: String]
+
+    init(_ nodes: Set<NodeID>, in context: OwnerContext) {
+        let known = context.attendance.space.holders
+        holders = Dictionary(uniqueKeysWithValues: nodes.map { ($0, known[$0]?.label ?? "") })
+    }
+
+    /// - Parameter name: what the user calls a member, if anything.
+    package func explain(naming name: (NodeID) -> String?) -> Failure {
+        let names = holders.map { node, label in
+            name(node) ?? (label.isEmpty ? "node \(node.short)" : "\(label) (node \(node.short))")
+        }
+        return Failure(
+            .partly,
+            "cannot store the data: \(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are") full",
+            hint: "ask for a larger quota (quloud grant there) and run this again, or back up less and drop what was "
+                + "uploaded so far: quloud prune --unfinished")
+    }
+}
+
+extension HoldersFull: ExplainedError {
+    package var failure: Failure { explain { _ in nil } }
+}

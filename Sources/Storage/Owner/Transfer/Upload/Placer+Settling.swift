@@ -1,0 +1,144 @@
+import QuloudCore
+
+/// What becomes of chunks as time goes on, and in the end.
+extension Placer {
+    func tick() async throws {
+        let now = context.time.uptime
+        guard now - lastTick >= .milliseconds(500) else { return }
+        lastTick = now
+        if context.broker.mended != mended { try await repeatCalls(now: now) }
+        withdrawTickets(from: try await search.replaceRetired())
+        let candidates = await search.found
+        var outstanding = outstanding()
+        var steps: [(ChunkID, ChunkPlacement.Step)] = []
+        for (id, flight) in flights where flight.isPublished {
+            let step = flight.placement.tick(
+                now: now, candidates: usable(candidates, for: flight.order, outstanding: outstanding),
+                quietSince: quiet.since, allowance: allowance(flight))
+            if case .direct(let nodes) = step { for node in nodes { outstanding[node, default: 0] += 1 } }
+            if step != .wait { steps.append((id, step)) }
+        }
+        guard !steps.isEmpty else { return }
+        // Giving up needs no new candidates, and chunks that were refused must not wait for a search.
+        if refusing.isEmpty || steps.contains(where: { $0.1 != .giveUp }) { try await search.renew() }
+        for (id, step) in steps { try await retry(step, on: id) }
+    }
+
+    /// A removed member will never answer, so its tickets count as refused and other holders are asked at once.
+    private func withdrawTickets(from nodes: Set<NodeID>) {
+        for node in nodes {
+            for flight in flights.values where flight.placement.refuse(node) {
+                if let passage = flight.passages.removeValue(forKey: node) {
+                    context.paces.taking.forget(passage, at: node)
+                }
+            }
+        }
+    }
+
+    /// The broker was away, and may have lost tickets, or a server of a cluster what it was about to deliver. That it took long
+    /// says nothing of the nodes.
+    private func repeatCalls(now: Duration) async throws {
+        mended = context.broker.mended
+        quiet.brokerReturned(now: now)
+        for id in flights.filter(\.value.isPublished).keys {
+            guard let step = flights[id]?.placement.repeatCalls(now: now), step != .wait else { continue }
+            forgetPassages(of: id)
+            try await retry(step, on: id)
+        }
+    }
+
+    /// Nodes are known to be slow from what they took before. Those that nothing is known of are given no more time before
+    /// others are asked, but enough to take this chunk before it is left.
+    func allowance(_ flight: Flight) -> ChunkPlacement.Allowance {
+        let (size, taking) = (flight.order.sealed.count, context.paces.taking)
+        let nodes = flight.placement.asked
+        let known = nodes.filter { taking.isKnown($0) }.map { taking.allowance(for: size, at: $0) }.max() ?? .zero
+        let all = nodes.map { taking.allowance(for: size, at: $0) }.max() ?? LinkPace().allowance(for: size)
+        return ChunkPlacement.Allowance(asking: known, leaving: all)
+    }
+
+    /// Before anything is asked for again, the broker gets back what it forgot.
+    func retry(_ step: ChunkPlacement.Step, on id: ChunkID) async throws {
+        guard let flight = flights[id] else { return }
+        guard step != .giveUp else { return await settle([id]) }
+        let has = (try? await context.fabric.has(id, in: mailbox.id)) ?? false
+        // Called again and again, and nobody could use it: perhaps what the broker has is not what was published.
+        let isDoubtful = flight.placement.holders.isEmpty && flight.placement.round > 2
+        if !has || isDoubtful {
+            try await publishBytes(flight.order)
+            forgetPassages(of: id)
+        }
+        try await perform(step, on: id)
+    }
+
+    /// What nodes were asked to take was not there: that it took long says nothing of their links.
+    private func forgetPassages(of id: ChunkID) {
+        for (node, passage) in flights[id]?.passages ?? [:] { context.paces.taking.forget(passage, at: node) }
+        flights[id]?.passages = [:]
+    }
+
+    /// Takes chunks out of the air, complete or not.
+    func settle(_ ids: [ChunkID]) async {
+        var freed: [ChunkID] = []
+        for id in ids {
+            forgetPassages(of: id)
+            guard let flight = flights.removeValue(forKey: id) else { continue }
+            let placed = flight.placement.holders.count
+            if placed < flight.order.wanted, flight.placement.wasAsked {
+                incomplete[id] = Incomplete(
+                    missing: flight.order.wanted - placed, placement: flight.placement, rule: flight.rule,
+                    closedTo: flight.order.excluded.union(flight.placement.holders),
+                    family: flight.order.chunk.piece?.chunk)
+            }
+            freed.append(id)
+            queued -= 1
+            gate.leave(charge(flight.order))
+            conclude(flight.order.chunk, lacking: flight.order.wanted - placed)
+        }
+        if !freed.isEmpty { await context.fabric.free(freed, in: mailbox.id) }
+    }
+
+    /// On how many nodes a chunk ended up.
+    struct Outcome: Sendable {
+        let nodes: Int
+        let wanted: Int
+        /// So many bring it back.
+        let needed: Int
+    }
+
+    private func conclude(_ chunk: CatalogChunk, lacking: Int) {
+        guard let whole = chunk.piece?.chunk, families[whole] != nil else {
+            return note(Outcome(nodes: chunk.quorum - lacking, wanted: chunk.quorum, needed: 1), of: chunk.id)
+        }
+        guard let outcome = families[whole]?.settle(placed: 1 - lacking) else { return }
+        let mayGrow = families[whole]?.pieces.contains { incomplete[$0] != nil } ?? false
+        if !mayGrow { families[whole] = nil }
+        note(outcome, of: whole)
+    }
+
+    private func note(_ outcome: Outcome, of chunk: ChunkID) {
+        let isThere = outcome.nodes >= outcome.needed
+        if outcome.nodes >= outcome.wanted {
+            summary.complete += 1
+        } else if isThere {
+            summary.partial += 1
+        } else {
+            summary.failed += 1
+        }
+        let fewest = context.settings.places - (outcome.wanted - outcome.nodes)
+        summary.fewest = min(summary.fewest ?? fewest, fewest)
+        if let bytes = placing.removeValue(forKey: chunk), bytes > 0, isThere { secured(bytes) }
+    }
+
+    /// Tells nodes that stored more than was wanted that they may drop it.
+    func dropSurplus() async {
+        let winners = (try? await context.catalog.replicas(of: surplus.values.flatMap { $0 })) ?? [:]
+        for (node, chunks) in surplus {
+            for chunk in (try? await context.handles(of: Array(chunks.prefix(256)))) ?? [] {
+                let holders = winners[chunk.id, default: []].filter { $0.state.counts }.map(\.node)
+                guard !holders.isEmpty, !holders.contains(node) else { continue }
+                await NodeRequests(context).commit(chunk, winners: holders, of: mailbox.id, at: node)
+            }
+        }
+    }
+}

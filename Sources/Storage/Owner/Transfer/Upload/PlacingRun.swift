@@ -1,0 +1,66 @@
+import QuloudCore
+
+/// One run that places chunks: whatever is submitted to its stage is sealed and goes to holders, who answer to a mailbox of its own.
+package struct PlacingRun: Sendable {
+    package let stage: SealingStage
+    private let placer: Placer
+    private let releaseLock: ReleaseLock
+    private static let sealers = 2
+
+    /// - Parameters:
+    ///   - vault: what is placed is sealed for it.
+    ///   - needsLittle: as for `Placer`.
+    package init(
+        _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>
+    ) async throws {
+        releaseLock = context.releaseLock
+        placer = Placer(
+            context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: context.settings.memoryMax,
+            needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1, needsAll: true
+        ) { count in
+            progress.update { $0.replicasConfirmed += count }
+        } secured: { bytes in
+            progress.update { $0.securedBytes += Int64(bytes) }
+        }
+        stage = SealingStage(context, vault: vault, placer: placer, progress: progress)
+    }
+
+    private enum Part<Value: Sendable>: Sendable {
+        case produced(Value)
+        case placed(PlacementSummary)
+        case sealed
+    }
+
+    /// Ends when all that `produce` submits is placed, or given up. The first part to fail stops the others.
+    package func placing<Value: Sendable>(
+        _ produce: @escaping @Sendable () async throws -> Value
+    ) async throws -> (Value, PlacementSummary) {
+        try await withThrowingTaskGroup(of: Part<Value>.self) { group in
+            group.addTask { [placer, releaseLock] in .placed(try await releaseLock.uploading(placer.run)) }
+            for _ in 0..<Self.sealers {
+                group.addTask { [stage] in
+                    try await stage.work()
+                    return .sealed
+                }
+            }
+            group.addTask { [stage] in
+                let value = try await produce()
+                stage.close()
+                return .produced(value)
+            }
+            var (produced, summary, sealing) = (Value?.none, PlacementSummary(), Self.sealers)
+            for try await part in group {
+                switch part {
+                case .produced(let value): produced = value
+                case .placed(let placed): summary = placed
+                case .sealed:
+                    // Not when `produce` ends: it does not wait for the chunks of a file that it gave up.
+                    sealing -= 1
+                    if sealing == 0 { await placer.close() }
+                }
+            }
+            guard let produced else { throw CancellationError() }
+            return (produced, summary)
+        }
+    }
+}

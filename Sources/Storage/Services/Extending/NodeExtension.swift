@@ -1,0 +1,39 @@
+import QuloudCore
+import QuloudHolder
+
+/// A feature on top of the backup system. It owns its state, and Storage knows it only through this protocol.
+package protocol NodeExtension: Sendable {
+    static var operations: [any Operation.Type] { get }
+    /// The holder passes requests of these kinds to the extension.
+    var requestHandlers: [QuestionKind: RequestHandler] { get }
+    /// Work that the running node repeats, even while background work is paused.
+    func periodicTasks(of owner: OwnerService) -> [PeriodicTask]
+    func add(to status: inout OwnerStatus, of owner: OwnerService) async throws
+    /// Must not use the network: status asks every few seconds.
+    func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws
+    func handle(_ event: OwnerEvent, of owner: OwnerService) async throws
+}
+
+extension NodeExtension {
+    package var requestHandlers: [QuestionKind: RequestHandler] { [:] }
+    package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] { [] }
+    package func add(to status: inout OwnerStatus, of owner: OwnerService) async throws {}
+    package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {}
+    package func handle(_ event: OwnerEvent, of owner: OwnerService) async throws {}
+}
+
+package enum OwnerEvent: Sendable {
+    /// The catalog head was offered to all holders again.
+    case headPublished
+    /// The owner has a new root key. The service still has the old one.
+    case rootChanged
+    /// The schedule has drilled the backup sets that were due.
+    case setsDrilled(Observer)
+}
+
+/// What only extensions know about whether data could be recovered.
+package struct ExtensionFacts: Sendable {
+    package var keys: [KeyAccess] = []
+    /// Logs with events that only this machine has.
+    package var unsentLogs: Set<String> = []
+}

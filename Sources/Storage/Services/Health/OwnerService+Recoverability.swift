@@ -1,0 +1,133 @@
+import QuloudCore
+import QuloudOwner
+
+extension OwnerService {
+    /// Gathers the facts from the catalog, without the network.
+    package func recoverability() async throws -> Recoverability {
+        let isUploading = board.work.contains { $0.kind == .backup || $0.kind == .healing }
+        let survey = try await RestoreSurvey(context, ignoresUploads: isUploading)
+        let snapshots = try await context.catalog.snapshots()
+        let ring = snapshots.isEmpty ? nil : try await context.vaults.all()
+        let references = try await custodyCensus(survey)
+        var facts: [RecoverabilityFacts] = []
+        var vaults: [String: RecoverabilityFacts] = [:]
+        for snapshot in snapshots.newestOfEach {
+            let census = try await survey.census(of: snapshot)
+            let whole = self.facts(of: snapshot, among: snapshots, census, survey)
+            facts.append(whole)
+            for (path, copies) in census.databases.sorted(by: { $0.key < $1.key }) {
+                var database = whole
+                (database.kind, database.name) = (.database, PathText.text(snapshot.base.appending(path)))
+                database.copies.content = copies
+                facts.append(database)
+            }
+            guard let vault = ring?.epochs.first(where: { $0.id == snapshot.manifest.epoch })?.name else { continue }
+            let list = survey.facts(content: [:], index: references.vaults[vault] ?? [:])
+            vaults[vault, default: RecoverabilityFacts(.vault, vault, list, context.settings)].include(whole)
+        }
+        let added = try await extensionFacts()
+        facts += logFacts(references.logs, waiting: added.unsentLogs, survey)
+        facts += vaults.values.sorted { $0.name < $1.name }
+        return Recoverability(
+            facts, keys: added.keys, keptUntil: try await context.firstLeaseEnd(),
+            site: context.settings.site)
+    }
+
+    /// The settings that the chunks of a snapshot are stored by.
+    package func settings(of snapshot: Snapshot) -> OwnerSettings {
+        sets.all.first { $0.name == snapshot.notes.set }?.placing(context.settings) ?? context.settings
+    }
+
+    private func facts(
+        of snapshot: Snapshot, among all: [Snapshot], _ census: SnapshotCensus, _ survey: RestoreSurvey
+    ) -> RecoverabilityFacts {
+        let copies = survey.facts(content: census.content, index: census.manifest)
+        let kind: Recoverability.Kind = snapshot.notes.set.isEmpty ? .folders : .set
+        var facts = RecoverabilityFacts(kind, snapshot.seriesName, copies, settings(of: snapshot))
+        (facts.isExact, facts.isWhole) = (census.isExact, snapshot.problems == 0)
+        facts.shrunk = snapshot.shrunkFolders(among: all)
+        let isWhole = facts.isWhole && facts.shrunk.isEmpty
+        let whole = all.last { $0.isOfSeries(of: snapshot) && $0.problems == 0 && $0.notes.shrinkMarks.isEmpty }
+        facts.wholeAt = (isWhole ? snapshot : whole)?.createdAt
+        return facts
+    }
+
+    struct CustodyCensus {
+        var logs: [String: (copies: CopyCensus, newest: Timestamp)] = [:]
+        var vaults: [String: CopyCensus] = [:]
+    }
+
+    func custodyCensus(_ survey: RestoreSurvey) async throws -> CustodyCensus {
+        var census = CustodyCensus()
+        // A log that a recovery has not read completely yet cannot be listed. `custodyProblem` reports that.
+        guard try await context.catalog.custody().isLearnt else { return census }
+        try await context.catalog.liveReferences { references in
+            var logs: [String: [LogBatch]] = [:]
+            for reference in references {
+                switch reference.subject {
+                case .eventLog(let batch), .orphanedBatch(let batch): logs[batch.name, default: []].append(batch)
+                case .vaultList(let vault):
+                    census.vaults[vault, default: [:]].add(try await survey.counter.census(of: reference.chunks))
+                case .custodyLog, .share: break
+                }
+            }
+            for (name, batches) in logs {
+                var log = census.logs[name] ?? ([:], Timestamp(milliseconds: .min))
+                log.copies.add(try await survey.counter.census(of: batches.flatMap(\.chunks)))
+                log.newest = batches.map(\.times.upperBound).reduce(log.newest, max)
+                census.logs[name] = log
+            }
+        }
+        return census
+    }
+
+    private func logFacts(
+        _ stored: [String: (copies: CopyCensus, newest: Timestamp)], waiting: Set<String>, _ survey: RestoreSurvey
+    ) -> [RecoverabilityFacts] {
+        stored.sorted { $0.key < $1.key }.map { name, log in
+            var facts = RecoverabilityFacts(.log, name, survey.facts(content: log.copies), context.settings)
+            (facts.isWhole, facts.wholeAt) = (!waiting.contains(name), log.newest)
+            return facts
+        }
+    }
+
+    func custodyProblem() async throws -> String? {
+        guard try await !context.catalog.custody().isLearnt else { return nil }
+        return "the custody log has not been recovered completely, so event logs, shares and vaults are not monitored"
+    }
+}
+
+extension RecoverabilityFacts {
+    /// A vault is as recoverable as the worst of its backups.
+    fileprivate mutating func include(_ backup: RecoverabilityFacts) {
+        copies.content.add(backup.copies.content)
+        copies.index.add(backup.copies.index)
+        isExact = isExact && backup.isExact
+        isWhole = isWhole && backup.isWhole && backup.shrunk.isEmpty
+        wholeAt = [wholeAt, backup.wholeAt].compactMap(\.self).min()
+    }
+}
+
+extension Snapshot {
+    /// Its set, or its folders if it has none.
+    var seriesName: String {
+        notes.set.isEmpty ? roots.map { PathText.text(base.appending($0)) }.joined(separator: ", ") : notes.set
+    }
+
+    /// - Parameter paths: only folders that these lead to or into; empty for all.
+    func shrunkFolders(among all: [Snapshot], in paths: [TreePath] = []) -> [Recoverability.ShrunkFolder] {
+        baselines(among: all).flatMap { baseline in
+            notes.shrinkMarks.compactMap { $0.root(in: baseline) }.filter { root in
+                paths.isEmpty || paths.contains { $0.contains(root) || root.contains($0) }
+            }.map {
+                Recoverability.ShrunkFolder(
+                    path: RawText(bytes: baseline.base.appending($0)), snapshot: baseline.id.description,
+                    snapshotAt: baseline.createdAt.milliseconds)
+            }
+        }
+    }
+
+    func isOfSeries(of other: Snapshot) -> Bool {
+        notes.set == other.notes.set && (!notes.set.isEmpty || roots == other.roots)
+    }
+}

@@ -1,0 +1,99 @@
+import QuloudCore
+import QuloudOwner
+
+/// The one answer to "could I get it back?", for everything that this node backs up.
+package struct Recoverability: Codable, Sendable, Equatable {
+    package enum Kind: String, Codable, Sendable { case set, folders, database, log, vault }
+
+    package struct Item: Codable, Sendable, Equatable {
+        /// "set", "folders" (backups without a set), "database", "log" or "vault".
+        package var kind: Kind
+        package var name: String
+        /// The newest backup lacks nothing: no file was unreadable, no folder has shrunk, no event waits on this machine.
+        package var isWhole: Bool
+        /// When the newest whole backup was made; nil if there is none.
+        package var wholeAt: Int64?
+        /// It could be restored now, from the holders that answer.
+        package var isRestorable: Bool
+        /// It could be restored with the recovery words alone.
+        package var survivesMachineLoss: Bool
+        /// The same without the holders that share this machine's label; nil if it has none.
+        package var survivesSiteLoss: Bool?
+        /// How many more holders may fail; negative if too many have failed already.
+        package var spareHolders: Int
+        /// The same once all offline holders are back.
+        package var storedSpareHolders: Int
+        /// What the settings ask for.
+        package var wantedSpareHolders: Int
+        /// It is as redundant as the settings ask, on holders that answer.
+        package var isProtected: Bool
+        /// Stored bytes with too few copies left, even if all offline holders come back.
+        package var lostBytes: Int64
+        /// Stored bytes that would not survive the loss of this site.
+        package var siteOnlyBytes: Int64
+        /// A holder at another site could take them.
+        package var needsOffSiteCopies: Bool
+        /// Some of it was stored with less redundancy than the settings ask for.
+        package var isTooWeak: Bool
+        /// Folders that are empty or much smaller, until `quloud accept`.
+        package var shrunk: [ShrunkFolder]
+    }
+
+    package struct ShrunkFolder: Codable, Sendable, Equatable {
+        package var path: RawText
+        /// The last snapshot that has it whole. No retention policy forgets it.
+        package var snapshot: String
+        package var snapshotAt: Int64
+    }
+
+    package var items: [Item]
+    /// For each person who is entitled to a vault's key: could they obtain it?
+    package var keys: [KeyAccess]
+    /// Holders keep everything until then, even if this node never renews a lease.
+    package var keptUntil: Int64?
+    /// This machine's label; empty for none.
+    package var site: String
+}
+
+/// What was observed of one set, database, log or vault.
+package struct RecoverabilityFacts: Sendable {
+    package var kind: Recoverability.Kind
+    package var name: String
+    package var copies: RestoreOutlook.Facts
+    /// The redundancy that is wanted.
+    package var settings: OwnerSettings
+    /// False if the copies were counted for more chunks than its own.
+    package var isExact = true
+    package var isWhole = true
+    package var wholeAt: Timestamp?
+    package var shrunk: [Recoverability.ShrunkFolder] = []
+
+    package init(_ kind: Recoverability.Kind, _ name: String, _ copies: RestoreOutlook.Facts, _ settings: OwnerSettings)
+    {
+        (self.kind, self.name, self.copies, self.settings) = (kind, name, copies, settings)
+    }
+}
+
+extension Recoverability {
+    /// A pure function of its facts.
+    package init(_ facts: [RecoverabilityFacts], keys: [KeyAccess], keptUntil: Timestamp?, site: String) {
+        (self.keys, self.keptUntil, self.site) = (keys, keptUntil?.milliseconds, site)
+        items = facts.map { facts in
+            let outlook = RestoreOutlook(facts.copies, wanting: facts.settings)
+            return Item(
+                kind: facts.kind, name: facts.name, isWhole: facts.isWhole && facts.shrunk.isEmpty,
+                wholeAt: facts.wholeAt?.milliseconds, isRestorable: outlook.isRestorable,
+                survivesMachineLoss: outlook.survivesMachineLoss,
+                survivesSiteLoss: site.isEmpty ? nil : outlook.survivesSiteLoss, spareHolders: outlook.spareHolders,
+                storedSpareHolders: outlook.storedSpareHolders, wantedSpareHolders: facts.settings.spare,
+                isProtected: outlook.isProtected, lostBytes: facts.isExact ? outlook.lostBytes : 0,
+                siteOnlyBytes: outlook.siteOnlyBytes, needsOffSiteCopies: outlook.needsOffSiteCopies,
+                isTooWeak: facts.isExact && outlook.isTooWeak, shrunk: facts.shrunk)
+        }
+    }
+
+    /// Sets, folders and logs. Databases and vaults are parts or groups of these, and would be reported twice.
+    package var backups: [Item] { items.filter { $0.kind != .database && $0.kind != .vault } }
+
+    package func item(ofSet name: String) -> Item? { items.first { $0.kind == .set && $0.name == name } }
+}

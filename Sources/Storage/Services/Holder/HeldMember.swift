@@ -1,0 +1,30 @@
+import QuloudCore
+import QuloudHolder
+
+/// One member's use of this holder.
+package struct HeldMember: Codable, Sendable, Equatable {
+    /// Its node id, or a tag if this node does not know the id.
+    package var id: String
+    package var name: String?
+    /// Trash included.
+    package var storedBytes: Int64
+    package var grantBytes: Int64?
+    package var isFull: Bool
+    /// When its last lease ends, if it has stopped renewing.
+    package var lapsesAt: Int64?
+    /// It has left the fabric, or a recovered node has replaced it.
+    package var isFormer = false
+
+    package init(_ holdings: MemberHoldings) {
+        (id, storedBytes, grantBytes) = (holdings.id, holdings.usage.storedBytes, holdings.quota)
+        (isFull, lapsesAt) = (holdings.isFull, holdings.lapsesAt?.milliseconds)
+    }
+
+    func named(by friends: FriendBook) -> HeldMember {
+        guard let node = NodeID(hex: id) else { return self }
+        var named = self
+        named.name = friends.name(of: node)
+        named.isFormer = named.name == nil && friends.roster != nil
+        return named
+    }
+}

@@ -1,0 +1,97 @@
+import QuloudCore
+import QuloudHolder
+import QuloudSystem
+
+/// Everything that a holder does while its node runs: answers, takes chunks, removes what has ended, and reads back what it keeps. The
+/// simulation runs the same.
+package struct HolderService: Sendable {
+    package let context: HolderContext
+    /// Every blob is read back within this period.
+    private let scrubWithin: Duration
+    let logger: Logger
+
+    private static let expireEvery: Duration = .seconds(600)
+    private static let scrubEvery: Duration = .seconds(60)
+
+    package init(_ context: HolderContext, scrubWithin: Duration, logger: Logger) {
+        self.context = context
+        self.scrubWithin = scrubWithin
+        self.logger = logger
+    }
+
+    /// Reads every blob back now. Returns how many were found damaged or gone that were not known to be.
+    package func scrubAll() async throws -> Int {
+        try await Scrub(context).advance(by: .seconds(1), within: .seconds(1))
+    }
+
+    /// Runs until cancelled, or until another process is found that works with this node's key and has the older right: its claim
+    /// is returned then.
+    /// - Parameter serving: called once nobody else was found.
+    package func run(serving: @escaping @Sendable () -> Void) async -> PresenceClaim? {
+        let presence = Presence(context)
+        return await withTaskGroup(of: PresenceClaim?.self) { group in
+            group.addTask { await answer(presence) }
+            let other = await presence.enter()
+            if other == nil, !Task.isCancelled {
+                serving()
+                group.addTask { await presence.watch() }
+                group.addTask {
+                    await AcceptChunks(context).run()
+                    return nil
+                }
+                group.addTask { await expire() }
+                group.addTask { await scrub() }
+                let found = await group.next() ?? nil
+                group.cancelAll()
+                return found
+            }
+            group.cancelAll()
+            return other
+        }
+    }
+
+    private func answer(_ presence: Presence) async -> PresenceClaim? {
+        let answers = AnswerQuestions(context, presence: presence)
+        await repeating("serving questions", every: .seconds(1)) { try await answers.run() }
+        return nil
+    }
+
+    /// Not at once: a machine that has just started may not know the time yet.
+    private func expire() async -> PresenceClaim? {
+        try? await context.time.sleep(for: Self.expireEvery)
+        var reported = 0
+        await repeating("removing expired chunks", every: Self.expireEvery) {
+            let swept = try await ExpireLeases(context).sweep()
+            let reclaimed = context.counters.values.reclaimed
+            let removed = swept + reclaimed - reported
+            reported = reclaimed
+            if removed > 0 { logger.tell(.chunksExpired, "removed expired chunks", [.chunks: .integer(removed)]) }
+        }
+        return nil
+    }
+
+    private func scrub() async -> PresenceClaim? {
+        let scrub = Scrub(context)
+        try? await context.time.sleep(for: Self.scrubEvery)
+        await repeating("scrubbing", every: Self.scrubEvery) {
+            let damaged = try await scrub.advance(by: Self.scrubEvery, within: scrubWithin)
+            if damaged > 0 { logger.tell(.scrubFound, "scrub found damage", [.chunks: .integer(damaged)]) }
+        }
+        return nil
+    }
+
+    private func repeating(
+        _ what: String, every pause: Duration, _ work: () async throws -> Void
+    ) async {
+        while !Task.isCancelled {
+            do {
+                try await work()
+            } catch {
+                if !Task.isCancelled {
+                    logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string("\(error)")])
+                }
+            }
+            try? await context.time.sleep(for: pause)
+        }
+    }
+}

@@ -1,0 +1,27 @@
+import QuloudCore
+import QuloudOwner
+
+extension NodeServices {
+    /// What people call holders: the member's name, else its label, else the beginning of its id.
+    func names(of nodes: [NodeID]) async throws -> [String] {
+        let known = nodes.isEmpty ? [] : try await owner().context.catalog.nodes()
+        return nodes.map { node in
+            let label = known.first { $0.id == node }?.label ?? ""
+            return friends.name(of: node) ?? (label.isEmpty ? "node \(node.short)" : label)
+        }
+    }
+
+    /// The holders that a member's name, a label or the beginning of a node id stands for.
+    func holders(called name: String) async throws -> Set<NodeID> {
+        if let member = friends.node(called: name) { return [member] }
+        let known = try await owner().context.catalog.nodes()
+        let labelled = known.filter { !name.isEmpty && $0.label == name }
+        let found = labelled.isEmpty ? known.filter { name.count >= 4 && $0.id.description.hasPrefix(name) } : labelled
+        guard !found.isEmpty else {
+            throw Failure(
+                .notFound, "no holder is called \(name)",
+                hint: "quloud status lists the holders with their names and labels")
+        }
+        return Set(found.map(\.id))
+    }
+}

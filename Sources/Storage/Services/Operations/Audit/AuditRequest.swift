@@ -1,0 +1,182 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud audit`: holders prove now that they have every byte.
+package struct AuditRequest: Operation {
+    package static let name = "audit"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Replicas drawn at random; nil: all.
+    package var sample: Int?
+    /// The beginning of a node's id; nil: every node.
+    package var node: String?
+    /// The beginning of a chunk's id; nil: every chunk.
+    package var chunk: String?
+
+    package init(sample: Int? = nil, node: String? = nil, chunk: String? = nil) {
+        self.sample = sample
+        self.node = node
+        self.chunk = chunk
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> AuditReport {
+        let owner = try node.owner()
+        let known = try await owner.context.catalog.nodes()
+        let chosen = try self.node.map { try node.friends.node(called: $0) ?? Self.node($0, among: known) }
+        let scope: Audit.Scope = sample.map { .sample($0) } ?? .all(on: chosen)
+        let prefix = chunk?.lowercased() ?? ""
+        let isWanted: @Sendable (ChunkID) -> Bool = { $0.description.hasPrefix(prefix) }
+        let (result, took) = try await owner.timed {
+            try await owner.audit(
+                scope, only: prefix.isEmpty ? nil : isWanted, observer: OperationEvent.observer(emit))
+        }
+        let nodes = try await owner.context.catalog.nodes()
+        var report = AuditReport(
+            result, labels: Dictionary(nodes.map { ($0.id, $0.label) }, uniquingKeysWith: { $1 }),
+            grace: owner.context.settings.grace, took: took)
+        if let sample {
+            let holders = try await owner.context.catalog.summary().byNode.count { $0.replicas.counting > 0 }
+            report.detection = AuditSchedule.detection(sample: sample, lostFraction: 0.01, holders: holders)
+        }
+        if result.challenged == 0, self.node == nil, chunk == nil {
+            report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
+        }
+        report.name { node.friends.name(of: $0) }
+        return report
+    }
+
+    private static func node(_ prefix: String, among nodes: [KnownNode]) throws(Failure) -> NodeID {
+        let matching = nodes.map(\.id).filter { $0.description.hasPrefix(prefix.lowercased()) }
+        guard let node = matching.first, matching.count == 1 else {
+            throw Failure(
+                .failed,
+                matching.isEmpty
+                    ? "no holder is called \(prefix), and no id begins so" : "\(prefix) begins several holders' ids",
+                hint: "quloud status lists the holders")
+        }
+        return node
+    }
+}
+
+package struct AuditReport: Codable, Sendable, Equatable {
+    package var challenged: Int
+    package var valid: Int
+    package var undecided: Int
+    package var lost: [ReplicaReport]
+    package var silent: [SilentNodeReport]
+    /// How long a node may be silent before its replicas are given up.
+    package var graceSeconds: Double
+    /// Surplus that nodes let go which came back.
+    package var released: Int
+    /// Reference copies made from the owner's own files.
+    package var fromSource: Int
+    /// Replicas that were proved by sums, for which no reference copy is needed.
+    package var bySums: Int
+    /// Bytes that holders read to answer.
+    package var provenBytes: Int64
+    /// The chance that this sample hits a node that lost 1 % of its replicas; nil when all were challenged.
+    package var detection: Double?
+    /// Chunks that have no copy left; only if there was nothing to challenge.
+    package var chunksWithoutReplica: Int?
+    package var seconds: Double
+    /// Nodes that take days for all that they keep: the running node goes on with them.
+    package var slow: [SlowNodeReport] = []
+    /// Replicas whose holders did not answer or put the proof off; at most 10,000. `silent` has the full counts.
+    package var suspect: [ReplicaReport]?
+    /// Always 0. It exists for scripts written against the first release.
+    package var fromReplicas: Int? = 0
+}
+
+package struct SlowNodeReport: Codable, Sendable, Equatable {
+    package var node: String
+    package var label: String
+    /// How much of it was gone through, 0 to 1.
+    package var share: Double
+    package var name: String?
+}
+
+package struct ReplicaReport: Codable, Sendable, Equatable {
+    package var chunk: String
+    package var node: String
+    package var label: String
+    /// In words: "its proof was wrong", "silent for 72 h", …
+    package var reason: String
+    package var name: String?
+}
+
+/// A node that did not answer, or not to challenges.
+package struct SilentNodeReport: Codable, Sendable, Equatable {
+    package var node: String
+    package var label: String
+    /// Of its replicas those that were to be challenged.
+    package var replicas: Int
+    package var silentSeconds: Double
+    /// It answers other questions.
+    package var owesProof: Bool
+    /// By how much its clock is ahead, if that is why it proves nothing; negative when it is behind.
+    package var clockLeadSeconds: Double?
+    /// Replicas that were given up with it now.
+    package var givenUp: Int
+    package var name: String?
+}
+
+extension AuditReport {
+    fileprivate mutating func name(_ names: (NodeID) -> String?) {
+        for index in lost.indices { lost[index].name = NodeID(hex: lost[index].node).flatMap(names) }
+        suspect = suspect?.map { replica in
+            var named = replica
+            named.name = NodeID(hex: replica.node).flatMap(names)
+            return named
+        }
+        for index in slow.indices { slow[index].name = NodeID(hex: slow[index].node).flatMap(names) }
+        for index in silent.indices { silent[index].name = NodeID(hex: silent[index].node).flatMap(names) }
+    }
+
+    fileprivate init(
+        _ result: AuditResult, labels: [NodeID: String], grace: Duration, took: Duration
+    ) {
+        self.init(
+            challenged: result.challenged, valid: result.valid, undecided: result.undecided,
+            lost: result.lost.map { ReplicaReport($0, label: labels[$0.node] ?? "") },
+            silent: result.silent.sorted { $0.key < $1.key }.map {
+                SilentNodeReport($0.key, $0.value, label: labels[$0.key] ?? "")
+            }, graceSeconds: grace.inSeconds, released: result.released, fromSource: result.fromSource,
+            bySums: result.bySums, provenBytes: result.provenBytes,
+            seconds: took.inSeconds,
+            slow: result.slow.sorted { $0.key < $1.key }.map {
+                SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)
+            })
+        suspect = result.suspect.map { finding in
+            var replica = ReplicaReport(finding, label: labels[finding.node] ?? "")
+            if case .suspect = finding.state {} else { replica.reason = "the node did not answer" }
+            return replica
+        }
+    }
+}
+
+extension ReplicaReport {
+    init(_ finding: AuditResult.Finding, label: String) {
+        let reason =
+            switch finding.state {
+            case .valid: "valid"
+            case .unproved: "not proved yet"
+            case .suspect(_, let tries): "put off, challenged \(tries == 1 ? "once" : "\(tries) times")"
+            case .lost(.admitted, _): "the node says that it no longer has it"
+            case .lost(.damaged, _): "the node says that its copy is damaged"
+            case .lost(.refuted, _): "the node's proof was wrong"
+            case .lost(.silent, _): "the node did not answer for the whole grace period"
+            case .lost(.expired, _): "the lease ended, and the node says that it no longer has it"
+            case .lost(.withheld, _): "the node put the proof off for the whole grace period"
+            }
+        self.init(chunk: finding.chunk.description, node: finding.node.description, label: label, reason: reason)
+    }
+}
+
+extension SilentNodeReport {
+    fileprivate init(_ node: NodeID, _ silent: AuditResult.SilentNode, label: String) {
+        self.init(
+            node: node.description, label: label, replicas: silent.replicas,
+            silentSeconds: silent.silence.lasting.inSeconds, owesProof: silent.silence.owesProof,
+            clockLeadSeconds: silent.clockLead?.inSeconds, givenUp: silent.givenUp)
+    }
+}

@@ -1,0 +1,24 @@
+import QuloudCore
+import QuloudOwner
+import QuloudSystem
+
+package struct CardReport: Codable, Sendable, Equatable {
+    package struct Holder: Codable, Sendable, Equatable {
+        package var node: String
+        package var name: String
+        package var proved: Int
+        package var lost: [String]
+        /// Copies that nothing was said of.
+        package var open: Int
+    }
+    /// When the card was written.
+    package var issuedAt: Int64
+    package var chunks: Int
+    package var holders: [Holder]
+
+    package var loss: Failure? {
+        holders.contains { !$0.lost.isEmpty }
+            ? Failure(.loss, [])
+            : holders.contains { $0.open > 0 } ? Failure(.partly, []) : nil
+    }
+}

@@ -1,0 +1,98 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud status --if-lost`: the files of the newest backups that a loss would take.
+package struct IfLostRequest: Operation {
+    package static let name = "if-lost"
+    package static let fabricNeed = FabricNeed.ifIncomplete
+    package static let (thisMachine, thisSite) = ("this-machine", "this-site")
+    /// Keeps the report small. The counts cover all files.
+    private static let listedMax = 100_000
+
+    /// A holder, "this-machine" or "this-site".
+    package var lost: String
+
+    package init(_ lost: String) { self.lost = lost }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> IfLostReport {
+        let owner = try node.owner()
+        // Without a broker the last observation has to do.
+        if node.isRunning, await node.machineStatus().isBrokerAway != true { _ = try? await owner.lookAround() }
+        let summary = try await owner.context.catalog.summary()
+        let holders = HolderStates(summary, in: owner.context)
+        let (gone, losesMachine) = try await gone(holders, node)
+        let offline = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id).filter(holders.offline.contains)
+        var report = IfLostReport(
+            lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,
+            offlineHolders: try await node.names(of: offline.filter { !gone.contains($0) }))
+        let survey = try await RestoreSurvey(owner.context, without: gone)
+        var room = Self.listedMax
+        let all = try await owner.context.catalog.snapshots()
+        // The files of a folder that has shrunk are only in its last whole snapshot.
+        for snapshot in all.newestOfEach.flatMap({ $0.baselines(among: all) + [$0] }) {
+            let index = survey.facts(content: [:], index: try await survey.census(of: snapshot).manifest).index
+            var backup = IfLostReport.Backup(
+                name: snapshot.seriesName, snapshot: snapshot.id.description,
+                createdAt: snapshot.createdAt.milliseconds,
+                isIndexLost: !index.keys.allSatisfy(\.isRestorable))
+            try await survey.unrestorableFiles(
+                of: snapshot, ManifestReader(owner.context), isIndexLost: losesMachine && backup.isIndexLost
+            ) { path, size in
+                backup.lostFiles += 1
+                backup.lostBytes += size
+                if backup.paths.count < room { backup.paths.append(RawText(bytes: snapshot.base.appending(path))) }
+            }
+            room -= backup.paths.count
+            report.backups.append(backup)
+        }
+        let isHistoryLost = losesMachine && !survey.facts(content: [:]).index.keys.allSatisfy(\.isRestorable)
+        let logs = try await owner.custodyCensus(survey).logs.filter {
+            isHistoryLost || !$0.value.copies.keys.allSatisfy(\.isRestorable)
+        }
+        report.logs = Set(logs.keys).union(losesMachine ? try await owner.extensionFacts().unsentLogs : []).sorted()
+        return report
+    }
+
+    private func gone(_ holders: HolderStates, _ node: NodeServices) async throws -> (Set<NodeID>, losesMachine: Bool) {
+        switch lost {
+        case Self.thisMachine: return ([], true)
+        case Self.thisSite:
+            guard try !node.owner().context.settings.site.isEmpty else {
+                throw Failure(
+                    .usage, "this machine has no label, so it is not known which holders share its site",
+                    hint:
+                        "set the same [node] label on all machines of this site")
+            }
+            return (holders.atThisSite, true)
+        default:
+            let named = try await node.holders(called: lost)
+            return (named.subtracting([node.node]), named.contains(node.node))
+        }
+    }
+}
+
+package struct IfLostReport: Codable, Sendable, Equatable {
+    package struct Backup: Codable, Sendable, Equatable {
+        /// A set, or the folders of a backup without one.
+        package var name: String
+        /// Its newest snapshot, or the last whole one if a folder has shrunk since.
+        package var snapshot: String
+        package var createdAt: Int64
+        /// The recovery words would no longer lead to it.
+        package var isIndexLost: Bool
+        package var lostFiles = 0
+        package var lostBytes: Int64 = 0
+        /// The lost files; at most 100,000 in the whole report.
+        package var paths: [RawText] = []
+    }
+    /// As it was asked.
+    package var lost: String
+    /// The holders that are assumed to be lost.
+    package var holders: [String]
+    package var losesMachine: Bool
+    /// Other holders that do not count, because they are offline now.
+    package var offlineHolders: [String]
+    package var backups: [Backup] = []
+    /// Event logs that would lose events.
+    package var logs: [String] = []
+}

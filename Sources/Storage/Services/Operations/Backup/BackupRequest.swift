@@ -1,0 +1,207 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud backup`: one more snapshot.
+package struct BackupRequest: Operation {
+    package static let name = "backup"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Absolute.
+    package var paths: [RawText]
+    package var label = ""
+    /// Patterns besides those of the configuration.
+    package var excludes: [RawText] = []
+    /// "content" or "fixed"; nil: as configured.
+    package var chunking: String?
+    /// Reads every file, also those that seem unchanged.
+    package var forcesReading = false
+    package var vault = KeyRing.usual
+    /// Not in pieces, whatever the configuration says.
+    package var inCopies = false
+    package var tags: [String] = []
+    /// Instead of paths.
+    package var stream: BackupStream?
+    /// A set of the configuration, instead of all this but the label and the reading.
+    package var set: String?
+
+    package init(
+        paths: [RawText], label: String = "", excludes: [RawText] = [], chunking: String? = nil,
+        forcesReading: Bool = false, vault: String = KeyRing.usual
+    ) {
+        self.paths = paths
+        self.label = label
+        self.excludes = excludes
+        self.chunking = chunking
+        self.forcesReading = forcesReading
+        self.vault = vault
+    }
+
+    package init(set: String, label: String = "", forcesReading: Bool = false) {
+        self.init(paths: [], label: label, forcesReading: forcesReading)
+        self.set = set
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
+        var report = try await backUp(in: node, emit: emit)
+        report.offlineHolders = try await node.names(of: report.offlineHolders?.compactMap(NodeID.init(hex:)) ?? [])
+        return report
+    }
+
+    private func backUp(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
+        // The stored history has one byte for its length.
+        guard label.utf8.count <= UInt8.max else {
+            throw Failure(.usage, "--label is longer than \(UInt8.max) bytes", hint: "shorten it")
+        }
+        let owner = try node.owner()
+        if let set {
+            return try await owner.backUp(
+                owner.sets.named(set), forcesReading: forcesReading, label: label, emit: emit)
+        }
+        let (task, settings) = try await work(of: owner)
+        let stream = try stream.map { try $0.open(in: node) }
+        return try await owner.tellingOfBackup("") {
+            try await owner.backUp(task, from: stream, with: settings, emit: emit)
+        }
+    }
+
+    /// What is to be done, and how, whoever does it.
+    func work(of owner: OwnerService) async throws -> (BackupTask, OwnerSettings) {
+        if let set {
+            return try await owner.work(of: owner.sets.named(set), forcesReading: forcesReading, label: label)
+        }
+        if let problem = SnapshotNotes.complaint(aboutTags: tags) {
+            throw Failure(.usage, "--tag: \(problem)", hint: "quloud help backup shows how tags are given")
+        }
+        var settings = owner.context.settings
+        if inCopies { settings.pieces = nil }
+        if let cutting = chunking.flatMap(Cutting.init(rawValue:)) { settings.cutting = cutting }
+        var task = await owner.task(backingUp: paths.map(\.bytes), without: excludes.map(\.bytes))
+        if let stream {
+            task.paths = [stream.path]
+            task.accept = { try BackupStream.requireComplete($0) }
+        }
+        task.label = label
+        task.forcesReading = forcesReading
+        task.vault = vault
+        task.notes.tags = tags
+        return (task, settings)
+    }
+}
+
+extension OwnerService {
+    /// - Parameter tree: where the paths are; nil: on this machine.
+    func backUp(
+        _ task: BackupTask, from tree: (any SourceTree)? = nil, with settings: OwnerSettings, emit: @escaping Emit
+    ) async throws -> BackupReport {
+        var task = task
+        task.countsAhead = true
+        let (result, took) = try await timed { [task] in
+            try await backup(task, from: tree, with: settings, observer: OperationEvent.observer(emit))
+        }
+        let summary = try await context.catalog.summary()
+        return BackupReport(result, summary: summary, settings: settings, took: took)
+    }
+}
+
+/// What a program writes to a pipe, to be saved as a file.
+package struct BackupStream: Codable, Sendable, Equatable {
+    /// Of the file in the snapshot, which lies at the top.
+    package var name: RawText
+    /// Absolute.
+    package var pipe: RawText
+
+    package init(name: RawText, pipe: RawText) {
+        self.name = name
+        self.pipe = pipe
+    }
+
+    var path: SystemPath { [UInt8(ascii: "/")] + name.bytes }
+
+    /// A snapshot without the stream's content would become `latest` and hide the last good one.
+    static func requireComplete(_ progress: BackupProgress) throws(Failure) {
+        guard progress.problems == 0 else {
+            throw Failure(
+                .failed, "no snapshot was made: the input broke off before its end", hint: "run the backup again")
+        }
+        guard progress.bytes > 0 else {
+            throw Failure(
+                .failed, "no snapshot was made: the input is empty",
+                hint: "check the program that writes it")
+        }
+    }
+
+    func open(in node: NodeServices) throws(Failure) -> any SourceTree {
+        guard TreePath.isName(name.bytes) else {
+            throw Failure(.usage, "\(name) is no name for a file", hint: "write for example --stdin dump.sql")
+        }
+        return node.openStream(self)
+    }
+}
+
+package struct BackupReport: Codable, Sendable, Equatable {
+    package var snapshot: String
+    package var files: Int
+    package var directories: Int
+    package var unchangedFiles: Int
+    package var bytes: Int64
+    /// Bytes that had to be read.
+    package var readBytes: Int64
+    package var newChunks: Int
+    package var knownChunks: Int
+    /// Sealed bytes of the new chunks, one copy.
+    package var newSealedBytes: Int64
+    package var problems: Int
+    /// Files and folders that patterns left out, and patterns that had no effect.
+    package var excluded: Int
+    package var idleExcludes: [RawText]
+    /// Nodes that a new chunk is wanted on, as copies or in pieces.
+    package var quorum: Int
+    /// Chunks of files lie in pieces, on so many.
+    package var isInPieces = false
+    /// The fewest holders that any new chunk is on; equal to the quorum when all went well.
+    package var fewestReplicas: Int
+    package var replicasConfirmed: Int
+    package var chunksBelowQuorum: Int
+    /// Holders that keep the new catalog head.
+    package var headCopies: Int
+    /// How many are to keep it, where that is not the quorum.
+    package var headQuorum: Int?
+    /// Every chunk of the snapshot, manifest included, is on as many holders that answer as wanted, and so is the catalog head.
+    package var isProtected: Bool
+    /// Replicas of this owner that were vouched for, and not proved yet.
+    package var unproved: Int
+    package var seconds: Double
+    /// Of a set: what its rule had forgotten, and its commands.
+    package var forgotten = 0
+    package var commands: [CommandReport] = []
+    /// How many more holders may fail before the snapshot cannot be recovered; negative if it cannot be now.
+    package var spareHolders: Int?
+    /// Holders that did not answer. Their copies do not count as protection.
+    package var offlineHolders: [String]?
+    /// Some of it is only at this site, although a holder elsewhere could take it.
+    package var needsOffSiteCopies: Bool?
+    /// Some of it was erasure-coded earlier, with less redundancy than is wanted now.
+    package var isTooWeak: Bool?
+    /// How many of the problems are folders that are empty or much smaller than in their last whole snapshot.
+    package var shrunk: Int?
+}
+
+extension BackupReport {
+    fileprivate init(_ result: BackupResult, summary: CatalogSummary, settings: OwnerSettings, took: Duration) {
+        let progress = result.progress
+        self.init(
+            snapshot: result.snapshot.id.description, files: progress.files, directories: progress.directories,
+            unchangedFiles: progress.unchangedFiles, bytes: progress.bytes, readBytes: progress.readBytes,
+            newChunks: progress.newChunks, knownChunks: progress.knownChunks,
+            newSealedBytes: progress.newSealedBytes, problems: progress.problems,
+            excluded: progress.excluded, idleExcludes: result.idleExcludes.map { RawText(bytes: $0) },
+            quorum: settings.places, isInPieces: settings.pieces != nil,
+            fewestReplicas: result.placement.fewest ?? settings.places, replicasConfirmed: result.placement.replicas,
+            chunksBelowQuorum: result.chunksBelowQuorum, headCopies: result.headCopies,
+            headQuorum: settings.copies,
+            isProtected: result.isProtected, unproved: summary.replicas.unproved, seconds: took.inSeconds)
+        (spareHolders, shrunk) = (result.outlook.spareHolders, result.snapshot.notes.shrinkMarks.count)
+        (needsOffSiteCopies, isTooWeak) = (result.outlook.needsOffSiteCopies, result.outlook.isTooWeak)
+        offlineHolders = result.offlineHolders.sorted().map(\.description)
+    }
+}

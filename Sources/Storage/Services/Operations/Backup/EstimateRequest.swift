@@ -1,0 +1,35 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud backup --dry-run`: what a backup would save. Files that it would read come as notes.
+package struct EstimateRequest: Operation {
+    package static let name = "estimate"
+    package static let fabricNeed = FabricNeed.never
+
+    package var backup: BackupRequest
+
+    package init(_ backup: BackupRequest) { self.backup = backup }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> EstimateReport {
+        let owner = try node.owner()
+        let (task, settings) = try await backup.work(of: owner)
+        let result = try await Estimate(
+            owner.context.with(settings), tree: owner.tree, observer: OperationEvent.observer(emit)
+        ).run(task)
+        if let note = owner.context.attendance.space.warning(adding: result.changedBytes, with: settings) {
+            emit(OperationEvent(note))
+        }
+        return EstimateReport(
+            files: result.files, directories: result.directories, bytes: result.bytes,
+            changedFiles: result.changedFiles, changedBytes: result.changedBytes)
+    }
+}
+
+package struct EstimateReport: Codable, Sendable, Equatable {
+    package var files: Int
+    package var directories: Int
+    package var bytes: Int64
+    /// Files that would be read: new ones, and those that have changed.
+    package var changedFiles: Int
+    package var changedBytes: Int64
+}

@@ -1,0 +1,65 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud forget --policy`: what the rules of the sets do not keep leaves the history.
+package struct ForgetByRuleRequest: Operation {
+    package static let name = "forget-by-rule"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Empty: all that have a rule.
+    package var sets: [String]
+    /// Only tells what would go.
+    package var isDry: Bool
+
+    package init(sets: [String] = [], isDry: Bool = false) {
+        self.sets = sets
+        self.isDry = isDry
+    }
+
+    package func check(in node: NodeServices) async throws { _ = try chosen(node.owner()) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetByRuleReport {
+        let owner = try node.owner()
+        var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.copies)
+        for set in try chosen(owner) {
+            let result = try await owner.forgetByRule(of: set, isDry: isDry, observer: OperationEvent.observer(emit))
+            report.sets.append(
+                .init(
+                    name: set.name,
+                    snapshots: result.verdicts.map { .init(snapshot: SnapshotReport($0.snapshot), reasons: $0.reasons) }
+                ))
+            if let copies = result.headCopies { report.headCopies = min(copies, report.headCopies ?? copies) }
+        }
+        return report
+    }
+
+    private func chosen(_ owner: OwnerService) throws -> [BackupSet] {
+        if !sets.isEmpty { return try sets.map(owner.sets.named) }
+        let ruled = owner.sets.all.filter { !$0.keep.isEmpty }
+        guard !ruled.isEmpty else {
+            throw Failure(
+                .usage, "no backup set has a rule for what to keep",
+                hint:
+                    "give one to a set of the configuration, for example: keep = { daily = 7, weekly = 4, monthly = 12 }"
+            )
+        }
+        return ruled
+    }
+}
+
+package struct ForgetByRuleReport: Codable, Sendable, Equatable {
+    package struct Judged: Codable, Sendable, Equatable {
+        package var snapshot: SnapshotReport
+        /// Why it stays; empty when it goes.
+        package var reasons: [String]
+    }
+    package struct Ruled: Codable, Sendable, Equatable {
+        package var name: String
+        package var snapshots: [Judged]
+    }
+    package var isDry: Bool
+    package var sets: [Ruled]
+    package var quorum: Int
+    /// Holders that know what was forgotten; nil when nothing was.
+    package var headCopies: Int?
+}

@@ -1,0 +1,47 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud forget`: snapshots leave the history. What they alone needed stays until it is pruned.
+package struct ForgetRequest: Operation {
+    package static let name = "forget"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Ids, beginnings of them, or "latest".
+    package var snapshots: [String]
+
+    package init(snapshots: [String]) { self.snapshots = snapshots }
+
+    package func check(in node: NodeServices) async throws {
+        _ = try chosen(among: await node.owner().context.catalog.snapshots())
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetReport {
+        let owner = try node.owner()
+        let chosen = try chosen(among: await owner.context.catalog.snapshots())
+        let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
+        return ForgetReport(
+            forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,
+            quorum: owner.context.settings.copies)
+    }
+
+    private func chosen(among all: [Snapshot]) throws(Failure) -> [Snapshot] {
+        var chosen: [Snapshot] = []
+        for selector in snapshots {
+            let snapshot = try SnapshotChoice.named(selector, among: all)
+            guard !snapshot.notes.isPinned else {
+                throw Failure(
+                    .usage, "snapshot \(snapshot.id.short) is pinned, and stays",
+                    hint: "quloud snapshots unpin \(snapshot.id.short) lets it go")
+            }
+            if !chosen.contains(snapshot) { chosen.append(snapshot) }
+        }
+        return chosen
+    }
+}
+
+package struct ForgetReport: Codable, Sendable, Equatable {
+    package var forgotten: [SnapshotReport]
+    /// Holders that know it.
+    package var headCopies: Int
+    package var quorum: Int
+}

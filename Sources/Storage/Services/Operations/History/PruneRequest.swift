@@ -1,0 +1,67 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud prune`: holders let go of what no snapshot needs.
+package struct PruneRequest: Operation {
+    package static let name = "prune"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Only tells what would go.
+    package var isDry: Bool
+    /// Also drops the uploads of backups that made no snapshot. Optional, because older commands do not send it.
+    package var dropsUnfinished: Bool?
+
+    package init(isDry: Bool = false, dropsUnfinished: Bool = false) {
+        (self.isDry, self.dropsUnfinished) = (isDry, dropsUnfinished)
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PruneReport {
+        let owner = try node.owner()
+        let observer = OperationEvent.observer(emit)
+        let (result, took) = try await owner.timed {
+            dropsUnfinished == true
+                ? try await owner.pruneUnfinished(isDry: isDry, observer: observer)
+                : try await owner.prune(isDry: isDry, observer: observer)
+        }
+        let releases = isDry ? Releases() : try await owner.release()
+        // Status is to show the space that this has freed.
+        if dropsUnfinished == true, releases.released > 0 { _ = try await owner.lookAround() }
+        let catalog = owner.context.catalog
+        let pending = try await catalog.pendingReleases()
+        let labels = Dictionary(try await catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
+        return PruneReport(
+            isDry: isDry, chunks: result.chunks, sealedBytes: result.bytes,
+            holders: Set(result.byNode.keys).union(pending.keys).sorted().map { [friends = node.friends] node in
+                PruneReport.Holder(
+                    node: node.description, label: labels[node] ?? "", copies: result.byNode[node]?.copies ?? 0,
+                    bytes: result.byNode[node]?.bytes ?? 0, pendingCopies: pending[node]?.copies ?? 0,
+                    pendingBytes: pending[node]?.bytes ?? 0,
+                    name: friends.name(of: node))
+            }, released: releases.released, guardSeconds: owner.context.settings.guardFor.inSeconds,
+            seconds: took.inSeconds)
+    }
+}
+
+package struct PruneReport: Codable, Sendable, Equatable {
+    package struct Holder: Codable, Sendable, Equatable {
+        package var node: String
+        package var label: String
+        /// Copies that are not wanted any more, and what they take.
+        package var copies: Int
+        package var bytes: Int64
+        /// Of these and earlier ones, what it still has: it is away, or keeps them guarded.
+        package var pendingCopies: Int
+        package var pendingBytes: Int64
+        package var name: String?
+    }
+    package var isDry: Bool
+    package var chunks: Int
+    /// One copy of each.
+    package var sealedBytes: Int64
+    package var holders: [Holder]
+    /// Copies that holders let go now, earlier ones included.
+    package var released: Int
+    /// For how long after they were last renewed holders keep copies whoever asks.
+    package var guardSeconds: Double
+    package var seconds: Double
+}

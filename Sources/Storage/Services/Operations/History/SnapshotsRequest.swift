@@ -1,0 +1,48 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud snapshots`: what can be restored, oldest first.
+package struct SnapshotsRequest: Operation {
+    package static let name = "snapshots"
+    package static let fabricNeed = FabricNeed.never
+
+    /// Those that were forgotten, instead of those that are there.
+    package var areForgotten: Bool
+
+    package init(areForgotten: Bool = false) { self.areForgotten = areForgotten }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [SnapshotReport] {
+        let catalog = try node.owner().context.catalog
+        let snapshots = areForgotten ? try await catalog.forgotten().map(\.snapshot) : try await catalog.snapshots()
+        return snapshots.map(SnapshotReport.init)
+    }
+}
+
+package struct SnapshotReport: Codable, Sendable, Equatable {
+    package var id: String
+    package var createdAt: Int64
+    package var label: String
+    package var host: String
+    /// Absolute paths.
+    package var roots: [RawText]
+    package var files: Int
+    package var directories: Int
+    package var bytes: Int64
+    package var problems: Int
+    /// The backup set that it belongs to; empty for none.
+    package var set = ""
+    package var tags: [String] = []
+    package var isPinned = false
+}
+
+extension SnapshotReport {
+    init(_ snapshot: Snapshot) {
+        self.init(
+            id: snapshot.id.description, createdAt: snapshot.createdAt.milliseconds, label: snapshot.label,
+            host: snapshot.host,
+            roots: snapshot.roots.map { RawText(bytes: snapshot.base.appending($0)) },
+            files: snapshot.files, directories: snapshot.directories, bytes: snapshot.bytes,
+            problems: snapshot.problems, set: snapshot.notes.set, tags: snapshot.notes.tags,
+            isPinned: snapshot.notes.isPinned)
+    }
+}

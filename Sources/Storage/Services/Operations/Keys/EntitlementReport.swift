@@ -1,0 +1,20 @@
+import QuloudCore
+import QuloudOwner
+
+/// Somebody who may have the key to a vault.
+package struct EntitlementReport: Codable, Sendable, Equatable {
+    package var id: String
+    package var vault: String
+    package var person: String
+    package var from: Int64
+    /// nil: for good.
+    package var until: Int64?
+    package var delaySeconds: Double
+    package var isTransferable: Bool
+
+    package init(_ entitlement: Entitlement, to vault: String) {
+        (id, self.vault, person) = (entitlement.id.hex, vault, entitlement.name)
+        (from, until) = (entitlement.from.milliseconds, entitlement.until?.milliseconds)
+        (delaySeconds, isTransferable) = (entitlement.delay.inSeconds, entitlement.isTransferable)
+    }
+}

@@ -1,0 +1,29 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud key rotate`: new keys for what a vault will hold, and for what it holds if that is wanted.
+package struct RotateRequest: Operation {
+    package static let name = "rotate"
+    package static let fabricNeed = FabricNeed.always
+
+    package var vault: String
+    /// Moves what is there, too, and begins no new epoch where an earlier move was interrupted.
+    package var reseals: Bool
+
+    package init(vault: String = KeyRing.usual, reseals: Bool = false) {
+        self.vault = vault
+        self.reseals = reseals
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RotateReport {
+        let owner = try node.owner()
+        let observer = OperationEvent.observer(emit)
+        try await owner.rotate(vault, takingEarlier: reseals, observer: observer)
+        let (moved, took) = try await owner.timed {
+            reseals ? try await owner.reseal(vault, observer: observer) : ResealResult()
+        }
+        return RotateReport(
+            vault: vault, reseals: reseals, snapshots: moved.snapshots, chunks: moved.chunks,
+            missingChunks: moved.missing, seconds: took.inSeconds)
+    }
+}

@@ -1,0 +1,32 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud friends lost`: a holder will not come back, so its copies are replaced without waiting for `[audit] grace`.
+package struct DeclareLostRequest: Operation {
+    package static let name = "declare-lost"
+    package static let fabricNeed = FabricNeed.always
+
+    /// A member's name, a label, or the beginning of a node id.
+    package var holder: String
+
+    package init(_ holder: String) { self.holder = holder }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> DeclareLostReport {
+        let owner = try node.owner()
+        try owner.requireRight()
+        let named = try await node.holders(called: holder)
+        let gone = named.subtracting(try await owner.lookAround().present)
+        guard !gone.isEmpty, !gone.contains(node.node) else {
+            throw Failure(
+                .usage, "\(holder) is online, so it is not lost",
+                hint: "quloud audit checks whether it still has your data")
+        }
+        return DeclareLostReport(name: holder, copies: try await owner.giveUp(gone))
+    }
+}
+
+package struct DeclareLostReport: Codable, Sendable, Equatable {
+    package var name: String
+    /// Copies that no longer count.
+    package var copies: Int
+}

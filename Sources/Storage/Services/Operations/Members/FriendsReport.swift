@@ -1,0 +1,53 @@
+import QuloudCore
+import QuloudHolder
+import QuloudOwner
+
+package struct FriendsReport: Codable, Sendable, Equatable {
+    package var friends: [FriendReport]
+    /// This node, where somebody else runs the broker.
+    package var isHere: String?
+    /// Where the broker will be reached.
+    package var nextAddress: String?
+    /// Invitations that nobody has taken up yet.
+    package var invited: [Invited]?
+
+    package struct Invited: Codable, Sendable, Equatable {
+        package var name: String
+        package var expiresAt: Int64
+    }
+
+    package init(friends: [FriendReport], isHere: String? = nil, nextAddress: String? = nil) {
+        (self.friends, self.isHere, self.nextAddress) = (friends, isHere, nextAddress)
+    }
+
+    init(_ hub: HubService) async {
+        let move = await hub.move
+        self.init(
+            friends: await hub.members.map { member in
+                var friend = FriendReport(member)
+                friend.knowsNextAddress = move?.informed.contains(member.node)
+                return friend
+            }, nextAddress: move?.address)
+        invited = await hub.invited.map { Invited(name: $0.name, expiresAt: $0.expires.milliseconds) }
+    }
+}
+
+extension FriendsReport {
+    /// What this node and each friend keep for each other.
+    mutating func addUsage(of node: NodeServices) async throws {
+        let holder = node.holder?.context
+        let given = try await holder?.index.usageByMember() ?? [:]
+        let taken = try await (try? node.owner())?.context.catalog.summary().byNode ?? []
+        let records = try await (try? node.owner())?.context.records() ?? [:]
+        for index in friends.indices {
+            guard let member = NodeID(hex: friends[index].node) else { continue }
+            if let holder {
+                friends[index].keptHereBytes = given[holder.keys.memberTag(member)]?.storedBytes ?? 0
+                friends[index].grantBytes = holder.grant(of: member)
+                friends[index].returnBy = holder.grants.all[member]?.returnBy?.milliseconds
+            }
+            friends[index].keepsForUsBytes = taken.first { $0.node.id == member }?.sealedBytes
+            friends[index].record = records[member].map(OwnerStatus.Record.init)
+        }
+    }
+}

@@ -1,0 +1,21 @@
+import QuloudCore
+import QuloudOwner
+
+package struct InviteReport: Codable, Sendable, Equatable {
+    package var name: String
+    package var number: UInt16
+    package var code: String
+    package var isTicket: Bool
+    /// Of the broker, as others reach it: `host:port`.
+    package var address: String
+    package var expiresAt: Int64
+
+    package init(name: String, number: UInt16, code: String, isTicket: Bool, address: String, expiresAt: Int64) {
+        self.name = name
+        self.number = number
+        self.code = code
+        self.isTicket = isTicket
+        self.address = address
+        self.expiresAt = expiresAt
+    }
+}

@@ -1,0 +1,46 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud invite`: makes a code with which one other machine may join.
+package struct InviteRequest: Operation {
+    package static let name = "invite"
+    package static let fabricNeed = FabricNeed.never
+
+    package var friend: String
+    /// A code that may be written down and sent, instead of one that is told.
+    package var isTicket: Bool
+    package var withinSeconds: Double?
+    /// The guest takes the place of the member with that name.
+    package var replaces: Bool?
+
+    package init(_ friend: String, isTicket: Bool = false, within span: Duration? = nil) {
+        self.friend = friend
+        self.isTicket = isTicket
+        withinSeconds = span?.inSeconds
+    }
+
+    private static let spoken = 600.0
+    private static let written = 7 * 86_400.0
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
+        let hub = try node.requiredHub()
+        let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
+        if replaces == true { await warnIfOnline(in: node, emit: emit) }
+        let invitation = try await hub.invite(
+            friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)
+        return InviteReport(
+            name: friend, number: invitation.code.number, code: invitation.code.description, isTicket: isTicket,
+            address: hub.host.address, expiresAt: invitation.expires.milliseconds)
+    }
+
+    /// Only a warning: a stolen machine may well be online, and has to be locked out.
+    private func warnIfOnline(in node: NodeServices, emit: Emit) async {
+        guard let member = node.friends.node(called: friend), let context = try? node.owner().context,
+            let online = try? await Discovery(context).holders(expecting: [member], isForThem: true), !online.isEmpty
+        else { return }
+        let text =
+            "is online. When the guest joins, it is locked out and the copies on it are lost; "
+            + "quloud status --if-lost \(friend) lists what depends on them"
+        emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
+    }
+}

@@ -1,0 +1,19 @@
+import QuloudCore
+import QuloudHolder
+import QuloudOwner
+
+/// `quloud hub move`: tells the friends where the broker will be, before it is there.
+package struct MoveHubRequest: Operation {
+    package static let name = "move-hub"
+    package static let fabricNeed = FabricNeed.never
+
+    /// `host:port`; nil: it stays where it is.
+    package var address: String?
+    package init(to address: String?) { self.address = address }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FriendsReport {
+        let hub = try node.requiredHub()
+        try await hub.announce(move: address)
+        return await FriendsReport(hub)
+    }
+}

@@ -1,0 +1,40 @@
+import QuloudCore
+import QuloudHolder
+import QuloudOwner
+
+/// `quloud friends remove`: ends the friend's login, once nothing depends on its copies.
+package struct RemoveFriendRequest: Operation {
+    package static let name = "remove-friend"
+    package static let fabricNeed = FabricNeed.never
+
+    package var friend: String
+    /// Removes it at once, even if it has the only copies.
+    package var isForced: Bool?
+    package init(_ friend: String, isForced: Bool = false) { (self.friend, self.isForced) = (friend, isForced) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FriendReport {
+        let hub = try node.requiredHub()
+        if await !hub.members.contains(where: { $0.name == friend }), try await hub.withdraw(friend) {
+            return FriendReport(name: friend, node: "", joinedAt: nil)
+        }
+        if isForced != true, let owner = try? node.owner(), !owner.context.settings.readsOnly,
+            let member = await hub.members.first(where: { $0.name == friend })
+        {
+            let stranded = try await owner.evacuate(member.node, observer: OperationEvent.observer(emit))
+            guard stranded == 0 else {
+                throw Failure(
+                    .partly,
+                    "\(friend) was not removed: \(stranded) of your chunks could not be restored without it, and no other "
+                        + "holder took them",
+                    hint:
+                        "invite another friend first; quloud status --if-lost \(friend) lists the files, and --force removes "
+                        + "\(friend) anyway")
+            }
+        }
+        let member = try await hub.remove(friend)
+        var report = FriendReport(member)
+        report.copiesGivenUp = try await (try? node.owner())?.giveUp([member.node])
+        await hub.recordMembers()
+        return report
+    }
+}

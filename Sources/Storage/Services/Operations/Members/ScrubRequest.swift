@@ -1,0 +1,28 @@
+import QuloudCore
+import QuloudHolder
+
+/// `quloud scrub`: reads every blob back now.
+package struct ScrubRequest: Operation {
+    package static let name = "scrub"
+    package static let fabricNeed = FabricNeed.never
+
+    package init() {}
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ScrubReport {
+        let holder = try node.requiredHolder()
+        let chunks = try await holder.context.index.usage().chunks
+        let start = holder.context.time.uptime
+        let damaged = try await holder.scrubAll()
+        return ScrubReport(
+            chunks: chunks, damaged: damaged, seconds: (holder.context.time.uptime - start).inSeconds)
+    }
+}
+
+extension NodeServices {
+    func requiredHolder() throws(Failure) -> HolderService {
+        if let holder { return holder }
+        throw Failure(
+            .notFound, "no node is running here that keeps chunks for others",
+            hint: "quloud node runs it; [holder] enabled says whether it keeps any")
+    }
+}

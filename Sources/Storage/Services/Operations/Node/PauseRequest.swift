@@ -1,0 +1,40 @@
+import QuloudCore
+import QuloudOwner
+import QuloudSystem
+
+/// `quloud pause` and `quloud resume`: whether the running node does anything by itself.
+package struct PauseRequest: Operation {
+    package static let name = "pause"
+    package static let fabricNeed = FabricNeed.never
+
+    private static let secondsMax = 30 * 86_400.0
+
+    /// For so long from now on; nil: goes on.
+    package var seconds: Double?
+
+    package init(for duration: Duration?) { seconds = duration?.inSeconds }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PauseReport {
+        guard node.isRunning else {
+            throw Failure(
+                .notFound, "no node is running here, so nothing happens by itself",
+                hint: "quloud node runs it in the foreground, systemctl start quloud as a service")
+        }
+        let owner = try node.owner()
+        if let seconds {
+            let pause = Duration.seconds(min(max(seconds, 0), Self.secondsMax))
+            let end = owner.context.time.now.advanced(by: pause)
+            owner.background.pause(until: end)
+            owner.logger.tell(
+                .nodePaused, "the node does nothing by itself for a while", [.until: .integer(Int(end.milliseconds))])
+        } else {
+            owner.background.resume()
+            owner.logger.tell(.nodeResumed, "the node works by itself again")
+        }
+        return PauseReport(hold: owner.background.hold)
+    }
+}
+
+package struct PauseReport: Codable, Sendable, Equatable {
+    package var hold: BackgroundHold?
+}

@@ -1,0 +1,48 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud diff`: what changed from one snapshot to another. Differences come as events.
+package struct CompareRequest: Operation {
+    package static let name = "compare"
+    package static let fabricNeed = FabricNeed.ifIncomplete
+
+    package var from: String
+    package var to: String
+
+    package init(from: String, to: String) {
+        self.from = from
+        self.to = to
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> CompareReport {
+        let owner = try node.owner()
+        let all = try await owner.context.catalog.snapshots()
+        let (old, new) = (try SnapshotChoice.named(from, among: all), try SnapshotChoice.named(to, among: all))
+        var report = CompareReport(from: SnapshotReport(old), to: SnapshotReport(new))
+        var listing = EntryListing(emit)
+        try await ManifestComparison(owner.context).run(from: old, to: new) { found in
+            guard let shown = found.after ?? found.before else { return }
+            var entry = EntryReport(shown, base: found.after == nil ? old.base : new.base)
+            switch found.change {
+            case .added: (entry.change, report.added) = (.added, report.added + 1)
+            case .removed: (entry.change, report.removed) = (.removed, report.removed + 1)
+            case .content: (entry.change, report.changed) = (.content, report.changed + 1)
+            case .attributes: (entry.change, report.touched) = (.attributes, report.touched + 1)
+            }
+            try await listing.add(entry)
+        }
+        try await listing.flush()
+        return report
+    }
+}
+
+package struct CompareReport: Codable, Sendable, Equatable {
+    package var from: SnapshotReport
+    package var to: SnapshotReport
+    package var added = 0
+    package var removed = 0
+    /// With other content.
+    package var changed = 0
+    /// With other attributes only.
+    package var touched = 0
+}

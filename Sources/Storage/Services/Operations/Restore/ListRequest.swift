@@ -1,0 +1,134 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud ls`: a folder of a snapshot. The entries come as events, in the order of the snapshot.
+package struct ListRequest: Operation {
+    package static let name = "list"
+    /// Manifests may lie with holders only.
+    package static let fabricNeed = FabricNeed.ifIncomplete
+
+    /// An id, the beginning of one, or "latest".
+    package var snapshot: String
+    /// A folder or file of the snapshot, as it was typed; nil: its roots.
+    package var path: RawText?
+    /// Where a relative path starts. Absolute.
+    package var directory: RawText
+    /// With all that is in the folders.
+    package var isDeep: Bool
+
+    package init(snapshot: String, path: RawText? = nil, directory: RawText = "/", isDeep: Bool = false) {
+        self.isDeep = isDeep
+        self.snapshot = snapshot
+        self.path = path
+        self.directory = directory
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ListReport {
+        let owner = try node.owner()
+        let chosen = try await SnapshotChoice.making(
+            snapshot, having: path.map { [$0] } ?? [], from: directory, of: owner)
+        // Of one folder that was backed up, its content is worth more than its name.
+        let only = chosen.snapshot.roots.count == 1 ? chosen.snapshot.roots.first : nil
+        let (snapshot, selected) = (chosen.snapshot, chosen.paths.first ?? only ?? .base)
+        var listing = EntryListing(emit)
+        try await list(selected, of: snapshot, in: owner.browser) {
+            try await listing.add(EntryReport($0, base: snapshot.base))
+        }
+        try await listing.flush()
+        return ListReport(entries: listing.count)
+    }
+
+    private func list(
+        _ selected: TreePath, of snapshot: Snapshot, in browser: SnapshotBrowser,
+        _ take: (SnapshotEntry) async throws -> Void
+    ) async throws {
+        if !isDeep, selected == .base {
+            for root in snapshot.roots {
+                if let entry = try await browser.entry(at: root, in: snapshot) { try await take(entry) }
+            }
+            return
+        }
+        // A file shows itself.
+        if selected != .base, let entry = try await browser.entry(at: selected, in: snapshot), entry.kind != .directory
+        {
+            return try await take(entry)
+        }
+        var last: TreePath?
+        repeat {
+            let page = try await browser.entries(
+                of: selected, in: snapshot, isDeep: isDeep, after: last, limit: Self.pageSize)
+            for entry in page { try await take(entry) }
+            last = page.count == Self.pageSize ? page.last?.path : nil
+        } while last != nil
+    }
+    private static let pageSize = 1000
+}
+
+package struct ListReport: Codable, Sendable, Equatable {
+    package var entries: Int
+}
+
+package struct EntryReport: Codable, Sendable, Equatable {
+    package enum Kind: String, Codable, Sendable {
+        case file, directory, symlink, hardLink, fifo, socket, characterDevice, blockDevice
+    }
+    package var kind: Kind
+    /// Absolute: where it was when it was backed up.
+    package var path: RawText
+    package var mode: Int
+    package var user: Int
+    package var group: Int
+    package var size: Int64
+    package var modified: Int64
+    /// Where a link points.
+    package var target: RawText?
+    /// Of a device: "8:1".
+    package var device: String?
+    /// Where several snapshots were searched: the first and the last that have it like this, and how many do.
+    package var firstSnapshot: String?
+    package var lastSnapshot: String?
+    package var snapshots: Int?
+    /// Where two were compared.
+    package var change: Change?
+
+    package enum Change: String, Codable, Sendable { case added, removed, content, attributes }
+}
+
+extension EntryReport {
+    /// - Parameter base: the snapshot's.
+    init(_ entry: SnapshotEntry, base: SystemPath) {
+        let attributes = entry.attributes
+        self.init(
+            kind: .file, path: RawText(bytes: base.appending(entry.path)), mode: Int(attributes.mode),
+            user: Int(attributes.user), group: Int(attributes.group), size: entry.size,
+            modified: attributes.modifiedMilliseconds)
+        switch entry.kind {
+        case .file:
+            guard let original = entry.original else { break }
+            (kind, target) = (.hardLink, RawText(bytes: base.appending(original)))
+        case .directory: kind = .directory
+        case .symlink(let text): (kind, target) = (.symlink, RawText(bytes: text))
+        case .special(let special):
+            kind = Kind(special)
+            device = special.number.map { "\($0.major):\($0.minor)" }
+        }
+    }
+}
+
+extension EntryAttributes {
+    /// Milliseconds since 1970-01-01 UTC.
+    var modifiedMilliseconds: Int64 {
+        Timestamp(seconds: modifiedSeconds).advanced(by: .nanoseconds(Int64(modifiedNanoseconds))).milliseconds
+    }
+}
+
+extension EntryReport.Kind {
+    fileprivate init(_ special: SpecialFile) {
+        switch special {
+        case .fifo: self = .fifo
+        case .socket: self = .socket
+        case .characterDevice: self = .characterDevice
+        case .blockDevice: self = .blockDevice
+        }
+    }
+}

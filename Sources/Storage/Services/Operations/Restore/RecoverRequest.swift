@@ -1,0 +1,189 @@
+import QuloudCore
+import QuloudOwner
+import Synchronization
+
+/// `quloud recover`: the catalog of an owner whose key is here, from what holders keep. Nobody asks it of a node that runs.
+package struct RecoverRequest: Operation {
+    package static let name = "recover"
+    package static let fabricNeed = FabricNeed.always
+
+    /// Goes on with the history when no holder has the list of its snapshots any more.
+    package var withoutList: Bool
+    /// Brings back forgotten snapshots, too, as far as holders remember them.
+    package var withForgotten: Bool
+    /// What is restored before anything else.
+    package var first: RestoreRequest?
+    /// How long holders that are missing are waited for.
+    package var waitSeconds = 0.0
+
+    package init(
+        withoutList: Bool = false, withForgotten: Bool = false, first: RestoreRequest? = nil, wait: Duration = .zero
+    ) {
+        self.withoutList = withoutList
+        self.withForgotten = withForgotten
+        self.first = first
+        waitSeconds = wait.inSeconds
+    }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RecoverReport {
+        let owner = try node.owner()
+        var wait = HolderWait(owner.context, node.friends, for: waitSeconds, emit: emit)
+        let start = owner.context.time.uptime
+        let early = Mutex<Result<RestoreReport, Failure>?>(nil)
+        while true {
+            // Whoever comes during the attempt is news, too.
+            try await wait.lookAround()
+            do {
+                let result = try await owner.recover(
+                    withoutList: withoutList, withForgotten: withForgotten, observer: OperationEvent.observer(emit)
+                ) { snapshots in
+                    guard let first, (try? early.withLock({ $0 })?.get()) == nil else { return }
+                    let restored = try await first.early(in: node, among: snapshots, emit: emit)
+                    early.withLock { $0 = restored }
+                }
+                let isWhole = result.missingChunks == 0 && result.unlearnt == 0 && !result.isListLost
+                if !isWhole, try await wait.untilAnotherCame() { continue }
+                var report = RecoverReport(
+                    result, first: early.withLock { $0 }, took: owner.context.time.uptime - start)
+                report.keptUntil = try await owner.context.firstLeaseEnd()?.milliseconds
+                return report
+            } catch let error as RecoverError where error != .replaced {
+                guard try await wait.untilWorthRetrying() else { throw error }
+            }
+        }
+    }
+}
+
+extension RestoreRequest {
+    /// Before the rest of the catalog is there. That it fails, for a path that is not there perhaps, must not end the recovery.
+    fileprivate func early(
+        in node: NodeServices, among snapshots: [Snapshot], emit: @escaping Emit
+    ) async throws -> Result<RestoreReport, Failure> {
+        do {
+            let report = try await run(in: node, among: snapshots, emit: emit)
+            let text = "\(report.files) files are in \(report.target); the rest of the catalog follows"
+            emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+            return .success(report)
+        } catch {
+            try Task.checkCancellation()
+            let failure = Failure(explaining: error)
+            emit(
+                .note(
+                    NoteReport(isWarning: true, isNews: true, text: "--first: \(failure.message); the recovery goes on")
+                ))
+            return .failure(failure)
+        }
+    }
+}
+
+/// Waits for holders that are started one after the other.
+private struct HolderWait: Sendable {
+    private let context: OwnerContext
+    private let friends: FriendBook
+    private let end: Duration
+    private let emit: Emit
+    private static let pause: Duration = .seconds(3)
+    /// When the last attempt began.
+    private var here: Set<NodeID> = []
+    private var retryAfter: Duration = .seconds(10)
+
+    init(_ context: OwnerContext, _ friends: FriendBook, for seconds: Double, emit: @escaping Emit) {
+        self.context = context
+        self.friends = friends
+        self.emit = emit
+        end = context.time.uptime + .seconds(min(max(seconds, 0), 86_400))
+    }
+
+    mutating func lookAround() async throws {
+        guard context.time.uptime < end else { return }
+        here = Set(try await Discovery(context).holders().map(\.node))
+    }
+
+    /// After an attempt that failed. A holder that is here may only have been slow, so it is asked again at growing intervals.
+    mutating func untilWorthRetrying() async throws -> Bool {
+        guard !here.isEmpty else { return try await untilAnotherCame() }
+        defer { retryAfter *= 2 }
+        return try await untilAnotherCame(orUntil: context.time.uptime + retryAfter)
+    }
+
+    /// False when the time is over and nobody came since the last look around.
+    func untilAnotherCame(orUntil retry: Duration? = nil) async throws -> Bool {
+        guard context.time.uptime < end else { return false }
+        switch here.count {
+        case 0: tell("no holder is here yet; waiting for them")
+        case 1: tell("1 holder is here; waiting for more")
+        default: tell("\(here.count) holders are here; waiting for more")
+        }
+        while context.time.uptime < end {
+            if let retry, context.time.uptime >= retry { return true }
+            let new = try await Discovery(context).holders().filter { !here.contains($0.node) }
+            guard new.isEmpty else {
+                for holder in new {
+                    let label = holder.label.isEmpty ? holder.node.short : holder.label
+                    tell("\(friends.name(of: holder.node) ?? "holder \(label)") is here")
+                }
+                return true
+            }
+            try await context.time.sleep(for: Self.pause)
+        }
+        return false
+    }
+
+    private func tell(_ text: String) { emit(.note(NoteReport(isWarning: false, isNews: true, text: text))) }
+}
+
+package struct RecoverReport: Codable, Sendable, Equatable {
+    package var headSequence: Int
+    package var snapshots: Int
+    package var chunks: Int
+    package var missingChunks: Int
+    package var replicas: Int
+    package var seconds: Double
+    /// Snapshots whose manifests no holder that answered has: their chunks are not looked after yet.
+    package var unlearntSnapshots: Int
+    /// No holder has the list of snapshots any more.
+    package var listLost: Bool
+    /// What was restored before the rest of the catalog was there.
+    package var first: RestoreReport?
+    /// Why that was not restored.
+    package var firstProblem: String?
+    /// When the first lease ends, unless the node renews it.
+    package var keptUntil: Int64?
+    /// nil when no settings were found, or the configuration has them already.
+    package var settings: RestoredSettings?
+}
+
+/// What a recovery did with the settings of the lost machine.
+package struct RestoredSettings: Codable, Sendable, Equatable {
+    /// The configuration file.
+    package var file: String
+    package var sets: [String] = []
+    package var notifications: [String] = []
+    /// Other keys that were written, each with its value.
+    package var keys: [String] = []
+    /// Shell commands of the sets and notifications.
+    package var commands: [String] = []
+    /// Files that they name and this machine lacks.
+    package var missingFiles: [String] = []
+    /// Sets whose schedules wait until they are restored.
+    package var heldSets: [String] = []
+    /// Keys for which this machine's own values were kept.
+    package var kept: [String] = []
+    /// A file with all of the settings, where not all were written into the configuration.
+    package var copy: String?
+    /// Why none were.
+    package var problem: String?
+
+    package init(file: String) { self.file = file }
+}
+
+extension RecoverReport {
+    fileprivate init(_ result: RecoverResult, first: Result<RestoreReport, Failure>?, took: Duration) {
+        self.init(
+            headSequence: Int(clamping: result.headSequence), snapshots: result.snapshots.count,
+            chunks: result.chunks, missingChunks: result.missingChunks, replicas: result.replicas,
+            seconds: took.inSeconds, unlearntSnapshots: result.unlearnt, listLost: result.isListLost,
+            first: try? first?.get())
+        if case .failure(let failure) = first { firstProblem = failure.message }
+    }
+}

@@ -1,0 +1,259 @@
+import QuloudCore
+import QuloudOwner
+import QuloudSystem
+
+/// What the owner does by itself: audits when replicas are due, a daily sample, healing, renewing leases, releasing what was pruned,
+/// looking around. Each kind of work goes on by itself, whatever the others do.
+package actor OwnerSchedule {
+    package struct Plan: Sendable {
+        package var audits = true
+        /// Replicas challenged once a day, whether they are due or not.
+        package var samplePerDay = 0
+        package var heals = true
+        package init() {}
+    }
+
+    private let owner: OwnerService
+    private var plan: Plan { owner.plan }
+    private var context: OwnerContext { owner.context }
+    private nonisolated var logger: Logger { owner.logger }
+    private var holdersAtLastHeal: Set<NodeID> = []
+    private var nextHeal: Duration = .zero
+    private var nextSample: Duration
+    private var prunedAt: Timestamp?
+    /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
+    private let delay: Duration
+
+    private static let tick: Duration = .seconds(5)
+    private static let hour: Duration = .seconds(3600)
+
+    /// The sets whose schedules wait, given all snapshots.
+    private let heldSets: @Sendable ([Snapshot]) throws -> Set<String>
+
+    package init(
+        _ owner: OwnerService, heldSets: @escaping @Sendable ([Snapshot]) throws -> Set<String> = { _ in [] }
+    ) {
+        self.heldSets = heldSets
+        self.owner = owner
+        nextSample = owner.context.time.uptime + Self.hour * owner.context.entropy.unit()
+        delay = .seconds(120) * owner.context.entropy.unit()
+    }
+
+    /// Runs until cancelled.
+    package func run() async {
+        if context.settings.readsOnly {
+            return await repeating("looking for new snapshots", every: RollCall.every) {
+                try await self.owner.follow(observer: self.observer)
+            }
+        }
+        var once = RetryRule()
+        await attempt("comparing of the history", &once) { try await self.owner.compareHistory() }
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await self.keepAlive() }
+            group.addTask { await self.owner.runInterruptedCommands() }
+            group.addTask { await self.workWhileFree() }
+        }
+    }
+
+    /// What takes little, and what copies at other nodes live on: it goes on although the background is held, however long.
+    private func keepAlive() async {
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask {
+                await self.repeating("looking around", every: RollCall.every) { _ = try await self.owner.lookAround() }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(60))
+                await self.repeating("renewal of leases", every: Self.hour) { _ = try await self.owner.renewLeases() }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(90))
+                await self.repeating("releasing of chunks", every: Self.hour) { _ = try await self.owner.release() }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(60))
+                await self.repeating("publishing of the head", every: Self.hour) { try await self.owner.publishHead() }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(75))
+                await self.repeating("asking of witnesses", every: .seconds(60)) { try await self.owner.askWitnesses() }
+            }
+            for task in owner.extensions.all.flatMap({ $0.periodicTasks(of: owner) }) {
+                group.addTask { await self.run(task) }
+            }
+        }
+    }
+
+    private func run(_ task: PeriodicTask) async {
+        if task.delay > .zero { try? await context.time.sleep(for: task.delay) }
+        await repeating(task.name, every: task.interval) { try await task.work(observer) }
+    }
+
+    /// Does nothing while the background is held: what is under way is broken off, and goes on from there later.
+    private func workWhileFree() async {
+        while !Task.isCancelled {
+            while await owner.background.isHeld(), !Task.isCancelled { try? await context.time.sleep(for: Self.tick) }
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { await self.work() }
+                group.addTask {
+                    while await !self.owner.background.isHeld(), !Task.isCancelled {
+                        try? await self.context.time.sleep(for: Self.tick)
+                    }
+                }
+                await group.next()
+                group.cancelAll()
+            }
+        }
+    }
+
+    private func work() async {
+        await withTaskGroup(of: Void.self) { group in
+            if plan.audits {
+                group.addTask {
+                    await self.repeating("scheduled audit", every: Self.tick) { try await self.auditDue() }
+                }
+            }
+            if plan.heals {
+                group.addTask { await self.repeating("scheduled healing", every: Self.tick) { try await self.heal() } }
+            }
+            if context.settings.drillWithin > .zero {
+                group.addTask {
+                    try? await self.context.time.sleep(for: .seconds(600))
+                    await self.repeating("drills", every: Self.hour) { try await self.drill() }
+                }
+            }
+            if !owner.sets.all.isEmpty {
+                group.addTask {
+                    await self.repeating("scheduled backups", every: Self.tick) { try await self.backUpDue() }
+                }
+                group.addTask { await self.repeating("pruning", every: Self.hour) { try await self.prune() } }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(120))
+                await self.repeating("moving to new keys", every: Self.hour) { try await self.reseal() }
+            }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(180))
+                await self.repeating("writing of the custody log", every: Self.hour / 4) {
+                    try await self.owner.writeCustody(olderThan: Self.hour)
+                }
+            }
+        }
+    }
+
+    private func repeating(_ what: String, every pause: Duration, _ work: () async throws -> Void) async {
+        var rule = RetryRule()
+        while !Task.isCancelled {
+            await attempt(what, &rule, work)
+            try? await context.time.sleep(for: rule.pause(usual: pause))
+        }
+    }
+
+    private func attempt(_ what: String, _ rule: inout RetryRule, _ work: () async throws -> Void) async {
+        do {
+            try await work()
+            rule.succeeded()
+        } catch {
+            let text = Failure(explaining: error).message
+            guard !Task.isCancelled, rule.failed(text, at: context.time.uptime) else { return }
+            logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string(text)])
+        }
+    }
+
+    /// One after the other: what was missed while the machine slept is made up for once.
+    private func backUpDue() async throws {
+        var snapshots = try await context.catalog.snapshots()
+        let held = try heldSets(snapshots)
+        for set in owner.sets.all where !held.contains(set.name) {
+            let now = context.time.now
+            let isFirst = !snapshots.contains { $0.notes.set == set.name }
+            guard let next = owner.sets.next(set, among: snapshots, now: now),
+                next.advanced(by: isFirst ? .zero : delay) <= now
+            else { continue }
+            do {
+                _ = try await owner.backUp(set, forcesReading: false, label: "") { [logger] event in
+                    guard case .note(let note) = event, let event = note.event else { return }
+                    logger.noting(Note(event, subject: note.subject, note.text))
+                }
+                snapshots = try await context.catalog.snapshots()
+            } catch {
+                // Told already, or somebody backs it up by hand.
+                try Task.checkCancellation()
+            }
+        }
+    }
+
+    /// In good time, so that one that fails can be done again.
+    private func drill() async throws {
+        let last = Dictionary(
+            try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
+            uniquingKeysWith: { $1 })
+        for snapshot in try await owner.newestOfEachSet() {
+            if let at = last[snapshot.notes.set].flatMap(\.self),
+                context.time.now.since(at) < context.settings.drillWithin / 2
+            {
+                continue
+            }
+            _ = try await owner.drill(snapshot, files: OwnerService.filesPerDrill, observer: observer)
+        }
+        try await owner.announce(.setsDrilled(observer))
+    }
+
+    /// Once a day, where rules forget snapshots.
+    private func prune() async throws {
+        guard owner.sets.all.contains(where: { !$0.keep.isEmpty }) else { return }
+        let now = context.time.now
+        if let prunedAt, now.since(prunedAt) < Self.hour * 24 { return }
+        let newest = try await context.catalog.forgotten().map(\.at).max()
+        guard let newest, newest > prunedAt ?? Timestamp(milliseconds: .min) else { return }
+        _ = try await owner.prune(isDry: false, observer: observer)
+        prunedAt = now
+    }
+
+    private func auditDue() async throws {
+        let now = context.time.uptime
+        if plan.samplePerDay > 0, now >= nextSample {
+            nextSample = now + Self.hour * 24
+            try await audit(.sample(plan.samplePerDay))
+        }
+        while try await Audit.isDue(context) {
+            try Task.checkCancellation()
+            guard try await audit(.due) > 0 else { return }
+        }
+    }
+
+    /// Returns how many replicas were challenged.
+    @discardableResult
+    private func audit(_ scope: Audit.Scope) async throws -> Int {
+        let result = try await owner.audit(scope, observer: observer)
+        return result.challenged + result.released
+    }
+
+    /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
+    private func heal() async throws {
+        try await owner.raiseRedundancy()
+        let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
+        let isLogLearnt = try await context.catalog.custody().isLearnt
+        let isWhole = try await context.catalog.unlearnt().isEmpty && isLogLearnt
+        let isSiteOnly = try await owner.needsOffSiteCopies()
+        let moves = try await owner.hasCopiesToMove() || isSiteOnly
+        guard isBelow || !isWhole || moves else { return }
+        let holders = Set(try await Discovery(context).holders().filter(\.takesChunks).map(\.node))
+        let now = context.time.uptime
+        guard !holders.isEmpty || moves, holders != holdersAtLastHeal || now >= nextHeal else { return }
+        holdersAtLastHeal = holders
+        nextHeal = now + .seconds(600)
+        let result = try await owner.heal(observer: observer)
+        if result.stillBelow == 0, result.unrecoverable.isEmpty, !moves { holdersAtLastHeal = [] }
+    }
+
+    /// Goes on with moves that were interrupted.
+    private func reseal() async throws {
+        for epoch in try await context.vaults.all().epochs where epoch.takesEarlier {
+            _ = try await owner.reseal(epoch.name, observer: observer)
+        }
+    }
+
+    private var observer: Observer {
+        { [logger] activity in if case .note(let note) = activity { logger.noting(note) } }
+    }
+}

@@ -1,0 +1,37 @@
+import QuloudCore
+import QuloudOwner
+
+/// What an owner keeps with its holders so that a recovery can set the next machine up like this one.
+extension OwnerService {
+    /// Proposes the settings for the custody log, unless it has them already.
+    package func propose(settings: [UInt8]) async throws {
+        guard try await context.catalog.savedSettings(orProposed: true) ?? [] != settings else { return }
+        try await propose(SettingsPart.split(settings).map { .settingsSaved($0) })
+    }
+
+    /// What a recovery would get wrong now. Empty before the first backup, when there is nothing to recover.
+    package func recoveryGaps(settings: [UInt8]) async throws -> [RecoveryGap] {
+        guard !context.settings.readsOnly, try await context.catalog.head() != nil else { return [] }
+        let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
+        var gaps = waiting.filter { $0.kind == .memberExpelled }.map {
+            RecoveryGap(.removal, name: $0.subject, since: $0.at.milliseconds)
+        }
+        if try await context.catalog.savedSettings() ?? [] != settings {
+            gaps.append(RecoveryGap(.settings, since: waiting.first { $0.kind == .settingsSaved }?.at.milliseconds))
+        }
+        return gaps
+    }
+
+    /// Writes a catalog head at once if a recovery depends on a proposed entry, and a holder is there to take it.
+    package func saveForRecovery() async throws {
+        let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
+        guard !waiting.isEmpty, try await context.catalog.head() != nil else { return }
+        let expelled = try await context.catalog.expelledMembers()
+        let isUrgent = waiting.contains { entry in
+            if case .memberAdmitted(let member) = entry.fact { return expelled.contains(member.node) }
+            return entry.kind == .memberExpelled || entry.kind == .settingsSaved
+        }
+        guard isUrgent, try await Discovery(context).holders().contains(where: \.takesChunks) else { return }
+        try await writeCustody()
+    }
+}

@@ -1,0 +1,381 @@
+import QuloudCore
+import QuloudOwner
+import QuloudSystem
+
+/// What an owner's node does, over whatever ports it is given: `Turnstile` decides what waits for what. Commands, the schedule and the
+/// simulation all come through here.
+package struct OwnerService: Sendable {
+    package internal(set) var context: OwnerContext
+    package let tree: any SourceTree
+    package let folders: OwnFolders
+    package let sets: BackupSets
+    package let browser: SnapshotBrowser
+    package let background: Background
+    package let board: WorkBoard
+    /// Told what came of all work, whoever asked for it.
+    package let logger: Logger
+    package let extensions: ExtensionList
+    /// What it does by itself while the node runs.
+    package let plan: OwnerSchedule.Plan
+    private let turnstile = Turnstile()
+    package let history = HistoryWatch()
+    let witnesses = WitnessWatch()
+    let redundancy = RedundancyWatch()
+
+    /// What is the same for every backup of this machine.
+    package struct OwnFolders: Sendable {
+        /// Directories that a backup never reads: this node's own data.
+        package var own: [SystemPath] = []
+        /// Where snapshots are mounted now: they are no files of this machine.
+        package var mounts: @Sendable () -> [SystemPath] = { [] }
+        /// Patterns of the configuration.
+        package var excludes: [String] = []
+        package var host = ""
+        package init() {}
+    }
+
+    package init(
+        _ context: OwnerContext, tree: any SourceTree, folders: OwnFolders = OwnFolders(),
+        sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), onlyIf: String = "",
+        extensions: ExtensionList = ExtensionList(), logger: Logger = .silent,
+        resting: @escaping @Sendable () -> Void = {}
+    ) {
+        var settings = context.settings
+        settings.strongestCopies = sets.all.map { $0.placing(settings).copies }.max() ?? 0
+        self.context = context.with(settings)
+        self.tree = tree
+        self.folders = folders
+        self.sets = sets
+        self.plan = plan
+        self.extensions = extensions
+        browser = SnapshotBrowser(context)
+        board = WorkBoard(context.time, resting: resting)
+        self.logger = logger
+        background = Background(context.time, onlyIf: onlyIf, commands: sets.commands)
+    }
+
+    // MARK: What changes replicas
+
+    /// - Parameters:
+    ///   - source: where the paths are, if not on this machine.
+    ///   - settings: other than the usual ones, for this backup.
+    package func backup(
+        _ task: BackupTask, from source: (any SourceTree)? = nil, with settings: OwnerSettings? = nil,
+        observer: @escaping Observer
+    ) async throws -> BackupResult {
+        let tree = source ?? tree
+        let context = settings.map(context.with) ?? context
+        return try await taking(.backup, for: task.notes.set, observer) { observer in
+            try await history.watching { try await Backup(context, tree: tree, observer: observer).run(task) }
+        }
+    }
+
+    /// - Parameter wanted: leaves out chunks for which it is false.
+    package func audit(
+        _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil,
+        observer: @escaping Observer
+    ) async throws -> AuditResult {
+        let (result, took) = try await timed {
+            try await taking(.audit, observer) { observer in
+                try await Audit(context, tree: tree, observer: observer).run(scope, only: wanted)
+            }
+        }
+        tell(result, took)
+        return result
+    }
+
+    package func heal(observer: @escaping Observer) async throws -> HealResult {
+        let (result, took) = try await timed {
+            try await taking(.healing, observer) { observer in
+                try await history.watching {
+                    try await raiseRedundancy()
+                    let result = try await Heal(context, tree: tree, observer: observer).run()
+                    // Where there is nothing to do nothing was compared, and what is known of the history stands.
+                    if result.chunks == 0 { try await HistoryGuard(context).check() }
+                    return result
+                }
+            }
+        }
+        tell(result, took)
+        return result
+    }
+
+    /// Forgets those of the snapshots that are not pinned by the time the history is written.
+    /// - Returns: them, and how many holders keep the head that says so.
+    @discardableResult
+    package func forget(
+        _ snapshots: Set<SnapshotID>, observer: @escaping Observer
+    ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
+        let result = try await changingHistory(observer) {
+            let written = try await HistoryWriter(context).write(.forget(snapshots))
+            return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
+        }
+        logger.tell(.snapshotsForgotten, "snapshots were forgotten", [.snapshots: .integer(result.0.count)])
+        return result
+    }
+
+    /// Copies a holder's chunks elsewhere if some could not be restored without it. Returns how many still could not.
+    package func evacuate(_ node: NodeID, observer: @escaping Observer) async throws -> Int {
+        guard try await context.catalog.nextAudits()[node] != nil else { return 0 }
+        _ = try await lookAround()
+        // Nothing has to wait for a running backup if the holder can be spared.
+        guard try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node) > 0 else {
+            if try await context.catalog.headKeepers().subtracting([node]).isEmpty { try await publishHead() }
+            return 0
+        }
+        return try await taking(.healing, observer) { observer in
+            try await history.watching { try await Heal(context, tree: tree, observer: observer).evacuate(node) }
+        }
+    }
+
+    /// Runs what writes history and nothing else, after a look whether this catalog has the newest.
+    package func changingHistory<Value: Sendable>(
+        _ observer: @escaping Observer, _ change: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        try await taking(.history, observer) { _ in
+            try await history.watching {
+                try await HistoryGuard(context).check()
+                return try await change()
+            }
+        }
+    }
+
+    /// Returns how many of its chunks are gone for good.
+    package func bringBack(_ snapshot: Snapshot, observer: @escaping Observer) async throws -> Int {
+        try await taking(.history, observer) { _ in
+            try await history.watching { try await BringBack(context.forNewWork()).run(snapshot) }
+        }
+    }
+
+    package func prune(isDry: Bool, observer: @escaping Observer) async throws -> PruneResult {
+        let (result, took) = try await timed {
+            try await taking(.pruning, observer) { _ in
+                try await history.watching { try await Prune(context.forNewWork()).run(isDry: isDry) }
+            }
+        }
+        if !isDry { tell(result, took) }
+        return result
+    }
+
+    /// From now on new data of a vault is sealed with new keys.
+    /// - Parameter takingEarlier: see `Vaults.rotate`.
+    package func rotate(_ vault: String, takingEarlier: Bool = false, observer: @escaping Observer) async throws {
+        try await changingHistory(observer) {
+            try await context.vaults.rotate(vault, takingEarlier: takingEarlier)
+            let written = try await HistoryWriter(context).write(.keep)
+            _ = try await HeadKeeper(context).spread(written.head)
+        }
+    }
+
+    /// Gives the owner other keys. This service has the old ones still, and is to do nothing more.
+    package func changeRoot(to keys: OwnerKeys, observer: @escaping Observer) async throws -> HeadCopies {
+        try requireRight()
+        return try await taking(.alone, observer) { _ in
+            let copies = try await RootChange(context.forNewWork(), to: keys).run()
+            try await announce(.rootChanged)
+            return copies
+        }
+    }
+
+    /// Moves what is there into the newest epoch of a vault.
+    package func reseal(_ vault: String, observer: @escaping Observer) async throws -> ResealResult {
+        let result = try await taking(.backup, observer) { _ in
+            try await history.watching {
+                let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
+                let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
+                // A recovered machine would take the move for unfinished, and its next rotation would make no new keys.
+                if isAnnounced { try await HeadKeeper(context).spread(HistoryWriter(context).write(.keep).head) }
+                return result
+            }
+        }
+        logger.tell(
+            .snapshotsResealed, "snapshots were sealed with new keys",
+            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks)])
+        return result
+    }
+
+    /// Makes the catalog anew from what holders keep.
+    /// - Parameters: see `Recover`.
+    package func recover(
+        withoutList: Bool = false, withForgotten: Bool = false, observer: @escaping Observer,
+        early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
+    ) async throws -> RecoverResult {
+        try await taking(.alone, observer) { observer in
+            try await Recover(
+                context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, early: early
+            ).run()
+        }
+    }
+
+    /// To change anything, which a machine that only reads does not have.
+    package func requireRight() throws(Failure) {
+        guard !context.settings.readsOnly else {
+            throw Failure(
+                .usage, "this machine only reads the backups of another one",
+                hint: "back up there; or give this machine words of its own: quloud init with another --data-dir")
+        }
+    }
+
+    package func taking<Value: Sendable>(
+        _ work: OwnerWork, for set: String = "", _ observer: @escaping Observer,
+        _ body: @Sendable (@escaping Observer) async throws -> Value
+    ) async throws -> Value {
+        if work != .alone { try requireRight() }
+        @Sendable func waiting(for other: OwnerWork) {
+            observer(.note(Note(.workWaits, "waiting for \(other.description) to end")))
+        }
+        guard let kind = work.kind else {
+            return try await turnstile.taking(work, waiting: waiting) { try await body(observer) }
+        }
+        return try await board.showing(kind, set, to: observer) { shown in
+            try await turnstile.taking(work) { other in
+                shown.waits(for: other)
+                waiting(for: other)
+            } _: {
+                shown.waits(for: nil)
+                return try await body(shown.observer)
+            }
+        }
+    }
+
+    /// Learns what another machine has backed up since.
+    package func follow(observer: @escaping Observer) async throws {
+        do { try await compareHistory() } catch is HistoryError { _ = try await recover(observer: observer) }
+    }
+
+    // MARK: What goes on beside everything
+
+    package func restore(
+        _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
+        namedMax: Int = 100, without superseded: Restore.Superseded? = nil
+    ) async throws -> RestoreProgress {
+        let (result, took) = try await timed {
+            try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
+                try await Restore(context, target: target, observer: shown.observer, namedMax: namedMax)
+                    .run(snapshot, select: paths, without: superseded)
+            }
+        }
+        tell(result, of: snapshot, took)
+        await note(
+            .snapshotRestored(
+                SnapshotRecord(snapshot), files: UInt64(clamping: result.files), bytes: UInt64(clamping: result.bytes),
+                failed: UInt64(clamping: result.problems)))
+        return result
+    }
+
+    /// Returns how many leases were renewed.
+    package func renewLeases() async throws -> Int {
+        let renewed = try await RenewLeases(context).run()
+        if renewed > 0 { logger.tell(.leasesRenewed, "leases were renewed", [.replicas: .integer(renewed)]) }
+        return renewed
+    }
+
+    /// Asks holders to let go of what nobody wants any more.
+    package func release() async throws -> Releases {
+        let result = try await history.watching { try await ReleaseChunks(context).run() }
+        if result.released > 0 {
+            logger.tell(
+                .copiesReleased, "holders let go of copies that no snapshot needs",
+                [.replicas: .integer(result.released)])
+        }
+        return result
+    }
+
+    /// Meets new holders, and counts the silence of those that do not answer.
+    package func lookAround() async throws -> Roll {
+        let roll = try await RollCall(context).run()
+        for (node, replicas) in roll.givenUp { tell(givenUp: node, replicas) }
+        return roll
+    }
+
+    /// Whether holders that are leaving have something of this owner's yet.
+    func hasCopiesToMove() async throws -> Bool {
+        let leaving = Set(context.attendance.leaving.keys)
+        guard !leaving.isEmpty else { return false }
+        let holding = try await Set(context.catalog.nextAudits().keys).union(context.catalog.pendingReleases().keys)
+        return !leaving.isDisjoint(with: holding)
+    }
+
+    /// Nodes that may not log in any more: what they have counts no longer, and is placed elsewhere. Returns how many copies there were.
+    package func giveUp(_ nodes: Set<NodeID>) async throws -> Int {
+        try await RollCall(context).expel(nodes)
+    }
+
+    package func compareHistory() async throws {
+        try await history.watching { try await HistoryGuard(context).check() }
+    }
+
+    /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.
+    package func publishHead() async throws {
+        try await history.watching {
+            try await HistoryGuard(context).check()
+            if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
+            try await announce(.headPublished)
+        }
+    }
+
+    package func status() async throws -> OwnerStatus {
+        var status = OwnerStatus(
+            summary: try await context.catalog.summary(), snapshots: try await context.catalog.snapshots(),
+            unlearnt: try await context.catalog.unlearnt().count,
+            endedLeases: try await RenewLeases(context).ended(atMost: 1000),
+            headCopies: try await context.catalog.headKeepers().count, audit: try await context.catalog.lastAudit(),
+            next: try await context.catalog.nextAuditDue(),
+            quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
+            broker: context.broker, grace: context.settings.grace, leaving: context.attendance.leaving,
+            sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
+            drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
+            hold: background.hold)
+        status.chunksInPieces = try await context.catalog.summary().chunksInPieces
+        status.recoverability = try await recoverability()
+        status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()
+        status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
+        status.add(try await context.records())
+        status.work = board.work
+        status.witnessing = try await witnessing()
+        status.fullHolders = try await fullHolders()
+        status.logProblem = try await custodyProblem()
+        for one in extensions.all { try await one.add(to: &status, of: self) }
+        status.add(try await Audit.progress(in: context))
+        if plan.audits {
+            let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }
+            status.coverage = OwnerStatus.Coverage(
+                withinSeconds: context.settings.coverWithin.inSeconds, sampledPerDay: plan.samplePerDay,
+                detection: AuditSchedule.detection(sample: plan.samplePerDay, lostFraction: 0.01, holders: holders))
+        }
+        return status
+    }
+
+    // MARK: For operations
+
+    package func timed<Value>(_ work: () async throws -> Value) async throws -> (Value, took: Duration) {
+        let start = context.time.uptime
+        let value = try await work()
+        return (value, context.time.uptime - start)
+    }
+
+    /// - Parameters:
+    ///   - paths: as somebody named them: absolute.
+    ///   - patterns: besides those of the configuration.
+    func task(backingUp paths: [[UInt8]], without patterns: [[UInt8]]) async -> BackupTask {
+        var task = BackupTask([])
+        for path in paths {
+            do throws(TreeError) {
+                task.paths.append(try await tree.resolve(path))
+            } catch {
+                task.unreadable.append(RootUnreadable(path: path, error: error))
+            }
+        }
+        for source in folders.excludes.map({ Array($0.utf8) }) + patterns {
+            var pattern = ExcludePattern(source)
+            // Folders are named by the places that their links lead to: so are patterns.
+            if let folder = pattern.absoluteFolder {
+                pattern = pattern.leading(to: await tree.resolvePresent(folder.isEmpty ? [UInt8(ascii: "/")] : folder))
+            }
+            task.excludes.append(pattern)
+        }
+        task.host = folders.host
+        task.own = folders.own + folders.mounts()
+        return task
+    }
+}

@@ -1,0 +1,76 @@
+import QuloudCore
+import QuloudOwner
+
+/// A snapshot, and what the paths that somebody typed mean in it.
+package struct SnapshotChoice: Sendable {
+    package let snapshot: Snapshot
+    package let paths: [TreePath]
+    /// How many newer snapshots do not have them.
+    let newer: Int
+
+    /// - Parameters:
+    ///   - selector: as for `named`; the latest is the newest that has all of the paths.
+    ///   - typed: paths as they were typed.
+    ///   - directory: where relative ones start: absolute.
+    /// - Throws: `Failure` when no such snapshot has them.
+    package static func making(
+        _ selector: String, having typed: [RawText], from directory: RawText, of owner: OwnerService
+    ) async throws -> SnapshotChoice {
+        try await making(
+            selector, having: typed, from: directory, of: owner, among: try await owner.context.catalog.snapshots())
+    }
+
+    /// The same among snapshots that the catalog may not know yet.
+    static func making(
+        _ selector: String, having typed: [RawText], from directory: RawText, of owner: OwnerService,
+        among all: [Snapshot]
+    ) async throws -> SnapshotChoice {
+        let named = try self.named(selector, among: all)
+        var paths: [SnapshotPath] = []
+        for text in typed { paths.append(await path(text, from: directory, owner.tree)) }
+        let latest = paths.isEmpty ? [] : DatedSelector(selector).latest(of: all)
+        var missing = typed.first
+        for (newer, snapshot) in (latest.isEmpty ? [named] : latest.reversed()).enumerated() {
+            let found = try await owner.browser.find(paths, in: snapshot)
+            let known = found.compactMap { $0 }
+            if known.count == found.count { return SnapshotChoice(snapshot: snapshot, paths: known, newer: newer) }
+            missing = zip(typed, found).first { $0.1 == nil }?.0
+        }
+        if !latest.isEmpty {
+            throw Failure(
+                .notFound, "no snapshot has \(typed.map(\.text).joined(separator: " and "))",
+                hint: "quloud snapshots lists them, quloud ls SNAPSHOT what is in one")
+        }
+        throw Failure(
+            .notFound, "\(missing?.text ?? "") is not in snapshot \(named.id.short)",
+            hint: "quloud ls \(named.id.short) shows its folders")
+    }
+
+    /// - Parameters:
+    ///   - selector: see `DatedSelector`.
+    ///   - command: lists those that there are.
+    static func named(
+        _ selector: String, among all: [Snapshot], listing command: String = "quloud snapshots"
+    ) throws(Failure) -> Snapshot {
+        guard let last = all.last else {
+            throw Failure(.notFound, "there is no snapshot yet", hint: "quloud backup FOLDER makes one")
+        }
+        if selector == "latest" { return last }
+        if selector.contains("@") { return try DatedSelector(selector).newest(of: all) }
+        let matching = all.filter { $0.id.description.hasPrefix(selector.lowercased()) }
+        guard let found = matching.first, !selector.isEmpty else {
+            throw Failure(.notFound, "there is no snapshot \(selector)", hint: "\(command) lists them")
+        }
+        guard matching.count == 1 else {
+            throw Failure(
+                .notFound, "\(selector) begins the ids of \(matching.count) snapshots", hint: "type more of the id")
+        }
+        return found
+    }
+
+    private static func path(_ typed: RawText, from directory: RawText, _ tree: any SourceTree) async -> SnapshotPath {
+        let directory = SystemPath.normalised(directory.bytes)
+        let whole = typed.bytes.first == UInt8(ascii: "/") ? typed.bytes : directory + [UInt8(ascii: "/")] + typed.bytes
+        return SnapshotPath(typed.bytes, from: directory, resolved: await tree.resolvePresent(whole))
+    }
+}

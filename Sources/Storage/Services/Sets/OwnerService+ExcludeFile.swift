@@ -1,0 +1,29 @@
+import QuloudCore
+import QuloudOwner
+
+extension OwnerService {
+    /// The patterns of a set's `exclude_file`; none if `file` is empty.
+    func patterns(in file: String) async throws -> [[UInt8]] {
+        guard !file.isEmpty else { return [] }
+        let bytes: [UInt8]
+        do {
+            let opened = try await tree.open(try await tree.resolve(Array(file.utf8)))
+            bytes = try await opened.read(at: 0, count: ExcludeFile.sizeMax + 1)
+        } catch {
+            try Task.checkCancellation()
+            throw Failure(.usage, "exclude_file \(file): \(error)", hint: "name a file that the node may read")
+        }
+        do throws(ExcludeFile.Problem) {
+            return try ExcludeFile.patterns(in: bytes)
+        } catch {
+            switch error {
+            case .tooLarge:
+                throw Failure(
+                    .usage, "exclude_file \(file) is larger than \(ExcludeFile.sizeMax >> 20) MiB",
+                    hint: "exclude whole folders, or use wildcards")
+            case .notText:
+                throw Failure(.usage, "exclude_file \(file) contains NUL bytes", hint: "save it as UTF-8 text")
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+import QuloudCore
+import QuloudOwner
+
+extension OwnerService {
+    /// Backs up a set with everything that belongs to it: its commands, and forgetting what its rule does not keep.
+    func backUp(_ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit) async throws -> BackupReport
+    {
+        try await tellingOfBackup(set.name) {
+            try await run(set, forcesReading: forcesReading, label: label, emit: emit)
+        }
+    }
+
+    private func run(
+        _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
+    ) async throws -> BackupReport {
+        try await sets.running(set, at: { context.time.now }) {
+            var before: CommandReport?
+            if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }
+            do {
+                if !set.before.isEmpty {
+                    let report = try await run(set.before, of: set, [:])
+                    guard !report.hasFailed else { throw Self.failure(of: report, in: set) }
+                    before = report
+                }
+                var report = try await back(set, forcesReading: forcesReading, label: label, emit: emit)
+                let result = report.isProtected && report.problems == 0 ? "protected" : "partly"
+                let after = try await runAfter(set, result, snapshot: report.snapshot)
+                report.commands = [before, after].compactMap { $0 }
+                return report
+            } catch {
+                _ = try? await runAfter(set, "failed", snapshot: "")
+                throw error
+            }
+        }
+    }
+
+    private func back(
+        _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
+    ) async throws -> BackupReport {
+        let (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
+        var report = try await backUp(task, with: settings, emit: emit)
+        // Older snapshots stay until the new one can take their place, which it cannot from a disk that is carried away.
+        guard !context.isExporting, report.spareHolders ?? 0 >= 0 else { return report }
+        report.forgotten = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone.count
+        return report
+    }
+
+    func work(
+        of set: BackupSet, forcesReading: Bool, label: String
+    ) async throws -> (BackupTask, OwnerSettings) {
+        let patterns = try await set.excludes.map { Array($0.utf8) } + patterns(in: set.excludeFile)
+        var task = await task(backingUp: set.paths.map { Array($0.utf8) }, without: patterns)
+        task.label = label
+        task.forcesReading = forcesReading
+        task.vault = set.vault
+        task.leavesOut = set.leavesOut
+        task.copiesDatabases = set.copiesDatabases
+        task.notes = SnapshotNotes(set: set.name, tags: set.tags)
+        var settings = set.placing(context.settings)
+        settings.oneFileSystem = set.oneFileSystem || settings.oneFileSystem
+        settings.up = RateLimit(context.time, by: set.up)
+        return (task, settings)
+    }
+
+    func run(_ command: String, of set: BackupSet, _ variables: [String: String]) async throws -> CommandReport {
+        try await sets.commands.run(
+            command, variables: variables.merging(["QULOUD_SET": set.name]) { $1 }, timeout: set.commandTimeout)
+    }
+
+    private static func failure(of command: CommandReport, in set: BackupSet) -> Failure {
+        Failure(
+            .failed, "\(set.name) was not backed up: its command before the backup \(command.ending)",
+            hint: "run it by hand: \(command.command)")
+    }
+
+    // MARK: Rules
+
+    /// What the rule of a set says of its snapshots, and how many holders know what was forgotten.
+    package struct Forgetting: Sendable {
+        package var verdicts: [KeepRule.Verdict]
+        package var headCopies: Int?
+        package var gone: [Snapshot] { verdicts.filter(\.reasons.isEmpty).map(\.snapshot) }
+    }
+
+    /// Forgets what the rule of a set does not keep.
+    package func forgetByRule(
+        of set: BackupSet, isDry: Bool = false, observer: @escaping Observer
+    ) async throws -> Forgetting {
+        let own = try await context.catalog.snapshots().filter { $0.notes.set == set.name }
+        // Nobody may have been compared with since the clock was set.
+        if !set.keep.isEmpty, context.clock.finding == .unknown { _ = try? await Discovery(context).holders() }
+        var now = try await context.retentionTime()
+        // Word against word: by the earliest clock nothing goes too soon.
+        if case .disputed(let leads) = context.clock.finding, let lead = leads.values.min(), lead < .zero {
+            now = min(now, context.clock.now.advanced(by: lead))
+        }
+        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: now))
+        if !isDry, !result.gone.isEmpty {
+            let (forgotten, copies) = try await forget(Set(result.gone.map(\.id)), observer: observer)
+            result.headCopies = copies
+            for (index, verdict) in result.verdicts.enumerated()
+            where verdict.reasons.isEmpty && !forgotten.contains(verdict.snapshot.id) {
+                result.verdicts[index].reasons = ["pinned"]
+            }
+        }
+        return result
+    }
+
+    /// Edits the notes of snapshots in one change of the history.
+    func annotate(
+        _ snapshots: [Snapshot], observer: @escaping Observer, _ edit: @escaping @Sendable (inout SnapshotNotes) -> Void
+    ) async throws {
+        guard !snapshots.isEmpty else { return }
+        try await changingHistory(observer) {
+            let written = try await HistoryWriter(context).write(.annotate(Set(snapshots.map(\.id)), edit))
+            _ = try await HeadKeeper(context).spread(written.head)
+        }
+    }
+}

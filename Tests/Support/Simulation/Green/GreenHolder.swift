@@ -1,0 +1,52 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudDaemon
+import QuloudHolder
+import QuloudServices
+import QuloudSharing
+import QuloudSystem
+import QuloudTestKit
+
+/// An honest holder that runs the real service.
+struct GreenHolder: Sendable {
+    let member: Member
+    let label: String
+    let connection: SimulatedConnection
+    let services: NodeServices
+    let isTrustee: Bool
+    var isOff = false
+    private let work: Task<Void, Never>
+
+    var name: String { member.name }
+    var isOnSite: Bool { label == GreenPlan.site }
+
+    init(_ number: Int, isOnSite: Bool, on stage: GreenStage) throws {
+        let keys = try NodeKeys(secret: SecretBytes(copying: World.nodeSecret(number)))
+        member = Member(name: "holder\(number)", node: keys.id, login: keys.id.value, joined: stage.clock.now)
+        label = isOnSite ? GreenPlan.site : "site\(number)"
+        isTrustee = number % 3 != 0
+        connection = stage.fabric.holder(keys.id)
+        var settings = HolderSettings()
+        (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
+        let index = InMemoryChunkIndex()
+        var extensions = NodeExtensions()
+        if isTrustee {
+            extensions.sharing = SharingExtension(trustee: Trustee(keys, over: InMemoryDeedStore()) { _ in })
+        }
+        let context = HolderContext(
+            keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: stage.clock,
+            entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
+            witnessing: InMemoryWitnessStore(),
+            requestHandlers: extensions.list.requestHandlers, note: { _ in })
+        let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: stage.logger(member.name))
+        var services = stage.services(of: keys.id, owner: nil)
+        services.holder = service
+        self.services = services
+        work = Task { _ = await service.run {} }
+    }
+
+    func end() {
+        connection.setCut(true)
+        work.cancel()
+    }
+}

@@ -1,0 +1,114 @@
+"""The layout of the sources: what each target may import, and the order of the folders in Core and Owner."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+Finding = tuple[str, int, str]
+
+
+def modules(names: str) -> set[str]:
+    return {f"Quloud{name}" for name in names.split()}
+
+
+STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
+PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
+STORAGE = modules("Core Owner Holder Services")
+EXTENSIONS = modules("Databases EventLogs Search Sharing")
+ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration")
+ADAPTER = STANDARD | modules("Core Crypto System")
+EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
+VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
+DAEMON = VIEW | ADAPTERS | modules("Crypto Stores Presentation Page")
+
+IMPORTS = {
+    "Sources/Libraries/Crypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
+    "Sources/Libraries/Zstd": {"CZstd", "Glibc", "Synchronization"},
+    "Sources/Libraries/Erasure": {"CISAL"},
+    "Sources/Libraries/System": STANDARD | {"CSystem"},
+    "Sources/Storage/Core": PURE,
+    "Sources/Storage/Owner": PURE | modules("Core"),
+    "Sources/Storage/Holder": PURE | modules("Core"),
+    "Sources/Storage/Services": modules("Core Owner Holder System") | {"FoundationEssentials", "Synchronization"},
+    "Sources/Extensions/Databases": EXTENSION,
+    "Sources/Extensions/EventLogs": EXTENSION,
+    "Sources/Extensions/Search": EXTENSION,
+    "Sources/Extensions/Sharing": EXTENSION,
+    "Sources/Extensions/Stores": ADAPTER | EXTENSIONS | modules("SQLite Files"),
+    "Sources/Adapters/NATS": ADAPTER | {"CNATS"},
+    "Sources/Adapters/SQLite": ADAPTER | {"CSQLite"},
+    "Sources/Adapters/Files": ADAPTER,
+    "Sources/Adapters/Migration": ADAPTER,
+    "Sources/Adapters/HTTP": modules("System") | {"CCurl", "Synchronization"},
+    "Sources/Adapters/Discovery": STANDARD | {"CAvahi"},
+    "Sources/Adapters/Mount": STANDARD | modules("System") | {"CFuse"},
+    "Sources/App/Presentation": VIEW | {"CQREncode"},
+    "Sources/App/Archive": VIEW | {"CArchive"},
+    "Sources/App/Page": VIEW | modules("Crypto Presentation Archive") | {"CMicroHTTPD"},
+    "Sources/App/Daemon": DAEMON | {"CTOML"},
+    "Sources/App/CLI": VIEW | modules("Presentation Archive Daemon Mount") | {"CBuild"},
+    "Tests/Support/TestKit": ADAPTER | EXTENSIONS | {"CFaultDisk"},
+    "Tests/Support/ForeignBytes": DAEMON | modules("Zstd Daemon"),
+    "Tests/Support/Simulation": DAEMON | modules("Daemon TestKit") | {"CSodium", "CSQLite", "CJobHooks"},
+    "Tests/Programs/bench": ADAPTER | modules("Owner Holder SQLite Files Erasure"),
+    "Tests/Programs/fuzz": modules("ForeignBytes") | {"Glibc"},
+    "Tests/Programs/simulate": STANDARD | modules("Simulation System TestKit"),
+}
+
+# Each folder names the one before it, and may use that one and all that it may use.
+FOLDERS = {
+    "Sources/Storage/Core": {"Basics": None, "Formats": "Basics", "Ports": "Formats", "Membership": "Ports"},
+    "Sources/Storage/Owner": {
+        "Context": None, "Transfer": "Context", "Manifests": "Transfer", "History": "Manifests", "Restore": "History",
+        "Audit": "History", "Repair": "Audit", "Backup": "Repair",
+    },
+}
+
+IMPORT = re.compile(
+    r"^\s*(?:@[\w()]+\s+)*(?:(?:package|public|internal|private|fileprivate)\s+)?import\s+"
+    r"(?:(?:struct|class|enum|protocol|typealias|func|var|let)\s+)?(\w+)")
+# The indentation, the modifiers, the name, and the first generic parameter.
+DECLARATION = re.compile(r"^( *)((?:[\w@]+ )*)(?:struct|class|enum|protocol|actor|typealias) (\w+)(?:<(\w+))?")
+TYPE_NAME = re.compile(r"(?<![\w.])[A-Z]\w*")
+
+
+def target_of(path: str) -> str:
+    return str(Path(*Path(path).parts[:3]))
+
+
+def import_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
+    """`sources` has the lines of each file, without comments and string literals."""
+    for path, code in sources.items():
+        target = target_of(path)
+        if target not in IMPORTS:
+            yield path, 1, f"{target} has no import rule: add it to scripts/lib/layout.py"
+            continue
+        for number, line in enumerate(code, 1):
+            name = found[1] if (found := IMPORT.match(line)) else None
+            if name == "Foundation":
+                yield path, number, "import Foundation costs 40 MB: use FoundationEssentials or Glibc"
+            elif name and name not in IMPORTS[target]:
+                yield path, number, f"{target} must not import {name} (allowed: {', '.join(sorted(IMPORTS[target]))})"
+
+
+def usable(folder: str | None, order: dict[str, str | None]) -> set[str]:
+    return set() if folder is None else {folder} | usable(order[folder], order)
+
+
+def order_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
+    """Goes by the names of top-level types, so it misses a member that a later folder adds in an extension."""
+    for target, order in FOLDERS.items():
+        folders = {path: Path(path).parts[3] for path in sources if target_of(path) == target}
+        folders.pop(f"{target}/Overview.swift", None)
+        declared = {path: [found for line in sources[path] if (found := DECLARATION.match(line))] for path in folders}
+        homes = {found[3]: folders[path] for path in folders for found in declared[path]
+                 if not found[1] and "private" not in found[2]}
+        for path, folder in folders.items():
+            if folder not in order:
+                yield path, 1, f"files of {target} belong in one of {', '.join(order)}"
+                continue
+            allowed, own = usable(folder, order), {name for found in declared[path] for name in found.groups("")[2:]}
+            for number, line in enumerate(sources[path], 1):
+                for name in sorted(set(TYPE_NAME.findall(line)) - own):
+                    if homes.get(name, folder) not in allowed:
+                        yield path, number, f"{folder} must not use {name}, which is in {homes[name]}"
