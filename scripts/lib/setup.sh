@@ -68,7 +68,8 @@ ensure_packages() {
         become=(sudo)
     fi
     say "Debian packages: installing ${missing[*]}"
-    apt_install "${missing[@]}" || {
+    # A new machine has no package lists, so the first attempt often fails. Only the second one's errors matter.
+    apt_install "${missing[@]}" 2>/dev/null || {
         say "Debian packages: refreshing the lists and trying again"
         ${become[@]+"${become[@]}"} apt-get update -qq || fail "apt-get update failed" "is there a network?"
         apt_install "${missing[@]}" || fail "cannot install ${missing[*]}" "see the lines of apt-get above"
@@ -112,12 +113,32 @@ source_commit() {
     printf '%s\n' "$commit"
 }
 
+# show_build_steps: reads the output of `swift build`. A terminal shows the current step, and a log one step a minute.
+show_build_steps() {
+    local line shown='' last=$SECONDS
+    while IFS= read -r line; do
+        [[ $line =~ ^\[([0-9]+)/([0-9]+)\] ]] || continue
+        if [ -t 1 ]; then
+            printf '%s\e[K' "${shown//?/$'\b'}"
+            shown="step ${BASH_REMATCH[1]} of ${BASH_REMATCH[2]} "
+            printf '%s' "$shown"
+        elif ((SECONDS - last >= 60)); then
+            printf '%s/%s ' "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
+            last=$SECONDS
+        fi
+    done
+    [ -z "$shown" ] || printf '%s\e[K' "${shown//?/$'\b'}"
+}
+
 # quiet_build ARGUMENTS...: `swift build`, in one line when it works, with the compiler's errors when it does not.
 quiet_build() {
     local log began=$SECONDS status=0
     log=$(mktemp) || return 1
     printf 'Building (the first time takes some minutes) … '
-    QULOUD_COMMIT=${QULOUD_COMMIT-$(source_commit)} swift build "$@" >"$log" 2>&1 || status=$?
+    (
+        set -o pipefail
+        QULOUD_COMMIT=${QULOUD_COMMIT-$(source_commit)} swift build "$@" 2>&1 | tee "$log" | show_build_steps
+    ) || status=$?
     if [ "$status" -eq 0 ]; then
         printf 'done in %d s.\n' $((SECONDS - began))
     else
