@@ -80,7 +80,7 @@ let package = Package(
                 "QuloudSharing", "QuloudSystem",
             ], path: "Sources/Extensions/Stores"),
 
-        // Adapters: the core and one technology each, never one another.
+        // Adapters: one technology each. They may import Core, but never one another.
         .target(
             name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CNATS"],
             path: "Sources/Adapters/NATS"),

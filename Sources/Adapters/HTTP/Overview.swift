@@ -1,1 +1,3 @@
 // An HTTP client on libcurl, for notifications.
+//
+// `WebClient` sends a `WebRequest`.

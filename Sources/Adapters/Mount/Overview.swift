@@ -1,1 +1,3 @@
 // A read-only FUSE file system. The command line supplies its contents.
+//
+// `Mount` serves a `MountedTree`.

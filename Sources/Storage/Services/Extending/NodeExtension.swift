@@ -4,7 +4,7 @@ import QuloudHolder
 /// A feature on top of the backup system. It owns its state, and Storage knows it only through this protocol.
 package protocol NodeExtension: Sendable {
     static var operations: [any Operation.Type] { get }
-    /// The holder passes requests of these kinds to the extension.
+    /// For the kinds of request that `AnswerQuestions` leaves to extensions. Each kind belongs to one extension.
     var requestHandlers: [QuestionKind: RequestHandler] { get }
     /// Work that the running node repeats, even while background work is paused.
     func periodicTasks(of owner: OwnerService) -> [PeriodicTask]
