@@ -34,8 +34,7 @@ class Reader:
             self.inviting = machine.begin(line)
             self.code = self.inviting.shows(rf"({readme.CODE})\s")[1]
         elif "quloud join" in line:
-            # A host that has only just started shows the code a moment before it hears guests.
-            eventually("it joins", lambda: machine.sudo(re.sub(readme.CODE, self.code, line), (0, 20)).status == 0)
+            machine.sudo(re.sub(readme.CODE, self.code, line))
             self.inviting.ends()
         elif "quloud status" in line:
             eventually("the status is green", lambda: machine.sudo(line, None).status == 0)

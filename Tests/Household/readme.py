@@ -69,12 +69,7 @@ def join(host, name):
     """A further household. Its machine remembers what `join` printed."""
     machine = Machine(host.home.internet.home(), name)
     inviting, code = invite(host, name)
-
-    def joins():
-        # A host that has only just started shows the code a moment before it hears guests.
-        outcome = machine.sudo(re.sub(CODE, code, setup("quloud join hub.example")), (0, 20))
-        return outcome.status == 0 and outcome.text
-    machine.printed = eventually(f"{name} joins", joins)
+    machine.printed = machine.sudo(re.sub(CODE, code, setup("quloud join hub.example"))).text
     inviting.ends()
     start(machine)
     return machine

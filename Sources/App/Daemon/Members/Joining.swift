@@ -53,7 +53,8 @@ final class Joining: Sendable {
         var broker = NATSSettings(
             urls: [url], tls: .init(authorityFile: trial, serverName: FabricKeys.brokerName))
         let guest = Guest(code, over: JoinChannel(authority: authority), as: keys, login: login.publicKey)
-        let welcome = try await guest.join(over: BrokerDoor.visit(broker))
+        let line = PatientDoorLine(line: try await BrokerDoor.visit(broker), time: SystemTime())
+        let welcome = try await guest.join(over: line)
         try KeyFile.write(
             Array((NKeySeed.text(ofSeed: keys.login) + "\n").utf8), to: Array(directory.login.utf8), replacing: true)
         broker.credentials = .nkeySeedFile(directory.login)
