@@ -131,6 +131,23 @@ struct EmbeddedBrokerTests {
     }
 
     @Test(arguments: NATSServers.all)
+    func aServerThatKeepsCrashingGetsAnEmptyStore(_ binary: String) async throws {
+        let folder = try TestFolder()
+        let broker = EmbeddedBroker(Self.config(binary, folder))
+        try await broker.start()
+        try folder.write("broker/store/damaged", "")
+        var survived: [Bool] = []
+        for await case .running(let id) in await broker.states() {
+            survived.append(access(folder.path + "/broker/store/damaged", F_OK) == 0)
+            if survived.count == 4 { break }
+            // Go's runtime then exits as it does after a fatal error.
+            kill(id, SIGQUIT)
+        }
+        await broker.stop()
+        #expect(survived == [true, true, true, false])
+    }
+
+    @Test(arguments: NATSServers.all)
     func serverDiesWithItsParent(_ binary: String) async throws {
         let folder = try TestFolder()
         let path = folder.path

@@ -14,6 +14,7 @@ package actor EmbeddedBroker {
     }
 
     private static let readyMax = Duration.seconds(60)
+    private static let crashesMax = 3
     private static let stopMax = Duration.seconds(6)
 
     private var config: BrokerConfig
@@ -278,6 +279,10 @@ package actor EmbeddedBroker {
             // A minute of work counts as recovered.
             attempt = ContinuousClock.now - began > .seconds(60) ? 1 : attempt + 1
             var why = "nats-server ended with \(exit)"
+            // A damaged store can let the server start, and crash it as soon as a client returns.
+            if attempt >= Self.crashesMax, case .code = exit, (try? files.removeStore()) != nil {
+                log(Note(.brokerEmptied, "the broker keeps crashing and begins with an empty store: \(why)"))
+            }
             while true {
                 state = .restarting(attempt: attempt, why: why)
                 try? await Task.sleep(for: Self.pause(attempt))
