@@ -19,8 +19,9 @@ package struct SnapshotDump: Sendable {
         let found = try await node.perform(request) { _ in }
         guard [.file, .directory].contains(found.entry.kind) else {
             throw Failure(
-                .usage, "\(found.entry.path) is neither a file nor a folder",
-                hint: found.entry.target.map { "it is a link to \($0)" } ?? "quloud restore brings it back")
+                .usage, "\(found.entry.path) is not a regular file or a folder",
+                hint: found.entry.target.map { "it is a symbolic link to \($0); give the path of the target instead" }
+                    ?? "use `quloud restore` to restore it")
         }
         (self.node, snapshot, top) = (node, found.snapshot, found.entry)
     }
@@ -36,7 +37,7 @@ package struct SnapshotDump: Sendable {
         }
         do { return try await writeArchive(take) } catch let error as Errno {
             throw Failure(
-                .failed, "cannot write the archive: \(error.message)", hint: "what was written is not complete")
+                .failed, "cannot write the archive: \(error.message)", hint: "discard the incomplete archive")
         }
     }
 

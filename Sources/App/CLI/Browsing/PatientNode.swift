@@ -18,8 +18,8 @@ struct PatientNode: OperationRunner {
                 let end = deadline ?? ContinuousClock.now + Self.timeout
                 guard ContinuousClock.now < end else {
                     throw Failure(
-                        .failed, "the node stopped and did not come back, so the output is incomplete",
-                        hint: "start the node, and run the command again")
+                        .failed, "the daemon stopped and did not restart, so the output is incomplete",
+                        hint: "start the daemon, then run the command again")
                 }
                 deadline = end
                 try await Task.sleep(for: .milliseconds(200))

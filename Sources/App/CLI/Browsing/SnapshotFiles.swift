@@ -143,8 +143,9 @@ final class SnapshotFiles: MountedTree {
             complain(
                 Failure(
                     .partly,
-                    "cannot count the hard links in snapshot \(snapshot.id.prefix(8)): part of its manifest is unreadable",
-                    hint: "its files show a link count of 1; start the holders, and run quloud audit"))
+                    "cannot count the hard links in snapshot \(snapshot.id.prefix(8)): "
+                        + "part of its manifest is unreadable, so its files show a link count of 1",
+                    hint: "start any offline holders, then run `quloud audit`"))
         }
         return page
     }

@@ -54,7 +54,7 @@ struct Arguments {
     mutating func next(_ name: String) throws(UsageError) -> String {
         let given = try nextPath(name)
         guard let text = given.exactText else {
-            throw UsageError("\(command): \(given) is not UTF-8, and so no \(name)", hint: helpHint)
+            throw UsageError("\(command): expected \(name), but \(given) is not valid UTF-8", hint: helpHint)
         }
         return text
     }
@@ -64,7 +64,9 @@ struct Arguments {
         guard let first = positionals.popFirst() else {
             throw UsageError("\(command) needs \(name)", hint: helpHint)
         }
-        guard !first.bytes.isEmpty else { throw UsageError("\(command): \(name) is empty", hint: helpHint) }
+        guard !first.bytes.isEmpty else {
+            throw UsageError("\(command): expected \(name), but the argument is empty", hint: helpHint)
+        }
         return first
     }
 
@@ -93,8 +95,8 @@ struct Arguments {
     /// Complains about what is left.
     func finish() throws(UsageError) {
         guard let first = positionals.first else { return }
-        throw UsageError("\(command) does not take \"\(first)\"", hint: helpHint)
+        throw UsageError("\(command): unexpected argument \"\(first)\"", hint: helpHint)
     }
 
-    var helpHint: String { "quloud help \(command) shows how to call it" }
+    var helpHint: String { "run `quloud help \(command)` for usage" }
 }

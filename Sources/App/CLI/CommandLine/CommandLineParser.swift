@@ -22,14 +22,14 @@ enum CommandLineParser {
             return Invocation(options: globals, command: VersionCommand())
         }
         guard let name, let definition = CommandDefinition.named(name) else {
-            throw UsageError("no command given", hint: "quloud help lists the commands")
+            throw UsageError("no command given", hint: "run `quloud help` to list the commands")
         }
         let allowed = definition.options + Option.global.filter { $0.name != "version" }
         for option in scanned.order where !allowed.contains(where: { $0.name == option }) {
             throw WordScanner.unknownOption("--\(option)", known: allowed, command: name)
         }
         for option in allowed where !option.isRepeatable && scanned.options[option.name, default: []].count > 1 {
-            throw UsageError("--\(option.name) is given more than once", hint: "keep one of them")
+            throw UsageError("--\(option.name) was given more than once", hint: "give it only once")
         }
         var arguments = Arguments(
             command: name, options: scanned.options, positionals: scanned.positionals.dropFirst())
@@ -44,12 +44,12 @@ enum CommandLineParser {
             quiet: scanned.options["quiet"] != nil, verbosity: scanned.options["verbose"]?.count ?? 0)
         if let style = scanned.options["progress"]?.first {
             guard style == "json" else {
-                throw UsageError("--progress: \"\(style)\" is unknown", hint: "write --progress json")
+                throw UsageError("--progress: unknown format \"\(style)\"", hint: "use --progress json")
             }
             options.progressAsJSON = true
         }
         if options.quiet, options.verbosity > 0 {
-            throw UsageError("--quiet and --verbose exclude each other", hint: "keep one of them")
+            throw UsageError("--quiet and --verbose cannot be combined", hint: "use only one of them")
         }
         return options
     }
@@ -58,6 +58,6 @@ enum CommandLineParser {
         let nearest = Suggestion.nearest(to: name, among: CommandDefinition.all.map(\.name))
         return UsageError(
             "unknown command \"\(name)\"",
-            hint: nearest.map { "did you mean \"\($0)\"?" } ?? "quloud help lists the commands")
+            hint: nearest.map { "did you mean \"\($0)\"?" } ?? "run `quloud help` to list the commands")
     }
 }

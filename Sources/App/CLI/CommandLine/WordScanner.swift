@@ -68,14 +68,14 @@ struct WordScanner {
         var value: RawText = ""
         if let name = option.value {
             guard let given = inline ?? nextValue(), !given.bytes.isEmpty else {
-                throw UsageError("--\(option.name) needs a value", hint: "write --\(option.name) \(name)")
+                throw UsageError("--\(option.name) needs a value", hint: "use --\(option.name) \(name)")
             }
             guard option.isRaw || given.exactText != nil else {
-                throw UsageError("--\(option.name): \(given) is not UTF-8", hint: "write --\(option.name) \(name)")
+                throw UsageError("--\(option.name): \(given) is not valid UTF-8", hint: "use --\(option.name) \(name)")
             }
             value = given
         } else if inline != nil {
-            throw UsageError("--\(option.name) takes no value", hint: "write only --\(option.name)")
+            throw UsageError("--\(option.name) takes no value", hint: "use --\(option.name) without a value")
         }
         result.options[option.name, default: []].append(value)
         result.order.append(option.name)
@@ -102,6 +102,6 @@ struct WordScanner {
         let isElsewhere = options.contains { "--\($0.name)" == word }
         let message = isElsewhere ? "\(command ?? "quloud") has no option \(word)" : "unknown option \(word)"
         return UsageError(
-            message, hint: nearest.map { "did you mean --\($0)?" } ?? "\(topic) shows the options")
+            message, hint: nearest.map { "did you mean --\($0)?" } ?? "run `\(topic)` to list the options")
     }
 }

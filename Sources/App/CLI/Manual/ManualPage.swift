@@ -34,7 +34,7 @@ struct ManualPage: Sendable, Equatable {
     }
 
     private static var program: ManualPage {
-        var roff = page("quloud", 1, "back up onto other people's disks without trusting them")
+        var roff = page("quloud", 1, "back up to other people's machines without trusting them")
         roff.section("Synopsis")
         roff.lines(["quloud COMMAND [arguments] [options]"])
         roff.section("Description")
@@ -45,19 +45,22 @@ struct ManualPage: Sendable, Equatable {
         roff.section("Exit status")
         for status in ExitStatus.all { roff.item(String(status.code), "\(status.meaning): \(status.details)") }
         roff.section("Environment")
-        roff.item("QULOUD_CONFIG", "The configuration, where --config says nothing.")
+        roff.item("QULOUD_CONFIG", "The configuration file to use if --config is not given.")
         roff.item(
-            "QULOUD_SECTION_KEY", "Wins over a key of the configuration: QULOUD_OWNER_QUORUM over quorum in [owner].")
+            "QULOUD_SECTION_KEY",
+            "Overrides a configuration key. For example, QULOUD_OWNER_QUORUM overrides quorum in [owner].")
         roff.section("Files")
-        roff.item("/etc/quloud/node.toml, ~/.config/quloud/node.toml", "The configuration: quloud-config(5).")
-        roff.item("/var/lib/quloud, ~/.local/share/quloud", "Keys, databases, and what is kept for others.")
+        roff.item("/etc/quloud/node.toml, ~/.config/quloud/node.toml", "The configuration file; see quloud-config(5).")
+        roff.item(
+            "/var/lib/quloud, ~/.local/share/quloud",
+            "The data directory: keys, databases, and the chunks stored for peers.")
         roff.section("Examples")
         roff.lines(HelpCommand.examples)
         return ManualPage(file: "quloud.1", text: roff.text)
     }
 
     private static var configuration: ManualPage {
-        var roff = page("quloud-config", 5, "the configuration of a Quloud node")
+        var roff = page("quloud-config", 5, "configuration file of a Quloud node")
         roff.section("Description")
         roff.paragraph(ConfigurationTemplate.introduction)
         for section in ConfigurationKey.sections {

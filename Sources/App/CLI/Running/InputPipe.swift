@@ -23,8 +23,8 @@ final class InputPipe: Sendable {
         guard mkfifo(path, 0o600) == 0, stat(directory, &owner) == 0, lchown(path, owner.st_uid, owner.st_gid) == 0
         else {
             throw Failure(
-                .failed, "cannot make \(path): \(Errno(errno, "make").message)",
-                hint: "run this command as the user that the node runs as")
+                .failed, "cannot create the pipe \(path): \(Errno(errno, "make").message)",
+                hint: "run this command as the same user as the daemon")
         }
     }
 
@@ -48,7 +48,7 @@ final class InputPipe: Sendable {
                 guard error.code != EPIPE else { return }
                 failure = Failure(
                     .failed, "no snapshot was made: cannot read standard input: \(error.message)",
-                    hint: "redirect a file or a pipe to it")
+                    hint: "redirect standard input from a file or a pipe")
             }
             self?.problem.withLock { $0 = failure }
         }

@@ -13,7 +13,8 @@ enum PathList {
             file == "-" ? try standardInput() : try SmallFile.read(session.absolute(file).text, sizeMax: sizeMax)
         let paths = bytes.split(separator: UInt8(ascii: "\n")).map { RawText(bytes: $0) }
         guard !paths.isEmpty else {
-            throw Failure(.usage, "\(file) names no path", hint: "write one into each line")
+            let source = file == "-" ? "standard input" : file.text
+            throw Failure(.usage, "--files-from: \(source) contains no paths", hint: "list one path per line")
         }
         return paths
     }

@@ -19,7 +19,7 @@ enum ResultStream {
     static func requireWhole() throws(Failure) {
         guard let error = loss.withLock({ $0 }) else { return }
         throw Failure(
-            .failed, "the command did its work, but could not write all of its output: \(error.message)",
-            hint: "make room where the output goes, or send it elsewhere")
+            .failed, "the command succeeded, but could not write all of its output: \(error.message)",
+            hint: "free some space at the destination, or redirect the output elsewhere")
     }
 }

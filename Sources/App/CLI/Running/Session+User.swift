@@ -14,8 +14,8 @@ extension Session {
             try ProcessUser.begin(as: user)
         } catch {
             throw Failure(
-                .failed, "cannot work as the user to whom \(directory) belongs: \(error)",
-                hint: "in a container, permit the capabilities SETUID and SETGID")
+                .failed, "cannot switch to the user that owns \(directory): \(error)",
+                hint: "in a container, grant the SETUID and SETGID capabilities")
         }
     }
 

@@ -54,13 +54,13 @@ extension Session {
     func existingNode() throws -> LoadedConfiguration {
         guard let file = try locate() else {
             throw Failure(
-                .notFound, "there is no node here: no configuration file was found",
-                hint: "run \"quloud init\" to make one, or name it with --config FILE")
+                .notFound, "no configuration file was found",
+                hint: "run `quloud init` to set up a node, or specify the file with --config FILE")
         }
         guard let loaded = try loadIfThere(file, []) else {
             throw Failure(
-                .notFound, "there is no node here: \(file) does not exist",
-                hint: "run \"quloud init --config \(file)\" to make one, or name another with --config FILE")
+                .notFound, "the configuration file \(file) does not exist",
+                hint: "run `quloud init --config \(file)` to set up a node, or specify another file with --config FILE")
         }
         return loaded
     }

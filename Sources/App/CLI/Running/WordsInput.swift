@@ -15,8 +15,8 @@ enum WordsInput {
                 return try asking { try Terminal.ask($0) }
             } catch let error as TerminalError {
                 throw Failure(
-                    .failed, "recovery words: \(error)",
-                    hint: "give them with --words-file FILE, or with --words-file - on standard input")
+                    .failed, "cannot read the recovery phrase: \(error)",
+                    hint: "use --words-file FILE, or --words-file - to read it from standard input")
             }
         case .file(let file):
             let path = String(decoding: session.absolute(RawText(file)).bytes, as: UTF8.self)
@@ -28,14 +28,15 @@ enum WordsInput {
 
     /// Asks until there are so many words. Each line is checked at once, and a word that is not in the list asked for again.
     static func asking(
-        for name: String = "recovery words", count: Int = TypedWords.count, _ ask: (String) throws -> String
+        for name: String = "recovery phrase", count: Int = TypedWords.count, _ ask: (String) throws -> String
     ) throws -> [String] {
         var words: [String] = []
         while words.count < count {
-            words += TypedWords.parse(try ask("\(name), from word \(words.count + 1) on: "))
+            words += TypedWords.parse(try ask("\(name), starting at word \(words.count + 1): "))
             while let (position, nearest) = TypedWords.unknown(in: words) {
-                let guess = nearest.isEmpty ? "" : " (\(nearest.joined(separator: ", "))?)"
-                let again = TypedWords.parse(try ask("word \(position) is not in the list\(guess); once more: "))
+                let guess = nearest.isEmpty ? "" : " (did you mean \(nearest.joined(separator: ", "))?)"
+                let prompt = "word \(position) is not in the word list\(guess); enter it again: "
+                let again = TypedWords.parse(try ask(prompt))
                 if again.count == 1 { words[position - 1] = again[0] }
             }
         }
@@ -47,8 +48,8 @@ enum WordsInput {
             return String(decoding: try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: sizeMax), as: UTF8.self)
         } catch {
             throw Failure(
-                .failed, "cannot read the recovery words from standard input: \(error.message)",
-                hint: "give them with --words-file FILE")
+                .failed, "cannot read the recovery phrase from standard input: \(error.message)",
+                hint: "use --words-file FILE to read it from a file")
         }
     }
 }

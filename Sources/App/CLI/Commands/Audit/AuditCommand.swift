@@ -23,7 +23,7 @@ struct AuditCommand: Command {
     var card: RawText?
 
     static let definition = CommandDefinition(
-        name: "audit", summary: "challenge holders to prove that they still have every byte",
+        name: "audit", summary: "verify that peers still store your backups",
         options: [
             Option("all"), Option("sample", value: "N"), Option("node", value: "ID"), Option("chunk", value: "ID"),
             Option("write-card", value: "FILE", isRaw: true), Option("card", value: "FILE", isRaw: true),
@@ -31,17 +31,20 @@ struct AuditCommand: Command {
         help: """
             Usage: quloud audit [options]
 
-            Challenges holders with fresh seeds and records what they prove. Names each replica that is
-            lost, with its node and the reason, and ends with status 4 then; "quloud heal" replaces it.
+            Makes holders prove that they still have every byte of your data, and records the results. If a
+            copy is lost, the command names the chunk, the holder and the reason, and exits with status 4. Run
+            `quloud heal` to replace lost copies.
 
             Options:
-              --all               challenge every replica (default)
-              --sample N          challenge N replicas drawn at random
-              --node ID           only replicas on one node; the beginning of its id is enough
-              --chunk ID          only replicas of one chunk; the beginning of its id is enough
-              --write-card FILE   let somebody else audit what is backed up by now: with FILE they can
-                                  neither read nor delete anything. Not for those who keep it for you
-              --card FILE         audit for whoever wrote FILE, on a node with an owner of its own
+              --all               audit every copy (default)
+              --sample N          audit N copies chosen at random
+              --node ID           audit only the copies on this peer; a prefix of its id is enough
+              --chunk ID          audit only the copies of this chunk; a prefix of its id is enough
+              --write-card FILE   write an audit token to FILE. It lets another member audit the data backed
+                                  up so far, but not read or delete it. Never give it to one of your
+                                  holders, which could use it to forge proofs
+              --card FILE         audit another member's backups with the audit token in FILE; this node
+                                  must have the owner role
 
             Examples:
               quloud audit
@@ -51,11 +54,11 @@ struct AuditCommand: Command {
     ) { arguments throws(UsageError) in
         let sample = try arguments.number("sample", in: 1...1_000_000_000)
         if sample != nil, arguments.flag("all") {
-            throw UsageError("--all and --sample exclude each other", hint: "keep one of them")
+            throw UsageError("--all and --sample cannot be combined", hint: "use only one of them")
         }
         let (newCard, card) = (arguments.values("write-card").first, arguments.values("card").first)
         if newCard != nil, card != nil {
-            throw UsageError("--write-card and --card exclude each other", hint: "keep one of them")
+            throw UsageError("--write-card and --card cannot be combined", hint: "use only one of them")
         }
         return AuditCommand(
             scope: sample.map(Scope.sample) ?? .all, node: arguments.value("node"), chunk: arguments.value("chunk"),

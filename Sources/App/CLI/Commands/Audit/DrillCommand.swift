@@ -9,18 +9,19 @@ struct DrillCommand: Command {
     var files: Int?
 
     static let definition = CommandDefinition(
-        name: "drill", summary: "prove that files can be restored",
+        name: "drill", summary: "test that files can be restored",
         options: [Option("files", value: "N")],
         help: """
             Usage: quloud drill [SET...] [options]
 
-            Fetches files drawn at random from the newest snapshot of each backup set, as if this
-            machine were lost: nothing comes from what is kept here. Compares them with the files on
-            this machine where these are unchanged, and writes nothing. The running node does it by
-            itself, see [drill]. Exit status 4: a file did not come back.
+            Test-restores random files from the newest snapshot of each backup set, as if this machine were
+            lost: all data comes from peers. Each file is compared with the local file, if that has not
+            changed. Nothing is written to disk. Exits with status 4 if a file could not be restored.
+
+            The daemon also runs drills automatically; see [drill] in the configuration.
 
             Options:
-              --files N           how many files of each set, 1 to 10000 (default: 20)
+              --files N           number of files per set, 1 to 10000 (default: 20)
 
             Examples:
               quloud drill

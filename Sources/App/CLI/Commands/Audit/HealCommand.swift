@@ -8,18 +8,18 @@ struct HealCommand: Command {
     var acceptsLosses = false
 
     static let definition = CommandDefinition(
-        name: "heal", summary: "replace lost replicas now",
+        name: "heal", summary: "repair backups by replacing lost copies",
         options: [Option("accept-losses")],
         help: """
             Usage: quloud heal [options]
 
-            Places new replicas of every chunk that has fewer valid ones than the quorum, and names
-            the files that lost content, with their snapshots. Exit status 3: some chunks found too
-            few willing holders, or no copy is left to heal from.
+            Uploads new copies of every chunk that has too few valid ones, and lists the files and snapshots
+            that have lost data. Exits with status 3 if too few peers accepted some chunks, or if no copy is
+            left to repair them from.
 
             Options:
-              --accept-losses     accept that what cannot be healed is lost: status no longer reports it.
-                                  If a holder comes back with it, it counts again
+              --accept-losses     stop reporting unrecoverable data in the status. If a peer comes back
+                                  with that data, its copies count again
 
             Examples:
               quloud heal

@@ -8,14 +8,14 @@ struct AcceptCommand: Command {
     var backup: String
 
     static let definition = CommandDefinition(
-        name: "accept", summary: "confirm that a folder is meant to be empty, or much smaller",
+        name: "accept", summary: "confirm that a folder is meant to be empty or much smaller",
         options: [],
         help: """
             Usage: quloud accept SET [options]
 
-            A backup that finds a folder empty or much smaller exits with status 3, because a disk
-            that is not mounted looks just like that. Status reports it, and retention keeps the last
-            snapshot that has the files, until they are back or you accept the change.
+            A backup exits with status 3 if a folder is suddenly empty or much smaller, because that can mean
+            that a disk is not mounted. Until the files are back or you accept the change, `quloud status`
+            reports it and the retention policy keeps the last snapshot that has the files.
 
             For a backup without a set, give the absolute path of one of its folders.
 

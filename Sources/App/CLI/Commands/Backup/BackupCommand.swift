@@ -46,33 +46,34 @@ struct BackupCommand: Command {
                    PROGRAM | quloud backup --stdin NAME
                    quloud backup [--stdin-filename NAME] --stdin-from-command -- PROGRAM [ARGUMENT...]
 
-            Cuts, seals and places what has changed, waits for the receipts of the quorum, and
-            records a snapshot. Exit status 3: some files could not be read, or some chunks do not
-            have enough holders yet; the running node keeps looking for more.
+            Encrypts and uploads new and changed data, waits until peers have stored the required number of
+            copies, and records a snapshot. Exits with status 3 if some files could not be read, or if some
+            data has too few copies; the daemon then keeps looking for more peers.
 
-            SET is a [[backup]] of the configuration, with all that stands there: its folders,
-            patterns, commands, and what it keeps. A path with the same name is ./NAME.
+            SET is the name of a [[backup]] section in the configuration, which supplies the folders,
+            excludes, before and after commands, and retention policy. For a path with the same name, write
+            ./NAME.
 
-            Patterns are those of a .gitignore in each PATH: "*.tmp" and "cache/" in every folder,
-            "/build" and "a/b" from PATH on, "**" across folders, "!keep.tmp" brings back. One
-            that begins with "/" may be an absolute path as well.
+            Exclude patterns work like a .gitignore in each PATH: "*.tmp" and "cache/" match in every folder,
+            "/build" and "a/b" are relative to PATH, "**" matches across folders, and "!keep.tmp" re-includes
+            a file. A pattern that starts with "/" can also be an absolute path.
 
             Options:
-              --all               every set of the configuration
-              --label TEXT        a note to find the snapshot by
-              --exclude PATTERN   leave out what matches, besides [owner] excludes; may be repeated
+              --all               back up every set in the configuration
+              --label TEXT        add a description to the snapshot
+              --exclude PATTERN   exclude matching files, in addition to [owner] excludes; may be repeated
               --chunking METHOD   "content" or "fixed" (default: as configured)
-              --force-read        read every file, also those whose size and times are unchanged
-              --vault NAME        seal with the keys of this vault (default: "default"); a name that
-                                  is new begins a vault of its own
-              --tag WORD          a word that the snapshot carries; may be repeated
-              --files-from FILE   more paths, one in each line; "-" reads them from standard input
-              --stdin NAME        save what comes from standard input as a file of this name; empty
-                                  input is refused
+              --force-read        read every file, even if its size and times are unchanged
+              --vault NAME        encrypt with this vault's keys (default: "default"); the vault is created
+                                  if it does not exist
+              --tag WORD          add a tag to the snapshot; may be repeated
+              --files-from FILE   read more paths from FILE, one per line; "-" means standard input
+              --stdin NAME        save standard input as a file called NAME; empty input is an error
               --stdin-from-command   run PROGRAM and save its output; if it fails, no snapshot is
                                   made. Safer than a pipe, which hides the exit status
-              --stdin-filename NAME  the name of the file for that output (default: "stdin")
-              --dry-run           only tell what would be saved; -v names each file to be read
+              --stdin-filename NAME
+                                  file name for the output of PROGRAM (default: "stdin")
+              --dry-run           only show what would be saved; -v lists each file that would be read
 
             Examples:
               quloud backup ~/Documents
@@ -93,17 +94,23 @@ struct BackupCommand: Command {
             stream: arguments.values("stdin").first, isDry: arguments.flag("dry-run"))
         try command.takeProducer(from: &arguments)
         let hasOthers = command.areAll || command.list != nil || command.stream != nil
-        if !hasOthers { command.paths = [try arguments.nextPath("the name of a set, a PATH, or --all")] }
+        if !hasOthers { command.paths = [try arguments.nextPath("a backup set, a PATH or --all")] }
         command.paths += try arguments.paths("PATH")
         if command.areAll, !command.paths.isEmpty || command.list != nil {
-            throw UsageError("--all backs up the sets, and no paths", hint: "back up paths with a command of their own")
+            throw UsageError(
+                "--all cannot be combined with set names, paths or --files-from",
+                hint: "remove --all, or back up the paths with a separate command")
         }
         let isPiped = command.stream != nil
         if isPiped, command.isDry {
-            throw UsageError("--dry-run cannot look at standard input without consuming it", hint: "drop --dry-run")
+            throw UsageError(
+                "--dry-run cannot be combined with --stdin or --stdin-from-command: it would consume the input",
+                hint: "remove --dry-run")
         }
         if isPiped, !command.paths.isEmpty || command.areAll || command.list != nil {
-            throw UsageError("--stdin saves standard input alone", hint: "back up paths with a command of their own")
+            throw UsageError(
+                "--stdin and --stdin-from-command cannot be combined with paths, --all or --files-from",
+                hint: "back up the paths or sets with a separate command")
         }
         return command
     }
@@ -113,11 +120,11 @@ extension BackupCommand {
     private mutating func takeProducer(from arguments: inout Arguments) throws(UsageError) {
         let name = arguments.values("stdin-filename").first
         guard name == nil || stream == nil else {
-            throw UsageError("--stdin and --stdin-filename both name the file", hint: "keep one of them")
+            throw UsageError("--stdin and --stdin-filename both set the file name", hint: "use only one of them")
         }
         guard arguments.flag("stdin-from-command") else {
             guard name != nil else { return }
-            throw UsageError("--stdin-filename needs --stdin-from-command", hint: "for a pipe, write --stdin NAME")
+            throw UsageError("--stdin-filename needs --stdin-from-command", hint: "to back up a pipe, use --stdin NAME")
         }
         producer = [try arguments.nextPath("a PROGRAM after --stdin-from-command --")] + arguments.rest()
         stream = stream ?? name ?? "stdin"
@@ -133,7 +140,7 @@ extension BackupCommand {
         } catch {
             throw Failure(
                 .failed, "cannot start \(program): \(error.message)",
-                hint: "write the program and its arguments as separate words after --")
+                hint: "give the program and each of its arguments as separate words after --")
         }
         try session.becomeUserOfNode()
         return started
@@ -183,7 +190,7 @@ extension BackupCommand {
         var named = known
         if areAll {
             guard !known.isEmpty else {
-                throw UsageError("there is no backup set", hint: "write a [[backup]] into the configuration")
+                throw UsageError("no backup sets are configured", hint: "add a [[backup]] section to the configuration")
             }
         } else {
             guard stream == nil, list == nil else { return [] }
@@ -194,15 +201,19 @@ extension BackupCommand {
         {
             let nearest = Suggestion.nearest(to: word, among: known)
             throw UsageError(
-                "there is neither a backup set nor a file \(word)",
-                hint: nearest.map { "did you mean the set \($0)?" } ?? "the sets are \(known.joined(separator: ", "))")
+                "no backup set, file or folder is named \"\(word)\"",
+                hint: nearest.map { "did you mean the set \($0)?" }
+                    ?? "use one of these sets: \(known.joined(separator: ", "))")
         }
         guard areAll || named.isEmpty || named.count == paths.count else {
             throw UsageError(
-                "\(named[0]) is a backup set, and the others are paths", hint: "write ./\(named[0]) for a path")
+                "cannot back up sets and paths in one command: \(named[0]) is a backup set",
+                hint: "run separate commands, or write ./\(named[0]) if you mean a path")
         }
         guard named.isEmpty || (excludes.isEmpty && chunking == nil && vault == nil && tags.isEmpty) else {
-            throw UsageError("a backup set has options of its own", hint: "change its [[backup]], or name paths")
+            throw UsageError(
+                "--exclude, --chunking, --vault and --tag cannot be used with a backup set",
+                hint: "edit the set's [[backup]] section, or back up paths instead")
         }
         return named
     }

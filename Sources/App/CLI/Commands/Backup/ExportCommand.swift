@@ -11,20 +11,22 @@ struct ExportCommand: Command {
     var paths: [RawText]
 
     static let definition = CommandDefinition(
-        name: "export", summary: "fill a disk with chunks for another machine",
+        name: "export", summary: "write backups to a disk that you carry to a peer",
         options: [],
         help: """
             Usage: quloud export FOLDER [PATH...] [options]
 
-            Makes a holder of its own in a folder on a disk, and has it take all chunks that are on too
-            few other nodes; those of PATHs, which may be names of backup sets, are backed up first. Then
-            carry the disk to the machine that is to keep them, and run "quloud import" there. The disk
-            holds sealed chunks only. Once its holder has been silent for [audit] grace, your node looks
-            for the chunks elsewhere, and finds them on that machine.
+            Use this when uploading would take too long. Export backs up each PATH, which may also be the name
+            of a backup set. It makes FOLDER on the disk a temporary holder, and writes to it every chunk that
+            has too few copies on peers. The disk contains only encrypted chunks. Take it to the peer and run
+            `quloud import` there.
 
-            Export uploads only the list of snapshots, and forgets none. The disk gets one copy of the
-            data, and the running node uploads any further copies that the quorum asks for. Status counts
-            the disk as offline afterwards. Exit status 3: some files or chunks are not on the disk.
+            Afterwards, `quloud status` shows the disk as an offline holder. Once [audit] grace has passed,
+            your node looks for the chunks elsewhere and finds them on that peer.
+
+            Export uploads only the snapshot list, and forgets no snapshots. The disk gets one copy of the
+            data; the daemon uploads any further copies that the replication factor requires. Exits with
+            status 3 if some files or chunks were not written to the disk.
 
             Examples:
               quloud export /media/disk ~/Pictures
@@ -63,14 +65,14 @@ struct ImportCommand: Command {
     var folder: RawText
 
     static let definition = CommandDefinition(
-        name: "import", summary: "take over the chunks of a disk that was carried here",
+        name: "import", summary: "import a peer's exported backups from a disk",
         options: [],
         help: """
             Usage: quloud import FOLDER [options]
 
-            The running node takes over the chunks that "quloud export" wrote into a folder on a disk, and
-            keeps them for their owners as if they had come over the line. Run it again after an
-            interruption: it goes on. What is on the disk stays there; delete it when you like.
+            Makes the daemon import the chunks that `quloud export` wrote to FOLDER, and store them for their
+            owners as if they had been uploaded. If the import is interrupted, run it again to resume. The
+            data stays on the disk; you can delete it afterwards.
 
             Examples:
               quloud import /media/disk

@@ -12,7 +12,7 @@ struct MigrateCommand: Command {
     var worksAsNode: Bool { false }
 
     static let definition = CommandDefinition(
-        name: "migrate", summary: "import snapshots from restic, Borg or the first release of Quloud",
+        name: "migrate", summary: "import snapshots from restic, Borg or Quloud 0.1",
         options: [
             Option("set", value: "NAME"), Option("program", value: "FILE"), Option("password-file", value: "FILE"),
             Option("host", value: "NAME"), Option("path", value: "PATH", isRaw: true), Option("scratch", value: "DIR"),
@@ -23,25 +23,26 @@ struct MigrateCommand: Command {
                    quloud migrate borg [REPOSITORY] --set NAME [options]
                    quloud migrate quloud-0.1 OLD.toml --program OLD-BINARY [options]
 
-            Imports snapshots, oldest first, with their times, hosts, paths and tags. Each is verified
-            against the source, which is never written to. Run it again to resume: it skips what it has
-            imported. An imported snapshot never becomes "latest" in place of one that Quloud made.
+            Imports snapshots, oldest first, with their times, hosts, paths and tags. Each is verified against
+            the source, which is never modified. Run the command again to resume: it skips snapshots that are
+            already imported. An imported snapshot never replaces one that Quloud made as "latest".
 
-            The password comes from the program's usual variables (RESTIC_PASSWORD_FILE, BORG_PASSCOMMAND
-            and so on), or is asked for. Without REPOSITORY, RESTIC_REPOSITORY or BORG_REPO is used.
-            Exit status 3: some snapshots could not be imported, or lack copies.
+            The password is read from the program's usual variables (RESTIC_PASSWORD_FILE, BORG_PASSCOMMAND
+            and so on); otherwise Quloud prompts for it. REPOSITORY defaults to RESTIC_REPOSITORY or
+            BORG_REPO. Exits with status 3 if some snapshots could not be imported or have too few copies.
 
             Options:
-              --set NAME          the backup set that the snapshots join
-              --program FILE      the other program (default: found in PATH)
+              --set NAME          backup set to import the snapshots into
+              --program FILE      the restic, Borg or Quloud 0.1 executable (default for restic and Borg:
+                                  found in PATH)
               --password-file FILE
-                                  a file with the repository's password
-              --host NAME         only snapshots of this host
-              --path PATH         only snapshots of this path
-              --scratch DIR       where a snapshot is mounted or extracted (default: the data directory)
+                                  read the repository's password from FILE
+              --host NAME         import only snapshots of this host
+              --path PATH         import only snapshots of this path
+              --scratch DIR       where to mount or extract each snapshot (default: the data directory)
               --method METHOD     "mount" or "extract" (default: mount, unless that would lose metadata)
               --no-pin            let the set's retention policy forget imported snapshots
-              --dry-run           list the snapshots and their sizes, and import nothing
+              --dry-run           list the snapshots and their sizes without importing them
 
             Examples:
               quloud migrate restic /srv/restic --set photos --dry-run
@@ -49,9 +50,9 @@ struct MigrateCommand: Command {
               quloud migrate quloud-0.1 /etc/quloud-0.1/node.toml --program /opt/quloud-0.1
             """
     ) { arguments throws(UsageError) in
-        let word = try arguments.next("the program: restic, borg or quloud-0.1")
+        let word = try arguments.next("a source (restic, borg or quloud-0.1)")
         guard let kind = MigrationSource.Kind(rawValue: word) else {
-            throw UsageError("migrate does not know \"\(word)\"", hint: "write restic, borg or quloud-0.1")
+            throw UsageError("migrate: unknown source \"\(word)\"", hint: "use restic, borg or quloud-0.1")
         }
         var source = MigrationSource(
             kind, at: kind == .firstRelease ? try arguments.next("OLD.toml") : try arguments.nextIfAny("REPOSITORY"))
@@ -73,7 +74,8 @@ struct MigrateCommand: Command {
         if source.kind == .firstRelease { source.location = absolute(source.location) }
         if !options.set.isEmpty, !configuration.backups.contains(where: { $0.name == options.set }) {
             session.output.note(
-                "the configuration has no [[backup]] called \(options.set): using the default vault and quorum")
+                "the configuration has no backup set named \(options.set); "
+                    + "using the default vault and replication factor")
         }
         let report = try await session.watching { [source] reporter in
             try await QuloudNode.migrate(
@@ -97,7 +99,7 @@ extension Migration.Options {
         if let word = arguments.value("method") {
             method = ImportRule.Method(rawValue: word)
             guard method != nil else {
-                throw UsageError("--method: \"\(word)\" is unknown", hint: "write mount or extract")
+                throw UsageError("--method: unknown method \"\(word)\"", hint: "use mount or extract")
             }
         }
         (host, path) = (arguments.value("host"), arguments.values("path").first)

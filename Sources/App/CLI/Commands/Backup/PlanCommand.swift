@@ -8,18 +8,19 @@ struct PlanCommand: Command {
     var lostPercent: Int
 
     static let definition = CommandDefinition(
-        name: "plan", summary: "compare copies and pieces for the friends that there are",
+        name: "plan", summary: "compare full copies with erasure coding for your peers",
         options: [Option("nodes", value: "N"), Option("lost", value: "PERCENT")],
         help: """
             Usage: quloud plan [options]
 
-            Says for each way of keeping chunks how much room it takes, how many friends may be lost
-            at the same time, and how likely more of them are. "4 of 8 pieces" cuts each chunk so that
-            any 4 of 8 friends bring it back. [owner] pieces, or pieces of a backup set, chooses.
+            Compares redundancy settings. For each, it shows the space needed, how many peers can be lost at
+            the same time, and the probability of losing more than that. "4 of 8 pieces" means erasure coding:
+            each chunk is spread over 8 peers, any 4 of which can restore it. To use erasure coding, set
+            [owner] pieces, or pieces in a backup set.
 
             Options:
-              --nodes N           for so many friends, 2 to 30 (default: those that were here lately)
-              --lost PERCENT      the chance that a friend is lost within a month, 1 to 50 (default 2)
+              --nodes N           number of peers, 2 to 30 (default: those seen in the last 30 days)
+              --lost PERCENT      chance of losing a given peer within a month, 1 to 50 (default: 2)
 
             Examples:
               quloud plan

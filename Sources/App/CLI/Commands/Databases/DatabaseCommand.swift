@@ -7,7 +7,7 @@ import QuloudServices
 /// `quloud database`: what there is to do with databases.
 enum DatabaseCommand {
     static let definition = CommandDefinition(
-        name: "database", summary: "back up databases often, restore them, try whether they come back",
+        name: "database", summary: "back up, restore and test SQLite databases",
         options: [
             Option("every", value: "TIME"), Option("name", value: "NAME"), Option("at", value: "TIME"),
             Option("to", value: "PATH", isRaw: true), Option("all"), Option("overwrite"),
@@ -20,28 +20,31 @@ enum DatabaseCommand {
                    quloud database restore --all [--at TIME] --to DIR
                    quloud database drill [DATABASE...]
 
-            Every backup finds SQLite databases by itself and takes each as it is between two
-            transactions, while programs go on. DATABASE is its path, the end of that, or the name of
-            a backup set that has no other.
+            Every backup detects SQLite databases and copies each one consistently, between two transactions,
+            while its program keeps running. DATABASE is a database's path, the last part of that path, or the
+            name of a backup set that contains only one database.
 
-            add         backs this one up by itself, more often: writes a [[backup]] into the
-                        configuration, and has the running node go by it
+            add         backs up a database on a separate, more frequent schedule: adds a [[backup]] section
+                        to the configuration and reloads the daemon
             list        lists the databases in the newest snapshots
-            versions    lists what can be restored of one
-            restore     brings one back as a file. It gets its name when it was compared with what
-                        was saved, and opened. Stop the program that uses it before you replace it
-            drill       restores the newest version of each for a trial, from holders alone, and
-                        removes it. The running node does it by itself, see [drill]
+            versions    lists the versions of a database that can be restored
+            restore     restores a database to a file. The file appears under its name only after it has
+                        been verified against the backup and opened with SQLite. Stop the program that uses
+                        a database before you replace it
+            drill       test-restores the newest version of each database from peers alone, then deletes the
+                        restored file. The daemon also does this automatically; see [drill] in the
+                        configuration
 
-            With several, each is treated alone. Exit status 3: one of them failed.
+            If one of several databases fails, the command continues with the others and exits with status 3.
 
             Options:
-              --every TIME        add: how often, 5m at least (default: 15m)
-              --name NAME         add: what to call the set (default: the name of the file)
-              --at TIME           restore: as it was then: "yesterday 14:00", 2026-11-01T14:30
-              --to PATH           restore: the file to write, or a folder for it
-              --all               restore: all databases, each with its whole path below DIR
-              --overwrite         restore: replace what is there
+              --every TIME        add: interval between backups, at least 5m (default: 15m)
+              --name NAME         add: name of the backup set (default: the file name up to the first dot)
+              --at TIME           restore: the version at this time (for example "yesterday 14:00" or
+                                  2026-11-01T14:30)
+              --to PATH           restore: the file to write, or a folder to write it to
+              --all               restore: all databases, each under its full path below DIR
+              --overwrite         restore: replace existing files
 
             Examples:
               quloud database add /srv/nextcloud/data/nextcloud.db
@@ -54,7 +57,7 @@ enum DatabaseCommand {
             "every": "add", "name": "add", "at": "restore", "to": "restore", "all": "restore", "overwrite": "restore",
         ]
         for (option, home) in homes.sorted(by: { $0.key < $1.key }) where arguments.flag(option) && action != home {
-            throw UsageError("--\(option) belongs to database \(home)", hint: arguments.helpHint)
+            throw UsageError("--\(option) applies only to `quloud database \(home)`", hint: arguments.helpHint)
         }
         switch action {
         case "add":
@@ -66,11 +69,11 @@ enum DatabaseCommand {
         case "restore":
             let areAll = arguments.flag("all")
             return RestoreDatabaseCommand(
-                database: areAll ? nil : try arguments.nextPath("DATABASE, or --all"),
+                database: areAll ? nil : try arguments.nextPath("DATABASE or --all"),
                 before: try arguments.moment("at")?.upperBound,
                 to: try arguments.required("to", called: "PATH"), overwrite: arguments.flag("overwrite"))
         case "drill": return DrillDatabasesCommand(databases: try arguments.paths("DATABASE"))
-        default: throw UsageError("database does not know \"\(action)\"", hint: arguments.helpHint)
+        default: throw UsageError("database: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 }
@@ -84,29 +87,30 @@ struct AddDatabaseCommand: Command {
         let path = session.absolute(path)
         let schedule = "every \(pause)"
         guard Schedule(schedule) != nil else {
-            throw UsageError("--every: \"\(pause)\" is no time from 5m on", hint: "write for example --every 15m")
+            throw UsageError(
+                "--every: \"\(pause)\" is not a duration from 5m to 366d", hint: "use a duration such as 15m")
         }
         let file = RawText(bytes: path.bytes.split(separator: UInt8(ascii: "/")).last ?? []).text
         let set = name ?? file.split(separator: ".").first.map(String.init) ?? file
         let sets = try session.existingNode().configuration.backups
         if let known = sets.first(where: { $0.paths.contains(path.text) }) {
             throw UsageError(
-                "the set \(known.name) has it already",
-                hint: "change its schedule in the configuration, then quloud reload")
+                "\(path) is already in the backup set \(known.name)",
+                hint: "change that set's schedule in the configuration, then run `quloud reload`")
         }
         if let problem = SnapshotNotes.complaint(aboutName: set) {
-            throw UsageError("\"\(set)\" \(problem)", hint: "name the set yourself: --name NAME")
+            throw UsageError("the set name \"\(set)\" \(problem)", hint: "choose another name with --name NAME")
         }
         guard !sets.map(\.name).contains(set) else {
-            throw UsageError("there is a backup set \(set) already", hint: "name the new one yourself: --name NAME")
+            throw UsageError("a backup set named \(set) already exists", hint: "choose another name with --name NAME")
         }
         let added = DatabaseSet(path: path, set: set, schedule: schedule)
         let isRunning = try await QuloudNode.add(added, to: try session.existingFile(), paths: session.paths) {
             _ = try await session.perform(ReloadRequest())
         }
-        let next = isRunning ? "" : "; it begins when the node runs"
+        let next = isRunning ? "" : ", once the daemon is running"
         try session.conclude(
-            added, text: "\(path) is backed up \(schedule) from now on, as the set \(set)\(next)", nil)
+            added, text: "added the backup set \(set): \(path) will be backed up \(schedule)\(next)", nil)
     }
 }
 

@@ -6,24 +6,24 @@ import QuloudServices
 /// `quloud custody`: the log that says what was done with this owner's data.
 enum CustodyCommand {
     static let definition = CommandDefinition(
-        name: "custody", summary: "read and verify the log of what was done with your data",
+        name: "custody", summary: "show or verify the log of operations on your data",
         options: [Option("last", value: "N")],
         help: """
             Usage: quloud custody log [NAME] [--last N]
                    quloud custody verify [NAME [HASH...]]
 
-            The custody log says what was done with your data: backups, restores, snapshots that were
-            forgotten, new keys, friends who came and went. What is in it cannot be changed unnoticed.
+            The custody log is a tamper-evident record of operations on your data: backups, restores,
+            forgotten snapshots, key rotations, and members joining or leaving.
 
-            log         lists what it says, the newest first; with NAME, what it says of that backup
-                        set, vault, event log or friend
-            verify      reads all of it, and compares it with its signed checkpoint. With NAME, also
-                        whether the versions of that backup set, database or event log follow one
-                        another; with hashes that you noted, whether they are a part of these, in
-                        order and without a gap
+            log         lists the entries, newest first; with NAME, only those about that backup set, vault,
+                        event log or peer
+            verify      reads the whole log and compares it with its signed checkpoint. With NAME, also
+                        checks that the versions of that backup set, database or event log form an unbroken
+                        sequence. With hashes that you recorded earlier, checks that those versions are in
+                        the sequence, in order and without a gap
 
             Options:
-              --last N            log: how many at most, 1 to 100000 (default: 30)
+              --last N            log: maximum number of entries, 1 to 100000 (default: 30)
 
             Examples:
               quloud custody log photos
@@ -35,12 +35,14 @@ enum CustodyCommand {
         switch action {
         case "log": return CustodyLogCommand(about: try arguments.nextIfAny("NAME"), limit: limit)
         case "verify":
-            guard limit == nil else { throw UsageError("--last belongs to custody log", hint: arguments.helpHint) }
+            guard limit == nil else {
+                throw UsageError("--last applies only to `quloud custody log`", hint: arguments.helpHint)
+            }
             let name = try arguments.nextIfAny("NAME")
             var hashes: [String] = []
             while let hash = try arguments.nextIfAny("HASH") { hashes.append(hash) }
             return VerifyCustodyCommand(chain: name, hashes: hashes)
-        case let other: throw UsageError("custody does not know \"\(other)\"", hint: arguments.helpHint)
+        case let other: throw UsageError("custody: unknown action \"\(other)\"", hint: arguments.helpHint)
         }
     }
 }
@@ -71,13 +73,13 @@ struct PointerCommand: Command {
     var name: String
 
     static let definition = CommandDefinition(
-        name: "pointer", summary: "show where the name of a backup set or database leads",
+        name: "pointer", summary: "show the newest version of a backup set or database",
         options: [],
         help: """
             Usage: quloud pointer show NAME
 
-            Shows the newest version of a backup set or database: its number, the SHA-256 of its bytes,
-            and the entry of the custody log that says so.
+            Shows the newest version of a backup set or database: its number, its SHA-256 hash, and the
+            custody log entry that records it.
 
             Examples:
               quloud pointer show photos
@@ -85,7 +87,7 @@ struct PointerCommand: Command {
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
         guard action == "show" else {
-            throw UsageError("pointer does not know \"\(action)\"", hint: arguments.helpHint)
+            throw UsageError("pointer: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
         return PointerCommand(name: try arguments.next("NAME"))
     }

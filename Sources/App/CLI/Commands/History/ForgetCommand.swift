@@ -17,14 +17,14 @@ struct ForgetCommand: Command {
             Usage: quloud forget SNAPSHOT...
                    quloud forget --policy [SET...] [--dry-run]
 
-            Removes snapshots from the history. Holders keep what they needed until "quloud prune";
-            until then, and for some days after it, "quloud undelete" brings them back. SNAPSHOT is
-            an id from "quloud snapshots", the beginning of one, "latest", or SET@latest.
+            Removes snapshots from the history. Their data stays on your peers until `quloud prune` releases
+            it. Until then, and for some days afterwards, `quloud undelete` can bring them back. SNAPSHOT is
+            an id from `quloud snapshots`, a prefix of one, "latest" or SET@latest.
 
             Options:
-              --policy            forget what the sets do not keep by their rules (keep = { ... } in
-                                  the configuration), and say of each snapshot why it stays
-              --dry-run           only tell what would go
+              --policy            apply each set's retention policy (keep = { ... } in the configuration),
+                                  and show why each remaining snapshot is kept
+              --dry-run           with --policy, only show which snapshots would be forgotten
 
             Examples:
               quloud forget 3f9c 8b1f
@@ -38,7 +38,9 @@ struct ForgetCommand: Command {
             return ForgetCommand(sets: sets, isDry: isDry)
         }
         guard !isDry else {
-            throw UsageError("--dry-run belongs to --policy", hint: "quloud undelete brings a forgotten snapshot back")
+            throw UsageError(
+                "--dry-run applies only to `quloud forget --policy`",
+                hint: "remove --dry-run; if you forget the wrong snapshot, `quloud undelete` brings it back")
         }
         var snapshots = [SnapshotSelector(try arguments.next("SNAPSHOT"))]
         while let more = try arguments.nextIfAny("SNAPSHOT") { snapshots.append(SnapshotSelector(more)) }

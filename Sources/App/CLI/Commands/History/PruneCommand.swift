@@ -9,20 +9,22 @@ struct PruneCommand: Command {
     var dropsUnfinished = false
 
     static let definition = CommandDefinition(
-        name: "prune", summary: "free what no snapshot needs",
+        name: "prune", summary: "free the space used by data that no snapshot needs",
         options: [Option("dry-run"), Option("unfinished")],
         help: """
             Usage: quloud prune [options]
 
-            Finds the chunks that no snapshot needs, and has their holders let them go. A holder
-            that is away is asked when it is back. Holders keep what was stored or renewed lately
-            for the time of [owner] guard, whoever asks, and for some days more in their trash.
+            Finds the chunks that no snapshot needs and asks their holders to release them. An offline holder
+            is asked when it returns.
+
+            The space is not freed at once. Holders refuse to delete recently stored or renewed chunks until
+            the deletion lock ([owner] guard) expires, and then keep them in their trash for some more days.
 
             Options:
-              --dry-run           only tell what would go, and what it would free at whom
-              --unfinished        also drop what failed or interrupted backups have uploaded; the next
-                                  backup would resume from it. To free the space before the guard ends,
-                                  a holder runs "quloud holdings unlock NAME" first
+              --dry-run           only show what would be pruned, and the space freed on each holder
+              --unfinished        also prune data from failed or interrupted backups. The next backup could
+                                  otherwise resume from it. To free the space before the deletion lock
+                                  expires, the holder's operator must first run `quloud holdings unlock NAME`
 
             Examples:
               quloud prune --dry-run

@@ -15,19 +15,19 @@ struct SnapshotsCommand: Command {
     }
 
     static let definition = CommandDefinition(
-        name: "snapshots", summary: "list the snapshots",
+        name: "snapshots", summary: "list or pin snapshots",
         options: [Option("forgotten")],
         help: """
             Usage: quloud snapshots [--forgotten]
                    quloud snapshots pin | unpin SNAPSHOT...
 
-            Lists the snapshots by backup set, oldest first: id, time, host, files, size, problems,
-            label, tags and folders. "quloud status" tells whether every chunk has its quorum.
+            Lists the snapshots by backup set, oldest first: id, time, host, files, size, problems, label,
+            tags and folders. Run `quloud status` to see whether they have the required number of copies.
 
-            pin         keeps a snapshot whatever the rules of its set say; unpin undoes it
+            pin         exempts snapshots from their set's retention policy; unpin reverses this
 
             Options:
-              --forgotten         those that were forgotten; "quloud undelete" may bring them back
+              --forgotten         list forgotten snapshots; `quloud undelete` may be able to bring them back
 
             Examples:
               quloud snapshots
@@ -39,7 +39,7 @@ struct SnapshotsCommand: Command {
             return SnapshotsCommand(areForgotten: arguments.flag("forgotten"))
         }
         guard ["pin", "unpin"].contains(action) else {
-            throw UsageError("snapshots does not know \"\(action)\"", hint: arguments.helpHint)
+            throw UsageError("snapshots: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
         var snapshots = [try arguments.next("SNAPSHOT")]
         while let more = try arguments.nextIfAny("SNAPSHOT") { snapshots.append(more) }
@@ -58,8 +58,9 @@ extension SnapshotsCommand {
         if snapshots.isEmpty {
             session.output.note(
                 areForgotten
-                    ? "no snapshot was forgotten"
-                    : "there is no snapshot: quloud backup FOLDER makes one, and quloud snapshots --forgotten lists forgotten ones"
+                    ? "no forgotten snapshots"
+                    : "no snapshots; run `quloud backup FOLDER` to create one, "
+                        + "or `quloud snapshots --forgotten` to list forgotten ones"
             )
         } else if session.options.json {
             for snapshot in snapshots { session.output.result(snapshot, text: "") }

@@ -6,13 +6,14 @@ import QuloudServices
 /// `quloud stats`: what snapshots take, and what they share.
 struct StatisticsCommand: Command {
     static let definition = CommandDefinition(
-        name: "stats", summary: "tell what snapshots take, and what they share",
+        name: "stats", summary: "show snapshot sizes and deduplication",
         options: [],
         help: """
             Usage: quloud stats [options]
 
-            Lists for each snapshot its size, what it has that no earlier one has, and what that takes
-            sealed. Then what all snapshots hold together, and what every holder keeps.
+            Lists each snapshot's size, how much new data it added, and the stored size of that data after
+            compression and encryption. Then shows the totals for all snapshots, and how much each peer
+            stores.
 
             Examples:
               quloud stats

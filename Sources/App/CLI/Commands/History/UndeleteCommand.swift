@@ -8,14 +8,14 @@ struct UndeleteCommand: Command {
     var snapshot: SnapshotSelector
 
     static let definition = CommandDefinition(
-        name: "undelete", summary: "bring a forgotten snapshot back",
+        name: "undelete", summary: "bring back a forgotten snapshot",
         options: [],
         help: """
             Usage: quloud undelete SNAPSHOT [options]
 
-            Brings a forgotten snapshot back, as long as holders have its chunks: at least until
-            "quloud prune", and for some days after it. SNAPSHOT is an id from "quloud snapshots
-            --forgotten", or the beginning of one. Exit status 4: part of it is gone for good.
+            Brings back a forgotten snapshot while peers still have its data: until `quloud prune`, and for
+            some days afterwards. SNAPSHOT is an id from `quloud snapshots --forgotten`, or a prefix of one.
+            Exits with status 4 if part of the snapshot has been permanently deleted.
 
             Examples:
               quloud undelete 3f9c

@@ -9,13 +9,13 @@ struct DiffCommand: Command {
     var to: String
 
     static let definition = CommandDefinition(
-        name: "diff", summary: "tell what changed between two snapshots",
+        name: "diff", summary: "show the differences between two snapshots",
         options: [],
         help: """
             Usage: quloud diff SNAPSHOT SNAPSHOT [options]
 
-            Tells what changed from the first snapshot to the second: "+" added, "-" removed, "M"
-            with other content, "T" with another mode, owner or time only.
+            Lists the changes from the first snapshot to the second: "+" added, "-" removed, "M" content
+            modified, "T" only metadata changed (such as mode, owner or time).
 
             Examples:
               quloud diff photos@2026-11-01 photos@latest

@@ -16,9 +16,9 @@ struct DumpCommand: Command {
         help: """
             Usage: quloud dump SNAPSHOT PATH [options]
 
-            Writes a file of a snapshot to standard output, and a folder as a tar archive with
-            hard links, holes and extended attributes. To extract all of them with GNU tar, use
-            tar -xp --acls --xattrs --xattrs-include='*'.
+            Writes a file from a snapshot to standard output. A folder is written as a tar archive that
+            includes hard links, sparse files and extended attributes. To extract all of these with GNU tar,
+            use `tar -xp --acls --xattrs --xattrs-include='*'`.
 
             Examples:
               quloud dump latest ~/notes.txt | less
@@ -38,16 +38,17 @@ extension DumpCommand {
             let dump = try await SnapshotDump(request, of: PatientNode(node: node))
             guard !dump.isArchive || !StandardStream.output.isTerminal else {
                 throw Failure(
-                    .usage, "\(dump.top.path) is a folder, and a tar archive is nothing to look at",
-                    hint: "write it to a file: quloud dump SNAPSHOT PATH > folder.tar")
+                    .usage, "\(dump.top.path) is a folder; refusing to write a tar archive to the terminal",
+                    hint: "redirect the output: `quloud dump SNAPSHOT PATH > folder.tar`")
             }
             let sockets = try await dump.write { bytes in
                 do throws(Errno) { try StandardStream.output.write(bytes) } catch {
                     throw Failure(
-                        .failed, "cannot write: \(error.message)", hint: "what was written is not complete")
+                        .failed, "cannot write to standard output: \(error.message)",
+                        hint: "discard the incomplete output, fix the cause and run the command again")
                 }
             }
-            if sockets > 0 { output.note("left out \(HumanText.count(sockets, "socket")): tar cannot store sockets") }
+            if sockets > 0 { output.note("skipped \(HumanText.count(sockets, "socket")): tar cannot store sockets") }
             if dump.isArchive { output.detail("the archive is complete") }
         }
     }

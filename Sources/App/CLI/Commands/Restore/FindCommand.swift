@@ -19,14 +19,14 @@ struct FindCommand: Command {
         help: """
             Usage: quloud find PATTERN... [options]
 
-            Tells in which snapshots files and folders are, each version by itself. A PATTERN
-            without a slash stands for names, another one for whole paths. "*" and "?" stay within a
-            name, "**" crosses folders.
+            Lists each version of the matching files and folders, and the snapshots that contain it. A PATTERN
+            without a slash matches names; one with a slash matches full paths. "*" and "?" match within a
+            name, and "**" matches across folders.
 
             Options:
-              --set SET           only in the snapshots of this backup set
-              --size SIZE         only files that are at least so large, for example "100 MiB"
-              --newer TIME        only what was modified in the last so many days, for example 30d
+              --set SET           search only the snapshots of this backup set
+              --size SIZE         only files of at least this size, for example "100 MiB"
+              --newer TIME        only entries modified within this period, for example 30d
 
             Examples:
               quloud find report.odt
@@ -39,13 +39,13 @@ struct FindCommand: Command {
         command.set = arguments.value("set")
         if let text = arguments.value("size") {
             guard let size = ByteSize.parse(text) else {
-                throw UsageError("--size: \"\(text)\" is not a size", hint: "write for example \"100 MiB\"")
+                throw UsageError("--size: \"\(text)\" is not a size", hint: "use a size such as \"100 MiB\"")
             }
             command.sizeMin = size
         }
         if let text = arguments.value("newer") {
             guard let age = DurationText.parse(text) else {
-                throw UsageError("--newer: \"\(text)\" is not a duration", hint: "write for example 30d")
+                throw UsageError("--newer: \"\(text)\" is not a duration", hint: "use a duration such as 30d")
             }
             command.newerThan = age
         }
@@ -71,13 +71,14 @@ extension FindCommand {
         }
         try table.withLock { $0 }.write { output.text($0) }
         guard report.entries == 0 else { return }
-        throw Failure(
-            .notFound, "nothing like it is in \(HumanText.count(report.snapshots, "snapshot"))",
-            hint: patterns[0].text.contains("*")
-                ? "quloud snapshots --forgotten lists snapshots that quloud undelete may bring back"
-                : patterns[0].text.contains("/")
-                    ? "paths are whole ones: try '**/\(patterns[0].text)'"
-                    : "patterns are of whole names: try '*\(patterns[0].text)*'; quloud snapshots --forgotten lists older snapshots"
-        )
+        throw Failure(.notFound, "no matches in \(HumanText.count(report.snapshots, "snapshot"))", hint: noMatchHint)
+    }
+
+    private var noMatchHint: String {
+        let pattern = patterns[0].text
+        let forgotten = "run `quloud snapshots --forgotten` to list snapshots that `quloud undelete` may bring back"
+        if pattern.contains("*") || pattern.hasPrefix("/") { return forgotten }
+        if pattern.contains("/") { return "try '**/\(pattern)': a pattern with a slash must match the full path" }
+        return "try '*\(pattern)*' to match part of a name, or \(forgotten)"
     }
 }

@@ -13,17 +13,17 @@ struct ListCommand: Command {
     var isDeep = false
 
     static let definition = CommandDefinition(
-        name: "ls", summary: "list what is in a snapshot",
+        name: "ls", summary: "list the files in a snapshot",
         options: [Option("long", letter: "l"), Option("recursive", letter: "R")],
         help: """
             Usage: quloud ls SNAPSHOT [PATH] [options]
 
-            Lists a folder of a snapshot. SNAPSHOT is an id from "quloud snapshots", the beginning
-            of one, or "latest".
+            Lists a folder in a snapshot. SNAPSHOT is an id from `quloud snapshots`, a prefix of one,
+            "latest", SET@latest or SET@DATE.
 
             Options:
-              --long, -l          with mode, owner, size and time
-              --recursive, -R     with all that is in the folders
+              --long, -l          show mode, owner, size and time
+              --recursive, -R     include the contents of subfolders
 
             Examples:
               quloud ls latest

@@ -11,20 +11,20 @@ struct MountCommand: Command {
     var folder: RawText
 
     static let definition = CommandDefinition(
-        name: "mount", summary: "show all snapshots as folders",
+        name: "mount", summary: "mount all snapshots as a read-only file system",
         options: [],
         help: """
             Usage: quloud mount FOLDER [options]
 
-            Shows every snapshot below an empty folder, read-only and to you alone: a folder for each
-            backup set, in it one for each snapshot by its time, and "latest". Content comes from
-            holders when somebody reads it. Snapshots without a set are in "other". Entries look as
-            they would after a restore, with their links, holes and extended attributes.
+            Mounts all snapshots on an empty folder, read-only and accessible only to you. Each backup set has
+            a folder that contains its snapshots, named by time, and "latest". Snapshots without a set are in
+            "other". Content is downloaded from peers when you read it. Files look as they would after a
+            restore, including links, holes and extended attributes.
 
-            A snapshot keeps its name while the folder is mounted. "latest" is a symbolic link that
-            moves on after a backup: to copy many files of one snapshot, use the name it points to.
+            A snapshot keeps its name while the folder is mounted. "latest" is a symbolic link that moves
+            after each backup: to copy many files from one snapshot, use the name that it points to.
 
-            Ends with Ctrl-C, or when somebody unmounts the folder.
+            The command runs until you press Ctrl-C or unmount the folder.
 
             Examples:
               quloud mount ~/snapshots
@@ -43,7 +43,8 @@ extension MountCommand {
         let isEmpty = try? FileDescriptor.open(folder.bytes, O_RDONLY | O_DIRECTORY).names().isEmpty
         guard isEmpty != false else {
             throw Failure(
-                .usage, "\(folder) is not empty: a mount would hide what is in it", hint: "make a new folder for it")
+                .usage, "cannot mount on \(folder): the folder is not empty, and the mount would hide its contents",
+                hint: "use an empty folder")
         }
         try await session.asking { node in
             let files = SnapshotFiles(node) { output.failure($0) }
@@ -51,9 +52,9 @@ extension MountCommand {
             do throws(Errno) { mount = try Mount(files, on: folder.bytes) } catch {
                 throw Failure(
                     .failed, "cannot mount on \(folder): \(error.message)",
-                    hint: "name an empty folder of yours; the Debian package fuse3 has what mounting needs")
+                    hint: "use an empty folder that you own, and check that FUSE is installed (Debian package fuse3)")
             }
-            output.note("the snapshots are in \(folder) until you press Ctrl-C or unmount it")
+            output.note("snapshots are mounted on \(folder); press Ctrl-C or unmount the folder to stop")
             await withTaskCancellationHandler {
                 await mount.serve()
             } onCancel: {

@@ -51,7 +51,7 @@ struct RecoverCommand: Command {
     }
 
     static let definition = CommandDefinition(
-        name: "recover", summary: "bring back an owner on an empty machine from the 24 words",
+        name: "recover", summary: "rebuild a lost node from its recovery phrase",
         options: [
             Option("words-file", value: "FILE"), Option("broker", value: "ADDRESS"), Option("data-dir", value: "DIR"),
             Option("listen", value: "ADDRESS"), Option("quorum", value: "N"), Option("without-list"),
@@ -62,33 +62,34 @@ struct RecoverCommand: Command {
         help: """
             Usage: quloud recover [options]
 
-            Rebuilds keys and catalog from what the holders keep, and writes the backup sets,
-            notifications and other settings back into the configuration. Afterwards snapshots, ls and
-            restore work as before. The data directory is empty, or has an older catalog of the same
-            owner, which the command moves aside. For a machine that had joined a friend, use
-            "quloud join ADDRESS CODE --recover" instead.
+            Rebuilds your keys and catalog from the data on your peers, and writes your backup sets,
+            notifications and other settings back to the configuration. You can then list and restore
+            snapshots as before. The data directory must be empty, or contain an older catalog of the same
+            owner, which is moved aside.
+
+            If the lost machine had joined its network with an invite, use
+            `quloud join ADDRESS CODE --recover` instead.
 
             Options:
-              --words-file FILE   read the 24 words from FILE, or from standard input with "-"
-                                  (default: ask on the terminal)
-              --broker ADDRESS    nats://HOST:PORT or tls://HOST:PORT
-                                  (default: as configured)
-              --listen ADDRESS    for the machine that ran the broker of your friends: where its new one
-                                  listens, as in 0.0.0.0:4222. They come back to it by themselves
+              --words-file FILE   read the 24-word recovery phrase from FILE; "-" means standard input
+                                  (default: prompt on the terminal)
+              --broker ADDRESS    nats://HOST:PORT or tls://HOST:PORT (default: as configured)
+              --listen ADDRESS    address for the new broker if the lost machine was the broker host; for
+                                  example 0.0.0.0:4222. The other members reconnect automatically
               --old-words-file FILE
-                                  with --listen, if the words were changed and "quloud key rotate --root"
-                                  told you to keep the first ones: read those from FILE
-              --data-dir DIR      where to put keys and catalog (default: as configured)
-              --quorum N          how many distinct holders keep each chunk (default: as before)
-              --first PATH        restore this before the rest of the catalog is there
-              --to DIR            where --first puts it
-              --wait DURATION     if holders are missing, wait for them for so long: 10m
-              --read-only         for a second machine: look and restore here, and never back up; the
-                                  running node follows what the other machine backs up
-              --without-list      if the newest list of snapshots is lost for good: continue with the
-                                  newest one that can be read, and give up what came after it
-              --with-forgotten    also bring back snapshots that were forgotten in the last weeks: after a
-                                  mistake, or after somebody else had your machine
+                                  read the node's original recovery phrase from FILE. Needed with --listen
+                                  if `quloud key rotate --root` warned you to keep that phrase
+              --data-dir DIR      where to store the keys and the catalog (default: as configured)
+              --quorum N          number of peers that store each chunk (default: as before)
+              --first PATH        restore PATH before rebuilding the rest of the catalog
+              --to DIR            target folder for --first
+              --wait DURATION     wait this long for offline holders, for example 10m
+              --read-only         set up a second machine that can browse and restore, but never backs up;
+                                  its daemon follows the other machine's new backups
+              --without-list      continue even if the newest snapshot list is permanently lost. Uses the
+                                  newest readable list and abandons all later snapshots
+              --with-forgotten    also recover snapshots that were forgotten in the last few weeks, whether
+                                  by mistake or by an attacker
             \(BrokerLogin.help)
 
             Examples:
@@ -101,11 +102,11 @@ struct RecoverCommand: Command {
     ) { arguments throws(UsageError) in
         let first = arguments.values("first").first
         guard (first == nil) == (arguments.values("to").isEmpty) else {
-            throw UsageError("--first and --to belong together", hint: "write --first PATH --to DIR")
+            throw UsageError("--first and --to must be used together", hint: "use --first PATH --to DIR")
         }
         let wait = arguments.value("wait").map { DurationText.parse($0) } ?? .zero
         guard let wait, wait <= .seconds(86_400) else {
-            throw UsageError("--wait is not a duration of up to 1d", hint: "write for example --wait 10m")
+            throw UsageError("--wait must be a duration of at most 1d", hint: "use a duration such as 10m")
         }
         var command = RecoverCommand(
             words: Words(file: arguments.value("words-file")),
@@ -138,8 +139,8 @@ extension RecoverCommand {
         let node = try session.nodeToBe(overriding: overrides)
         if isReadOnly, try session.writesHistory(in: node.file) {
             throw Failure(
-                .usage, "\(node.file) lets this machine back up",
-                hint: "write read_only = true below [owner] there, and run this again")
+                .usage, "cannot recover with --read-only: \(node.file) allows this machine to back up",
+                hint: "set read_only = true under [owner] in that file, then run the command again")
         }
         let request = RecoverRequest(
             withoutList: withoutList, withForgotten: withForgotten,
@@ -160,12 +161,13 @@ extension RecoverCommand {
             ) { reporter.show($0) }
         }
         session.output.result(report, text: report.text(.current))
+        let flag = session.flag(for: node.file)
         session.output.note(
-            "now \"quloud snapshots\(session.flag(for: node.file))\" lists what can be restored, and \"quloud restore --all --to /\(session.flag(for: node.file))\" puts everything back"
-        )
+            "run `quloud snapshots\(flag)` to list your snapshots, "
+                + "or `quloud restore --all --to /\(flag)` to restore everything in place")
         if !isReadOnly, node.configuration.backups.isEmpty, report.settings?.sets.isEmpty != false {
             session.output.note(
-                "\(node.file) has no [[backup]]: nothing is backed up by schedule until you add one")
+                "\(node.file) has no [[backup]] section: no scheduled backups will run until you add one")
         }
         try session.conclude(report.shortfall)
     }

@@ -13,26 +13,26 @@ struct RestoreCommand: Command {
     var isAll = false
 
     static let definition = CommandDefinition(
-        name: "restore", summary: "bring a snapshot, or paths in it, back into a folder",
+        name: "restore", summary: "restore files from a snapshot",
         options: [Option("to", value: "DIR", isRaw: true), Option("overwrite"), Option("all")],
         help: """
             Usage: quloud restore SNAPSHOT [PATH...] --to DIR [options]
                    quloud restore --all --to DIR [options]
 
-            Fetches chunks from holders that have them, verifies them, and writes the files below
-            DIR, each under the whole path that it had: "--to /" puts things where they were. What
-            is there already and the same is not fetched, so a restore that was interrupted goes
-            on when it is run again. No file appears under its name before it is whole. SNAPSHOT
-            is an id from "quloud snapshots", the beginning of one, or "latest", which with PATHs
-            means the newest snapshot that has them.
+            Downloads and verifies files, and writes them below DIR under their full original paths; "--to /"
+            restores in place. Identical files that already exist are not downloaded, so you can resume an
+            interrupted restore by running it again. A file appears under its name only when it is complete.
+
+            SNAPSHOT is an id from `quloud snapshots`, a prefix of one, "latest", SET@latest or SET@DATE. If
+            you give paths, "latest" means the newest snapshot that contains them.
 
             Options:
-              --to DIR            the folder to restore below; made if it is not there
+              --to DIR            folder to restore into; created if it does not exist
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
-                                  from the newest that has it
-              --overwrite         replace files that are there and differ (default: refuse), and
-                                  set modes, owners and times of what is there
+                                  from the newest snapshot that has it
+              --overwrite         replace existing files that differ (default: report and skip them), and
+                                  restore the mode, owner and times of existing files and folders
 
             Examples:
               quloud restore latest --to /srv/restored
@@ -42,7 +42,7 @@ struct RestoreCommand: Command {
     ) { arguments throws(UsageError) in
         if arguments.flag("all") {
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
-                throw UsageError("--all takes neither a snapshot nor paths", hint: arguments.helpHint)
+                throw UsageError("--all cannot be combined with a snapshot or paths", hint: arguments.helpHint)
             }
             return RestoreCommand(
                 snapshot: .latest, to: try arguments.required("to", called: "DIR"),

@@ -25,13 +25,13 @@ struct AskVaultCommand: Command {
         let report = try await session.perform(AskVaultRequest(name, question))
         guard let program else { return session.output.result(report, text: report.text) }
         guard !report.passages.isEmpty else {
-            return session.output.note("vault \(name) says nothing of that: \(program) was not run")
+            return session.output.note("no matches in vault \(name), so `\(program)` was not run")
         }
         let exit = try await CapturedRun.withoutNetwork(program, input: Array(report.prompt.utf8))
         guard exit == .code(0) else {
             throw Failure(
-                .failed, "the command did not succeed: \(program)",
-                hint: "it runs without a network; where the system allows no namespaces to users, it cannot run at all")
+                .failed, "`\(program)` \(exit.summary)",
+                hint: "check that the command works without network access, and that the system allows user namespaces")
         }
     }
 }
