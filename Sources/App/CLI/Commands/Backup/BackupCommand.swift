@@ -213,7 +213,7 @@ extension BackupCommand {
         guard named.isEmpty || (excludes.isEmpty && chunking == nil && vault == nil && tags.isEmpty) else {
             throw UsageError(
                 "--exclude, --chunking, --vault and --tag cannot be used with a backup set",
-                hint: "edit the set's [[backup]] section, or back up paths instead")
+                hint: "configure them in its [[backup]] section (chunking: under [owner]), or back up paths instead")
         }
         return named
     }
