@@ -29,7 +29,7 @@ struct LogAppendCommand: Command {
             let report = try await session.perform(LogSendRequest(log: log))
             session.output.result(report, text: report.text)
         } catch let failure as Failure where failure.kind != .notFound {
-            let kept = "the events wait on this machine, and go with the next ones: do not append them again"
+            let kept = "the events are saved on this machine and will be uploaded later; do not append them again"
             throw Failure(failure.kind, failure.messages + [kept], hint: failure.hint)
         }
     }
@@ -61,10 +61,11 @@ struct LogAppendCommand: Command {
                     try await sender.send(texts)
                     throw Failure(
                         .usage, "line \(number): \(error.failure.message)",
-                        hint: "the lines before it are in the log; --text takes lines that are no JSON, too")
+                        hint: "resume from this line, as the earlier ones were appended; "
+                            + "use --text to accept lines that are not JSON")
                 }
                 if !isContinuation, line.continues || parts.count > 1 {
-                    output.note("line \(number) is too long for one event, and is stored as several")
+                    output.note("line \(number) is too long for one event and was split into several")
                 }
                 texts += parts
             }

@@ -7,7 +7,7 @@ import QuloudSystem
 /// `quloud log`: event logs that nobody can rewrite unseen.
 enum LogCommand {
     static let definition = CommandDefinition(
-        name: "log", summary: "keep event logs that nobody can rewrite unseen",
+        name: "log", summary: "write, query and verify tamper-evident event logs",
         options: [
             Option("text"), Option("send"), Option("from", value: "TIME"), Option("to", value: "TIME"),
             Option("where", value: "KEY=VALUE", isRepeatable: true), Option("limit", value: "N"),
@@ -24,35 +24,37 @@ enum LogCommand {
                    quloud log check FILE [--owner KEY]
                    quloud log trim NAME --before TIME
 
-            append      adds an event, a JSON object, or one from each line of standard input. Events are
-                        on this disk when the command answers, and soon at holders, sealed like backups
-            query       shows the events of a time, or with a value in a field: "user.name=ada"
-            tail        shows the last events; -f waits for more
-            list        lists the logs
-            verify      compares every event with the history, which is signed and never rewritten
-            prove       writes a proof that an event stands in the log as it is; check holds it against
-                        the signatures, on any machine and without a network
-            trim        lets events go that came before a time
+            append      append a JSON object as an event, or one per line of standard input. Events are on the
+                        local disk when the command returns; they are uploaded to peers soon after, encrypted
+                        like backups
+            query       show events by time or by field value, such as "user.name=ada"
+            tail        show the latest events; -f waits for more
+            list        list the event logs
+            verify      check every event against the signed, append-only custody log
+            prove       print a proof that an uploaded event is in the log, unchanged
+            check       verify such a proof against its signatures, offline and on any machine
+            trim        permanently remove events received before a given time, in whole batches
 
             Options:
-              --text              append: takes lines that are no JSON as {"text": "..."}; a line
-                                  over 256 KiB becomes several events, marked "continues": true
-              --send              append: sends what waits at once, and returns when holders have it
-              --from TIME         query: "2026-11-01", "2026-11-01T14:30", "yesterday 14:00", or how long
-                                  ago: "2h"
-              --to TIME           query: the same, for the end
-              --where KEY=VALUE   query, tail: only events with this value; repeat it for more conditions
-              --limit N           query: shows so many events at most
-              --last N            tail: begins so many events before the end (default: 10)
-              --follow, -f        tail: goes on with what comes
-              --before TIME       trim: the first moment that is kept
-              --owner KEY         check: the key that has to have signed
+              --text              append: store lines that are not JSON as {"text": "..."}; a line over
+                                  256 KiB is split into several events, marked "continues": true
+              --send              append: upload pending events now, and wait until peers have stored them
+              --from TIME         query: start of the time range. For example "2026-11-01", "2026-11-01T14:30",
+                                  "yesterday 14:00", or "2h" for two hours ago
+              --to TIME           query: end of the time range, in the same formats
+              --where KEY=VALUE   query, tail: show only events with this field value; can be repeated
+              --limit N           query: show at most N events
+              --last N            tail: start with the last N events (default: 10)
+              --follow, -f        tail: keep printing new events as they arrive
+              --before TIME       trim: keep events from this time on
+              --owner KEY         check: require a signature by this public key
 
             Examples:
-              quloud log append house --text "the garage is open"
+              quloud log append house --text "the garage is open" --send
+              quloud log prove house 1 > door.proof
+              quloud log check door.proof
               journalctl -f -o json | quloud log append journal
-              quloud log query house --from 2h --where door=garage
-              quloud log prove house 12 > door.proof
+              quloud log query journal --from 2h --where SYSLOG_IDENTIFIER=sshd
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
@@ -62,7 +64,8 @@ enum LogCommand {
         ]
         for (option, homes) in homes.sorted(by: { $0.key < $1.key })
         where arguments.flag(option) && !homes.contains(action) {
-            throw UsageError("--\(option) belongs to log \(homes.joined(separator: " and "))", hint: arguments.helpHint)
+            let commands = homes.map { "`quloud log \($0)`" }.joined(separator: " and ")
+            throw UsageError("--\(option) applies only to \(commands)", hint: arguments.helpHint)
         }
         switch action {
         case "append":
@@ -84,21 +87,23 @@ enum LogCommand {
             let log = try arguments.log()
             let text = try arguments.next("NUMBER")
             guard let number = UInt64(text), number > 0 else {
-                throw UsageError("\"\(text)\" is no number of an event", hint: "quloud log query shows them")
+                throw UsageError(
+                    "\"\(text)\" is not a valid event number",
+                    hint: "run `quloud log query \(log)` to see the event numbers")
             }
             return LogProveCommand(log: log, number: number)
         case "check": return LogCheckCommand(file: try arguments.nextPath("FILE"), owner: try arguments.owner())
         case "trim":
             let log = try arguments.log()
             if let ambiguity = arguments.value("before").flatMap(DurationText.ambiguity) {
-                throw UsageError("--before: \(ambiguity)", hint: "nothing was trimmed")
+                throw UsageError("--before: \(ambiguity); nothing was trimmed", hint: arguments.helpHint)
             }
             guard let moment = try arguments.moment("before") else {
                 throw UsageError("log trim needs --before", hint: "add --before TIME, for example --before 2025-01-01")
             }
             return LogTrimCommand(log: log, before: moment.lowerBound)
         default:
-            throw UsageError("log does not know \"\(action)\"", hint: arguments.helpHint)
+            throw UsageError("log: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 }
@@ -116,8 +121,8 @@ extension Arguments {
         guard let text = value(name) else { return nil }
         guard let span = WallTime.span(text, now: Timestamp(milliseconds: TimeText.current.now)) else {
             throw UsageError(
-                "--\(name): \"\(text)\" is no time",
-                hint: "write for example 2026-11-01, 2026-11-01T14:30, 2026-11-01T14:30:05Z or 2h for two hours ago")
+                "--\(name): \"\(text)\" is not a valid time",
+                hint: "use a time such as 2026-11-01, 2026-11-01T14:30, 2026-11-01T14:30:05Z, or 2h for two hours ago")
         }
         return span
     }
@@ -127,7 +132,8 @@ extension Arguments {
         for given in values("where") {
             let parts = given.exactText?.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false) ?? []
             guard parts.count == 2, !parts[0].isEmpty else {
-                throw UsageError("--where: \"\(given)\" is no condition", hint: "write for example --where level=error")
+                throw UsageError(
+                    "--where: \"\(given)\" is not of the form KEY=VALUE", hint: "use a condition such as level=error")
             }
             fields.append(parts.map { String($0) })
         }
@@ -137,7 +143,9 @@ extension Arguments {
     fileprivate func owner() throws(UsageError) -> HeadKey? {
         guard let text = value("owner") else { return nil }
         guard let key = HeadKey(hex: text) else {
-            throw UsageError("--owner: \"\(text)\" is no key", hint: "it has 64 hexadecimal digits")
+            throw UsageError(
+                "--owner: \"\(text)\" is not a valid public key",
+                hint: "pass the 64 hexadecimal digits that `quloud log verify NAME` prints on the owner's node")
         }
         return key
     }

@@ -15,7 +15,9 @@ struct LogQueryCommand: Command {
 
     func run(_ session: Session) async throws {
         if let from, let to, to < from {
-            throw UsageError("--to lies before --from", hint: "with --from 3h --to 2h one hour is looked through")
+            throw UsageError(
+                "--to is earlier than --from", hint: "swap them; durations count back from now, as in --from 3h --to 2h"
+            )
         }
         var request = LogQueryRequest(log: log)
         (request.from, request.to, request.fields) = (from?.milliseconds, to?.milliseconds, fields)
@@ -75,7 +77,8 @@ struct LogListCommand: Command {
     func run(_ session: Session) async throws {
         let logs = try await session.perform(LogsRequest())
         guard !logs.isEmpty else {
-            return session.output.note("there is no log yet: quloud log append NAME '{\"text\":\"hello\"}' begins one")
+            return session.output.note(
+                "no event logs yet; start one with `quloud log append NAME '{\"text\":\"hello\"}'`")
         }
         session.output.list(logs, text: logs.text(.current))
     }

@@ -6,7 +6,7 @@ import QuloudServices
 /// `quloud key`: what there is to do with keys.
 enum KeyCommand {
     static let definition = CommandDefinition(
-        name: "key", summary: "show the recovery words, lock them, make new keys",
+        name: "key", summary: "manage the recovery phrase and encryption keys",
         options: [
             Option("reseal"), Option("root"), Option("qr"), Option("paper", value: "FILE"), Option("remove"),
             Option("new-file", value: "FILE"), Option("need", value: "N"), Option("of", value: "N"),
@@ -21,38 +21,37 @@ enum KeyCommand {
                    quloud key rotate [VAULT] [--reseal]
                    quloud key rotate --root
 
-            show        shows the 24 recovery words of the owner on this node. Asks for a
-                        confirmation first, and writes them to the terminal and nowhere else.
-            split       shows the words in parts, to be kept by different people: any N of them bring
-                        the words back, and fewer say nothing.
-            join        asks for such parts, or reads one from each FILE, and shows the words.
-            passphrase  locks owner.key, from which the words are made, with a passphrase. The node
-                        needs it to start: see passphrase_file in node.example.toml.
-            list        lists the vaults: parts of your data with keys of their own, named by
-                        "quloud backup --vault".
-            rotate      makes new keys for a vault (default: "default"). What is backed up from now on
-                        is sealed with them.
+            show        show this node's 24-word recovery phrase on the terminal, after a confirmation
+            split       split the phrase into recovery shares for different people. Any --need of them
+                        rebuild the phrase; fewer reveal nothing
+            join        rebuild the phrase from recovery shares, typed in or read from one FILE each
+            passphrase  encrypt owner.key, which holds the same secret as the phrase. The node then needs
+                        the passphrase to start: see [owner] passphrase_file
+            list        list the vaults. A vault is a part of your data with its own keys, chosen with
+                        `quloud backup --vault`
+            rotate      create new keys for VAULT (default: "default"). Future backups are encrypted with
+                        them
 
             Options:
-              --qr                show: also as a code to scan
-              --paper FILE        show, split: write pages to print, with words, code and what to do; they
-                                  are as secret as the words
-              --need N            split: how many parts are needed, 2 or more
-              --of N              split: how many parts there are, at most 15
-              --to FILE           join: write the words to FILE, for "quloud recover --words-file FILE"
-              --new-file FILE     passphrase: take the new one from FILE instead of asking
-              --remove            passphrase: remove it
-              --reseal            rotate: also move existing backups to the new keys. Every snapshot can
-                                  be restored meanwhile. After an interruption the node continues, or
-                                  the same command does. Then let "quloud prune" free the old chunks
-              --root              rotate: make new recovery words, and new keys for all vaults. Stop
-                                  the node first
+              --qr                show: also show the phrase as a QR code
+              --paper FILE        show, split: write printable pages with the words, a QR code and recovery
+                                  instructions. FILE is as secret as the phrase
+              --need N            split: number of shares needed to rebuild the phrase, at least 2
+              --of N              split: total number of shares, at most 15
+              --to FILE           join: write the phrase to FILE. Use it with `quloud recover --words-file`
+              --new-file FILE     passphrase: read the new passphrase from FILE instead of prompting
+              --remove            passphrase: remove the passphrase
+              --reseal            rotate: also re-encrypt existing snapshots. They stay restorable meanwhile.
+                                  If interrupted, the node resumes, or you can rerun the command. Afterwards,
+                                  run `quloud prune` to release the old chunks
+              --root              rotate: replace the recovery phrase and the keys of all vaults. Stop the
+                                  node first
 
             Examples:
               quloud key show --qr
               quloud key split --need 2 --of 3
+              quloud key rotate --reseal
               quloud key rotate --root
-              quloud key rotate photos --reseal
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
@@ -62,9 +61,8 @@ enum KeyCommand {
         ]
         for (option, homes) in homes.sorted(by: { $0.key < $1.key })
         where arguments.flag(option) && !homes.contains(action) {
-            throw UsageError(
-                "--\(option) belongs to key \(homes.joined(separator: " and key "))",
-                hint: "quloud help key shows how to call it")
+            let commands = homes.map { "`quloud key \($0)`" }.joined(separator: " and ")
+            throw UsageError("--\(option) applies only to \(commands)", hint: arguments.helpHint)
         }
         switch action {
         case "show": return KeyShowCommand(showsCode: arguments.flag("qr"), paper: arguments.values("paper").first)
@@ -72,8 +70,8 @@ enum KeyCommand {
             let numbers = ["need", "of"].compactMap { arguments.value($0).flatMap { Int($0) } }
             guard numbers.count == 2, 2...KeyParts.totalMax ~= numbers[1], 2...numbers[1] ~= numbers[0] else {
                 throw UsageError(
-                    "key split wants to know how many parts of how many are needed: 2 or more, of at most \(KeyParts.totalMax)",
-                    hint: "write for example quloud key split --need 2 --of 3")
+                    "key split needs --need and --of, each from 2 to \(KeyParts.totalMax); --need cannot exceed --of",
+                    hint: "for example, run `quloud key split --need 2 --of 3`")
             }
             return KeySplitCommand(needed: numbers[0], total: numbers[1], paper: arguments.values("paper").first)
         case "join":
@@ -82,7 +80,7 @@ enum KeyCommand {
             return KeyJoinCommand(files: files, target: arguments.values("to").first)
         case "passphrase":
             if arguments.flag("remove"), arguments.flag("new-file") {
-                throw UsageError("--remove and --new-file exclude each other", hint: "drop one of them")
+                throw UsageError("--remove and --new-file cannot be combined", hint: "use only one of them")
             }
             return KeyPassphraseCommand(removes: arguments.flag("remove"), file: arguments.values("new-file").first)
         case "list": return VaultListCommand()
@@ -93,11 +91,12 @@ enum KeyCommand {
             }
             guard vault == nil, !arguments.flag("reseal") else {
                 throw UsageError(
-                    "--root makes new keys for all vaults", hint: "run quloud key rotate VAULT --reseal afterwards")
+                    "--root rotates the keys of all vaults and cannot be combined with VAULT or --reseal",
+                    hint: "run `quloud key rotate --root` first, then `quloud key rotate VAULT --reseal`")
             }
             return KeyRootCommand()
         default:
-            throw UsageError("key does not know \"\(action)\"", hint: "quloud help key shows what it does")
+            throw UsageError("key: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 }

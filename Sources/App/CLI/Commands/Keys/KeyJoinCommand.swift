@@ -12,7 +12,7 @@ struct KeyJoinCommand: Command {
 
     func run(_ session: Session) async throws {
         guard !session.options.json else {
-            throw Failure(.usage, "the recovery words are not given as JSON", hint: "leave out --json")
+            throw Failure(.usage, "the recovery phrase cannot be printed as JSON", hint: "omit --json")
         }
         try await WordsTerminal.pool.run {
             try WordsTerminal.explaining {
@@ -22,7 +22,8 @@ struct KeyJoinCommand: Command {
                 }
                 try QuloudNode.writeSecret(words.joined(separator: " ") + "\n", to: session.absolute(target))
                 session.output.note(
-                    "\(target) has the 24 recovery words: quloud recover --words-file \(target), then delete it")
+                    "wrote the recovery phrase to \(target); "
+                        + "run `quloud recover --words-file \(target)`, then delete the file")
             }
         }
     }
@@ -35,9 +36,9 @@ struct KeyJoinCommand: Command {
                 if let words = try joining.add(part) { return words }
             } catch { throw Failure(error.kind, "\(file): \(error.message)", hint: error.hint) }
         }
+        let missing = HumanText.count(joining.missing ?? 0, "more recovery share is", "more recovery shares are")
         throw Failure(
-            .failed, "\(HumanText.count(joining.missing ?? 0, "part is", "parts are")) missing",
-            hint: "name more files with parts")
+            .failed, "cannot rebuild the recovery phrase: \(missing) needed", hint: "pass one file for each share")
     }
 
     /// Asks for one part after another until they are enough.
@@ -45,11 +46,11 @@ struct KeyJoinCommand: Command {
         var joining = KeyParts.Joining()
         var number = 1
         while true {
-            let part = try WordsInput.asking(for: "part \(number)", count: KeyParts.wordCount, ask)
+            let part = try WordsInput.asking(for: "recovery share \(number)", count: KeyParts.wordCount, ask)
             do {
                 if let words = try joining.add(part) { return words }
                 number += 1
-            } catch { _ = try ask("\(error.message). Press Enter to give it once more: ") }
+            } catch { _ = try ask("\(error.message). Press Enter to try again: ") }
         }
     }
 }

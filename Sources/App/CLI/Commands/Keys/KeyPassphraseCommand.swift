@@ -14,8 +14,8 @@ struct KeyPassphraseCommand: Command {
         try await QuloudNode.lockOwnerKey(configuration, newPassphraseIn: path, removes: removes)
         session.output.note(
             removes
-                ? "owner.key is no longer locked: whoever can read it can read the backups"
-                : "owner.key is locked. The node asks for the passphrase when it starts, unless [owner] passphrase_file names a "
-                    + "file with it")
+                ? "passphrase removed; anyone who can read owner.key can now read your backups"
+                : "owner.key is now encrypted; the node prompts for the passphrase when it starts, unless "
+                    + "[owner] passphrase_file or the systemd credential quloud.passphrase supplies it")
     }
 }

@@ -8,7 +8,9 @@ import QuloudSystem
 struct KeyRootCommand: Command {
     func run(_ session: Session) async throws {
         guard !session.options.json else {
-            throw Failure(.usage, "recovery words are not given as JSON", hint: "leave out --json, on a terminal")
+            throw Failure(
+                .usage, "the recovery phrase cannot be printed as JSON",
+                hint: "run the command on a terminal, without --json")
         }
         let configuration = try session.existingNode().configuration
         let copies = try await session.watching { reporter in
@@ -34,23 +36,33 @@ struct KeyRootCommand: Command {
     }
 
     private static let brokerKeyWarning = """
-        The new words are in force, but they would not find your friends yet: the key of this machine's broker comes from
-        its first words, and no friend has taken an encrypted copy of it. They are offline, or run an older quloud.
-        Do NOT destroy the old words until "quloud status" no longer mentions recovery. Start the node. If this machine is
-        lost before then, recover with the new words and add --old-words-file FILE.
+        The new recovery phrase is active, but it is not yet enough to recover this machine. The broker's
+        key derives from this machine's first phrase, and no peer has stored an encrypted copy of that key:
+        your peers are offline or run an older version of Quloud.
+        Start the node, and do NOT destroy the old phrase until `quloud status` stops warning about recovery.
+        If you lose this machine before then, recover with the new phrase and add --old-words-file FILE.
 
         """
 
     static func outcome(copies: Int, quorum: Int, vaults: [String]) -> String {
         guard copies >= quorum else {
-            return "The new words are in force, but \(HumanText.keepers(of: copies, quorum)).\n"
-                + "Keep the old words as well until \"quloud status\" no longer mentions recovery. Start the holders and the node.\n"
+            let stored = copies == 0 ? "not stored on any peer yet" : "stored on only \(copies) of \(quorum) peers"
+            return """
+                The new recovery phrase is active, but its catalog head is \(stored).
+                Start this node and its peers, and keep the old phrase until `quloud status` stops warning about
+                recovery.
+
+                """
         }
-        return
-            "The new words are in force, and \(HumanText.count(copies, "other node keeps", "other nodes keep")) what they lead to.\n"
-            + "Destroy the old words. Anyone who has them can still read what was backed up until now. To end that as well, start the node and run\n"
-            + vaults.map { "quloud key rotate \(RawText($0)) --reseal\n" }.joined()
-            + "quloud prune\nIt ends when holders have deleted the old chunks, two to five weeks later.\n"
+        let commands = vaults.map { "quloud key rotate \(RawText($0)) --reseal\n" }.joined()
+        return """
+            The new recovery phrase is active, and its catalog head is stored on \(HumanText.count(copies, "peer")).
+            Destroy the old phrase. Anyone who has it can still read your existing backups. To prevent that,
+            start the node and run:
+            \(commands)quloud prune
+            The old phrase becomes useless once peers have deleted the old chunks, two to five weeks later.
+
+            """
     }
 
     /// Until it returns nothing is changed.
@@ -58,13 +70,14 @@ struct KeyRootCommand: Command {
         _ words: [String], number: Int, ask: (String) throws -> String, show: (String) throws -> Void
     ) throws {
         try show(
-            "\nThese are the new recovery words. Write them down now, on paper, in this order.\n\n\(RecoveryWordsText.grid(words))\n"
-        )
+            "\nThis is your new recovery phrase. Write the words on paper now, in this order.\n\n"
+                + "\(RecoveryWordsText.grid(words))\n")
         for _ in 0..<3 {
-            let typed = try ask("To go on, type word \(number): ").filter { !$0.isWhitespace }.lowercased()
+            let typed = try ask("To confirm, type word \(number): ").filter { !$0.isWhitespace }.lowercased()
             if typed == words[number - 1] { return }
         }
         throw Failure(
-            .failed, "not confirmed: the old words stay valid", hint: "run it again when you have pen and paper")
+            .failed, "the new recovery phrase was not confirmed; the old one is still valid",
+            hint: "run the command again, and write the new phrase down")
     }
 }

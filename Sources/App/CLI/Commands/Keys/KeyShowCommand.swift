@@ -17,7 +17,9 @@ struct KeyShowCommand: Command {
 extension KeyShowCommand {
     func run(_ session: Session) async throws {
         guard !session.options.json else {
-            throw Failure(.usage, "the recovery words are not given as JSON", hint: "leave out --json, on a terminal")
+            throw Failure(
+                .usage, "the recovery phrase cannot be printed as JSON",
+                hint: "run the command on a terminal, without --json")
         }
         let configuration = try session.existingNode().configuration
         let words = try await QuloudNode.recoveryWords(configuration)
@@ -27,7 +29,7 @@ extension KeyShowCommand {
                 try Self.confirm { try Terminal.ask($0) }
                 if let paper {
                     try QuloudNode.writeSecret(try sheet(words, configuration, steps), to: session.absolute(paper))
-                    try Terminal.show("\(paper) is as secret as the words: print it, then delete it.\n")
+                    try Terminal.show("\(paper) contains your recovery phrase. Print it, then delete it.\n")
                 }
                 if paper == nil || showsCode {
                     try Self.show(words, withCode: showsCode) { try Terminal.show($0) }
@@ -44,7 +46,7 @@ extension KeyShowCommand {
             words: words, instructions: steps, host: Self.host(configuration),
             date: TimeText.current.date(TimeText.current.now))
         if paper?.text.lowercased().hasSuffix(".txt") == true { return sheet.text }
-        guard let html = sheet.html else { throw Failure(.failed, "the words cannot be shown as a code") }
+        guard let html = sheet.html else { throw Failure(.failed, "cannot encode the recovery phrase as a QR code") }
         return html
     }
 
@@ -56,10 +58,12 @@ extension KeyShowCommand {
 
     static func confirm(_ ask: (String) throws -> String) throws {
         let answer = try ask(
-            "Whoever sees the 24 words can read everything that this owner backs up. Look around you.\n"
-                + "Type \"\(confirmation)\" to see them: ")
+            "Anyone who sees the recovery phrase can read all your backups. Make sure you are not being watched.\n"
+                + "Type \"\(confirmation)\" to continue: ")
         guard answer.filter({ !$0.isWhitespace }) == confirmation else {
-            throw Failure(.failed, "not confirmed: nothing was shown", hint: "type \(confirmation) when it asks")
+            throw Failure(
+                .failed, "not confirmed; nothing was shown",
+                hint: "run the command again, and type \"\(confirmation)\" at the prompt")
         }
     }
 
@@ -67,7 +71,7 @@ extension KeyShowCommand {
         let code = withCode ? QRCode(words.joined(separator: " "))?.terminalText ?? "" : ""
         try show(
             "\n\(RecoveryWordsText.grid(words))\n\(code)"
-                + "Write them down on paper, in this order, then clear the screen.\n")
+                + "Write the words on paper, in this order, then clear the screen.\n")
     }
 }
 
@@ -81,7 +85,7 @@ enum WordsTerminal {
         } catch let error as TerminalError {
             throw Failure(
                 .failed, "this command needs a terminal: \(error)",
-                hint: "secret words are shown and typed on a terminal only; run the command there, or see its --help")
+                hint: "run it on a terminal, where secrets can be shown and typed safely, or see its --help")
         }
     }
 }

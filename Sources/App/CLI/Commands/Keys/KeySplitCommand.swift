@@ -13,7 +13,9 @@ struct KeySplitCommand: Command {
 
     func run(_ session: Session) async throws {
         guard !session.options.json else {
-            throw Failure(.usage, "parts of the words are not given as JSON", hint: "leave out --json, on a terminal")
+            throw Failure(
+                .usage, "recovery shares cannot be printed as JSON",
+                hint: "run the command on a terminal, without --json")
         }
         let configuration = try session.existingNode().configuration
         let parts = try KeyParts.split(
@@ -28,10 +30,13 @@ struct KeySplitCommand: Command {
                 let sheets = KeyPartSheets(
                     parts: parts, needed: needed, host: KeyShowCommand.host(configuration),
                     date: TimeText.current.date(TimeText.current.now), instructions: steps)
-                guard let html = sheets.html else { throw Failure(.failed, "the words cannot be shown as codes") }
+                guard let html = sheets.html else {
+                    throw Failure(.failed, "cannot encode the recovery shares as QR codes")
+                }
                 try QuloudNode.writeSecret(html, to: session.absolute(paper))
                 try Terminal.show(
-                    "\(paper) has a page for each part, and is as secret as all of them: print it, then delete it.\n")
+                    "\(paper) contains all the shares, one per page, so it is as secret as the recovery phrase. "
+                        + "Print it, then delete it.\n")
             }
         }
     }
@@ -39,13 +44,14 @@ struct KeySplitCommand: Command {
     /// One after another, so that each can be shown to somebody else.
     static func show(_ parts: [[String]], needed: Int, ask: (String) throws -> Void) throws {
         for (index, words) in parts.enumerated() {
-            let next = index + 1 < parts.count ? "for part \(index + 2)" : "to end"
-            try ask(
-                clearing + "Part \(index + 1) of \(parts.count). Any \(needed) of them bring the recovery words back; "
-                    + "\"quloud key join\" asks for them.\n\n\(RecoveryWordsText.grid(words))\n"
-                    + "Write it down, then press Enter \(next): ")
+            let next = index + 1 < parts.count ? "for share \(index + 2)" : "to finish"
+            let heading =
+                "Recovery share \(index + 1) of \(parts.count). "
+                + "`quloud key join` rebuilds the phrase from any \(needed) of them."
+            let grid = RecoveryWordsText.grid(words)
+            try ask("\(clearing)\(heading)\n\n\(grid)\nWrite it down, then press Enter \(next): ")
         }
-        try ask(clearing + "All \(parts.count) parts were shown. Press Enter: ")
+        try ask(clearing + "All \(parts.count) shares have been shown. Press Enter: ")
     }
 
     /// The screen, and what was scrolled out of it.

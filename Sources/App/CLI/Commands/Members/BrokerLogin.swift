@@ -32,9 +32,9 @@ struct BrokerLogin: Sendable, Equatable {
     ]
 
     static let help = """
-          --user NAME         the broker's user, with --password-file
+          --user NAME         user name for the broker; use with --password-file
           --password-file FILE
-                              file with the password, mode 0600
-          --ca-file FILE      certificate of the authority that signed the broker's (PEM)
+                              file that contains the broker password (mode 0600)
+          --ca-file FILE      CA certificate for verifying the broker (PEM)
         """
 }

@@ -14,14 +14,14 @@ struct DrainCommand: Command {
     init(_ arguments: Arguments) throws(UsageError) {
         guard !arguments.flag("cancel") else {
             if arguments.flag("by") {
-                throw UsageError("--by and --cancel exclude each other", hint: "drop one of them")
+                throw UsageError("--by and --cancel cannot be combined", hint: "use only one of them")
             }
             return
         }
         span = Self.usual
         guard let text = arguments.value("by") else { return }
         guard let given = DurationText.parse(text), given <= .seconds(366 * 86_400) else {
-            throw UsageError("--by: \"\(text)\" is not a duration of up to 366d", hint: "write for example 14d")
+            throw UsageError("--by: \"\(text)\" is not a duration of up to 366d", hint: "use a duration such as 14d")
         }
         span = given
     }

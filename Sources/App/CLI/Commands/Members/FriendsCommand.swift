@@ -6,7 +6,7 @@ import QuloudServices
 /// `quloud friends`: who may use the broker.
 struct FriendsCommand: Command {
     static let definition = CommandDefinition(
-        name: "friends", summary: "list the friends at your broker, rename one, or let one go",
+        name: "friends", summary: "list, rename or remove members of the network",
         options: [Option("force")],
         help: """
             Usage: quloud friends
@@ -14,18 +14,18 @@ struct FriendsCommand: Command {
                    quloud friends remove NAME [--force]
                    quloud friends lost NAME
 
-            Lists the machines that joined the broker of this node.
+            Lists the members of the network. Run rename and remove on the broker host.
 
-            remove      ends the friend's login, or takes an invitation back. If some of your data could
-                        not be restored without the friend, it is copied to other holders first; if
-                        that fails, nothing is removed. Other members lose access to their copies on
-                        that machine, so ask the friend to run "quloud node drain" beforehand
-            lost        declares an offline holder gone for good, so that your copies on it are replaced
-                        now and not after [audit] grace. Works on every machine. NAME may also be a
-                        label or the beginning of a node id
+            rename      change a member's name
+            remove      revoke a member's login, or cancel an invitation. Any of your data that could not be
+                        restored without the member is first copied to other peers; if that fails, the member
+                        is not removed. Other members lose access to their copies on that machine, so ask its
+                        operator to run `quloud node drain` first
+            lost        declare an offline peer lost, so that your copies on it are replaced now instead of
+                        after [audit] grace. Works on any node. NAME can also be a label or a node id prefix
 
             Options:
-              --force             removes the friend at once, even if it has the only copies
+              --force             remove the member immediately, even if it has the only copies of your data
 
             Examples:
               quloud friends
@@ -38,7 +38,7 @@ struct FriendsCommand: Command {
             return RenameFriendCommand(name: try arguments.next("NAME"), newName: try arguments.next("NEW-NAME"))
         case "remove": return RemoveFriendCommand(name: try arguments.next("NAME"), isForced: arguments.flag("force"))
         case "lost": return DeclareLostCommand(name: try arguments.next("NAME"))
-        case let other?: throw UsageError("friends does not know \"\(other)\"", hint: arguments.helpHint)
+        case let other?: throw UsageError("friends: unknown action \"\(other)\"", hint: arguments.helpHint)
         }
     }
 

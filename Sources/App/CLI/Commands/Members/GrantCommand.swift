@@ -13,19 +13,19 @@ struct GrantCommand: Command {
     var returnWithin: Duration?
 
     static let definition = CommandDefinition(
-        name: "grant", summary: "say how much of your disk a friend may fill",
+        name: "grant", summary: "set a member's storage quota on this node",
         options: [Option("shrink-by", value: "TIME")],
         help: """
             Usage: quloud grant NAME SIZE [--shrink-by TIME]
                    quloud grant NAME usual
 
-            From now on the running node keeps so much for that friend at most. Everybody else may fill
-            what [holder] grant says. A friend who has more than that already keeps it, and places what
-            is new elsewhere.
+            Sets how much data the running node stores for the member NAME. "usual" resets the member to the
+            default quota, [holder] grant. A member that is over its quota keeps what it has stored here and
+            uploads new data to other peers.
 
             Options:
-              --shrink-by TIME    asks the friend's node to move away what is over within that time, for
-                                  example 30d; it is deleted here once others have it
+              --shrink-by TIME    ask the member's node to move the excess elsewhere within TIME. The data is
+                                  deleted here once other peers have it
 
             Examples:
               quloud grant garden 200GiB
@@ -38,18 +38,19 @@ struct GrantCommand: Command {
         let span = try arguments.value("shrink-by").map { text throws(UsageError) in
             guard let span = DurationText.parse(text), span <= .seconds(366 * 86_400) else {
                 throw UsageError(
-                    "--shrink-by: \"\(text)\" is not a duration of up to 366d", hint: "write for example 30d")
+                    "--shrink-by: \"\(text)\" is not a duration of up to 366d", hint: "use a duration such as 30d")
             }
             return span
         }
         if text == "usual" {
             guard span == nil else {
-                throw UsageError("--shrink-by wants a size", hint: "write for example 50GiB instead of usual")
+                throw UsageError("--shrink-by cannot be combined with \"usual\"", hint: "give a size such as 50GiB")
             }
             return GrantCommand(friend: name)
         }
         guard let bytes = ByteSize.parse(text) else {
-            throw UsageError("\"\(text)\" is not a size", hint: "write for example 200GiB")
+            throw UsageError(
+                "\"\(text)\" is not a size", hint: "use a size such as 200GiB, or \"usual\" for the default quota")
         }
         return GrantCommand(friend: name, bytes: bytes, returnWithin: span)
     }

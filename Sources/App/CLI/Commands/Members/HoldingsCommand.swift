@@ -7,25 +7,25 @@ import QuloudSystem
 /// `quloud holdings`: what this node keeps for others.
 struct HoldingsCommand: Command {
     static let definition = CommandDefinition(
-        name: "holdings", summary: "tell what this node keeps for others",
+        name: "holdings", summary: "show what this node stores for its peers",
         options: [Option("for", value: "TIME")],
         help: """
             Usage: quloud holdings [options]
                    quloud holdings extend MEMBER [--for TIME]
                    quloud holdings unlock MEMBER
 
-            Tells how many sealed chunks the running node keeps for others, since when and until when,
-            how often they were asked for, and how much room is left. Data whose lease has expired stays
-            until its space is needed. MEMBER is a name, or the beginning of an id from this list.
+            Shows how many encrypted chunks the running node stores for its peers, since when and until when,
+            how often they were requested, and how much space is left. Data whose lease has expired is kept
+            until the space is needed. MEMBER is a name, or an id prefix from this list.
 
-            extend      keeps a member's data although its node no longer renews the leases, for
-                        example for its heirs
-            unlock      empties the member's trash, and lifts its deletion lock here for a day, so that
-                        "quloud prune --unfinished" there frees space at once. The lock protects
-                        against ransomware: confirm by phone that the owner wants this
+            extend      keep a member's data even though its node has stopped renewing the leases, for example
+                        for the owner's heirs
+            unlock      empty the member's trash and lift its deletion lock on this node for a day, so that
+                        the member can free space immediately with `quloud prune --unfinished`. The lock
+                        protects against ransomware, so first confirm by phone that the owner wants this
 
             Options:
-              --for TIME          extend: how long from now, at most 400d (default: 365d)
+              --for TIME          extend: how long from now to keep the data, at most 400d (default: 365d)
 
             Examples:
               quloud holdings
@@ -34,7 +34,7 @@ struct HoldingsCommand: Command {
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION")
         guard action == "extend" || arguments.value("for") == nil else {
-            throw UsageError("--for belongs to holdings extend", hint: arguments.helpHint)
+            throw UsageError("--for applies only to `quloud holdings extend`", hint: arguments.helpHint)
         }
         guard let action else { return HoldingsCommand() }
         switch action {
@@ -44,11 +44,12 @@ struct HoldingsCommand: Command {
                 throw UsageError("--for: \(ambiguity)", hint: arguments.helpHint)
             }
             guard let span = DurationText.parse(text), span > .zero, span <= Limits.leaseMax else {
-                throw UsageError("--for: \"\(text)\" is not a duration of up to 400d", hint: "write for example 180d")
+                throw UsageError(
+                    "--for: \"\(text)\" is not a duration of up to 400d", hint: "use a duration such as 180d")
             }
             return ExtendLeasesCommand(member: try arguments.next("MEMBER"), span: span)
         case "unlock": return UnlockCommand(member: try arguments.next("MEMBER"))
-        default: throw UsageError("holdings does not know \"\(action)\"", hint: arguments.helpHint)
+        default: throw UsageError("holdings: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 }
@@ -82,14 +83,14 @@ extension HoldingsCommand {
 /// `quloud scrub`: reads every chunk of others back now.
 struct ScrubCommand: Command {
     static let definition = CommandDefinition(
-        name: "scrub", summary: "read back all that this node keeps for others",
+        name: "scrub", summary: "check the data that this node stores for its peers",
         options: [],
         help: """
             Usage: quloud scrub [options]
 
-            Reads and checks every chunk that the running node keeps for others, now; it does so by
-            itself within [holder] scrub_within. Owners are told of damage at their next audit, and
-            replace it. Exit status 4: something went bad.
+            Reads and verifies every chunk that the running node stores for its peers. The node also does this
+            in the background, once per [holder] scrub_within. Owners learn of damaged chunks at their next
+            audit and replace them. Exits with status 4 if it finds damage.
 
             Examples:
               quloud scrub

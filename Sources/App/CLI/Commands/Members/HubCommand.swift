@@ -9,27 +9,27 @@ struct HubCommand: Command {
     var address: String?
 
     static let definition = CommandDefinition(
-        name: "hub", summary: "move the broker that your friends use",
+        name: "hub", summary: "announce a new address for this node's broker",
         options: [Option("cancel")],
         help: """
             Usage: quloud hub move ADDRESS
                    quloud hub move --cancel
 
-            Tells your friends' nodes where the broker of this node will be reached, while it still
-            answers here. Once "quloud friends" says that everybody knows, stop this node, take its data
-            directory and configuration to the other machine, and start it there.
+            Announces the broker's future address to all members while it is still reachable at the old one.
+            Wait until `quloud friends` shows that every member has the new address. Then stop this node, copy
+            its data directory and configuration to the new machine, and start it there.
 
             Options:
-              --cancel            it stays where it is
+              --cancel            withdraw the announcement
 
-            A machine that is lost already needs none of this: see "quloud recover --listen".
+            If the broker host is already lost, use `quloud recover --listen ADDRESS` instead.
 
             Examples:
               quloud hub move attic.example:4222
             """
     ) { arguments throws(UsageError) in
         guard try arguments.next("ACTION") == "move" else {
-            throw UsageError("hub knows one action: move", hint: arguments.helpHint)
+            throw UsageError("hub: unknown action; the only action is move", hint: arguments.helpHint)
         }
         if arguments.flag("cancel") { return HubCommand(address: nil) }
         return HubCommand(address: try HostAndPort.broker(arguments.next("ADDRESS")).description)
@@ -46,7 +46,9 @@ extension HostAndPort {
     static func broker(_ text: String) throws(UsageError) -> HostAndPort {
         let hasPort = HostAndPort(text, allowingPortZero: false) != nil
         guard let address = HostAndPort(hasPort ? text : "\(text):4222", allowingPortZero: false) else {
-            throw UsageError("\"\(text)\" is no address", hint: "write for example hub.example, or 192.168.1.20:4222")
+            throw UsageError(
+                "\"\(text)\" is not a valid address",
+                hint: "use HOST or HOST:PORT, such as hub.example or 192.168.1.20:4222")
         }
         return address
     }

@@ -13,22 +13,22 @@ struct InviteCommand: Command {
     var replaces = false
 
     static let definition = CommandDefinition(
-        name: "invite", summary: "let a friend's machine in, with a code",
+        name: "invite", summary: "invite another machine to join the network",
         options: [Option("ticket"), Option("qr"), Option("for", value: "DURATION"), Option("replace")],
         help: """
             Usage: quloud invite NAME [options]
 
-            Shows a code with which one other machine can join the broker that this node runs, and
-            waits for it. NAME is what you will call that machine. Tell the code by phone: it is good
-            for ten minutes and for one try.
+            Prints an invite code that lets one machine join this node's broker, and waits for it to join. NAME
+            is the name of the new member. Read the code out over the phone: it is valid for ten minutes and
+            one attempt.
 
             Options:
-              --ticket            a long code that may be written down and sent, good for seven days.
-                                  Whoever has it can join: send it the way you would send a password
-              --qr                show the code as a picture, too
-              --for DURATION      how long it is good
-              --replace           the machine called NAME was lost: when the new one joins, it gets the
-                                  name and the quota, and the copies on the old one stop counting
+              --ticket            print a long invite token to send in writing, valid for seven days, and do
+                                  not wait. Anyone who has it can join, so send it as you would a password
+              --qr                also show the code as a QR code
+              --for DURATION      how long the invitation is valid, 10s to 90d
+              --replace           replace the lost machine NAME. When the new machine joins, it takes over the
+                                  name and quota, and the copies on the old one no longer count
 
             Examples:
               quloud invite garden

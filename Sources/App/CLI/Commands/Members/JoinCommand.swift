@@ -15,7 +15,7 @@ struct JoinCommand: Command {
     var recovery: RecoverCommand?
 
     static let definition = CommandDefinition(
-        name: "join", summary: "join a friend who invited you",
+        name: "join", summary: "join a network with an invite code",
         options: [
             Option("data-dir", value: "DIR"), Option("quorum", value: "N"), Option("no-owner"), Option("no-holder"),
             Option("recover"), Option("words-file", value: "FILE"),
@@ -23,19 +23,19 @@ struct JoinCommand: Command {
         help: """
             Usage: quloud join [ADDRESS] CODE [options]
 
-            Joins the friend who ran "quloud invite" and told you address and code; on the same network,
-            with Avahi on both machines, a spoken code needs no address. Makes a node if
-            there is none here, as "quloud init" does, and shows its 24 recovery words. A node that is
-            there keeps its keys, and goes to the friend's broker.
+            Joins a network, using the address and code that `quloud invite` printed on the broker host. A
+            short invite code needs no address if both machines are on the same LAN and run Avahi. If this
+            machine has no node yet, creates one as `quloud init` does and shows its 24-word recovery phrase.
+            An existing node keeps its keys and switches to the new broker.
 
-            Options, for a new node:
-              --data-dir DIR      where to keep keys, databases and stored blobs
-              --quorum N          how many distinct holders keep each chunk, 1 to 8 (default 3)
-              --no-owner          do not back up folders of this machine
-              --no-holder         do not keep sealed chunks for others
-              --recover           for a machine that was lost: brings its owner back from the 24 words.
-                                  With a code from "quloud invite NAME --replace" it keeps its name
-              --words-file FILE   reads them from FILE, or from standard input with "-"
+            Options for a new node:
+              --data-dir DIR      folder for keys, databases and the data stored for peers
+              --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
+              --no-owner          do not back up this machine
+              --no-holder         do not store data for peers
+              --recover           recover a lost machine's keys and catalog from its recovery phrase. With a
+                                  code from `quloud invite NAME --replace`, the machine keeps its name
+              --words-file FILE   with --recover: read the phrase from FILE, or "-" for standard input
 
             Examples:
               quloud join 7-river-ladder
@@ -60,17 +60,19 @@ struct JoinCommand: Command {
             quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
             owner: !arguments.flag("no-owner"), holder: !arguments.flag("no-holder"))
         guard node.owner || node.holder else {
-            throw UsageError("--no-owner and --no-holder leave the node nothing to do", hint: "drop one of them")
+            throw UsageError(
+                "--no-owner and --no-holder together leave the node with no role", hint: "use only one of them"
+            )
         }
         let file = arguments.value("words-file")
         guard arguments.flag("recover") else {
             if file != nil {
-                throw UsageError("--words-file belongs to --recover", hint: arguments.helpHint)
+                throw UsageError("--words-file requires --recover", hint: arguments.helpHint)
             }
             return JoinCommand(address: address, code: code, node: node)
         }
         guard node.owner else {
-            throw UsageError("--recover and --no-owner exclude each other", hint: "drop one of them")
+            throw UsageError("--recover and --no-owner cannot be combined", hint: "use only one of them")
         }
         let recovery = RecoverCommand(words: RecoverCommand.Words(file: file))
         return JoinCommand(address: address, code: code, node: node, recovery: recovery)
@@ -83,8 +85,8 @@ struct JoinCommand: Command {
         let joined = try await join(found.configuration, in: found.file)
         if let recovery {
             session.output.note(
-                "\(joined.welcome.hostName) has let this machine in; should the rest fail, quloud recover goes on from here"
-            )
+                "joined the network of \(joined.welcome.hostName); "
+                    + "if the recovery fails, run `quloud recover` to continue")
             return try await recovery.run(session, words)
         }
         let made = NewNode(

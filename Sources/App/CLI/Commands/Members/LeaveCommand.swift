@@ -7,18 +7,20 @@ struct LeaveCommand: Command {
     var isForced = false
 
     static let definition = CommandDefinition(
-        name: "leave", summary: "leave the friend whom you joined",
+        name: "leave", summary: "leave the network that this node joined",
         options: [Option("force")],
         help: """
             Usage: quloud leave [--force]
 
-            Ends this node's login at the friend's broker. From then on it runs a broker of its own. While
-            friends need chunks that are here, their nodes are told to move them away, and the command
-            says how many are left: run it again later.
+            Revokes this node's login at the broker and switches the node to its own embedded broker. If peers
+            still need chunks that are stored here, the command instead asks their nodes to move them and
+            reports how many are left; run it again later. It also refuses to leave while this node has
+            snapshots in the network.
 
             Options:
-              --force             now, whoever needs what; your own backups stay with the friends until
-                                  their leases end, and your 24 words bring them back if you join again
+              --force             leave now, even if peers need data stored here or this node has snapshots.
+                                  Peers keep your backups until the leases expire; until then you can rejoin
+                                  and recover them with your recovery phrase
 
             Examples:
               quloud leave
@@ -31,13 +33,13 @@ struct LeaveCommand: Command {
             _ = try await session.perform(LeaveRequest(isForced: isForced))
         } catch let failure as Failure where isForced {
             // The friend's machine may be gone, or have let this node go before.
-            session.output.note("the friend was not told: \(failure.message)")
+            session.output.note("could not notify the broker host: \(failure.message)")
         }
         try await QuloudNode.forgetFabric(node.configuration, configurationFile: try session.existingFile())
         // A node that runs goes over to its own broker.
         do {
             _ = try await session.perform(ReloadRequest())
         } catch let failure as Failure where failure.kind == .notFound {}
-        session.output.result(LeaveReport(), text: "this node has left, and runs a broker of its own again")
+        session.output.result(LeaveReport(), text: "left the network; this node now uses its own embedded broker")
     }
 }

@@ -4,21 +4,21 @@ import QuloudDaemon
 /// `quloud members export`: logins for a broker that no node runs.
 struct MembersCommand: Command {
     static let definition = CommandDefinition(
-        name: "members", summary: "write logins for a broker of your own making",
+        name: "members", summary: "export logins for an external broker",
         options: [],
         help: """
             Usage: quloud members export
 
-            Prints the login and the permissions of this node, and of all friends if it runs their
-            broker, as a nats-server takes them: put them into the account of the fabric. The private
-            part stays here, in login.nk of the data directory.
+            Prints this node's login and permissions in nats-server syntax; on the broker host, also those of
+            all members. Add the output to the network's account in the server's configuration. The private key
+            stays on this machine, in login.nk in the data directory.
 
             Examples:
               quloud members export >>users.conf
             """
     ) { arguments throws(UsageError) in
         guard try arguments.next("ACTION") == "export" else {
-            throw UsageError("members knows one action: export", hint: arguments.helpHint)
+            throw UsageError("members: unknown action; the only action is export", hint: arguments.helpHint)
         }
         return MembersCommand()
     }
@@ -26,6 +26,7 @@ struct MembersCommand: Command {
     func run(_ session: Session) async throws {
         let exported = try QuloudNode.exportMembers(try session.existingNode().configuration)
         session.output.result(exported, text: exported.users)
-        session.output.note("this node logs in with nkey_seed_file = \"\(exported.loginFile)\" below [fabric]")
+        session.output.note(
+            "to use this login, set nkey_seed_file = \"\(exported.loginFile)\" in this node's [fabric] section")
     }
 }

@@ -12,22 +12,24 @@ struct CompletionsCommand: Command {
     }
 
     static let definition = CommandDefinition(
-        name: "completions", summary: "let a shell complete commands and options",
+        name: "completions", summary: "print a shell completion script",
         options: [],
         help: """
             Usage: quloud completions SHELL
 
-            Writes what bash, zsh or fish read to complete commands and options of quloud. The Debian
-            package brings all three.
+            Prints a script that completes quloud's commands and options in bash, zsh or fish. The Debian
+            package installs all three.
 
             Examples:
+              mkdir -p ~/.local/share/bash-completion/completions
               quloud completions bash > ~/.local/share/bash-completion/completions/quloud
+              mkdir -p ~/.config/fish/completions
               quloud completions fish > ~/.config/fish/completions/quloud.fish
             """
     ) { arguments throws(UsageError) in
         let name = try arguments.next("SHELL")
         guard let shell = Completions.Shell(rawValue: name) else {
-            throw UsageError("completions does not know \"\(name)\"", hint: "write bash, zsh or fish")
+            throw UsageError("unsupported shell \"\(name)\"", hint: "use bash, zsh or fish")
         }
         return CompletionsCommand(shell: shell)
     }

@@ -11,11 +11,11 @@ struct DoctorCommand: Command {
         help: """
             Usage: quloud doctor [options]
 
-            Checks the configuration, the keys and other files that it names, the broker and its
-            limits, the disk and the kind of its file system, and all that "quloud status" looks at.
-            Says of each finding what to do.
+            Checks the configuration, the keys and other files that it refers to, the broker and its limits,
+            the disk and its file system type, and everything that `quloud status` checks. Suggests a fix for
+            each problem.
 
-            Exit status 0: all is well. 3: something needs attention. 4: something is lost.
+            Exits with status 0 if all is well, 3 if something needs attention, and 4 if data is lost.
 
             Examples:
               quloud doctor

@@ -9,18 +9,18 @@ struct EventsCommand: Command {
     var after: Int?
 
     static let definition = CommandDefinition(
-        name: "events", summary: "tell what happened at this node, the newest first",
+        name: "events", summary: "list recent events on this node",
         options: [Option("last", value: "N"), Option("after", value: "NUMBER")],
         help: """
             Usage: quloud events [options]
 
-            Lists backups, audits, drills, what went wrong and what was put right, the newest first, also
-            from before the node was restarted. Each has a name that stays; "!" marks what deserves a
-            look. docs/reference/events.md explains them all.
+            Lists backups, audits, drills, problems and their resolution, newest first. The list survives
+            restarts. Each event has a stable name, explained in docs/reference/events.md; "!" marks events
+            that deserve attention.
 
             Options:
-              --last N            how many at most, 1 to 3000 (default: 30)
-              --after NUMBER      only what came after the event with this number, see --json
+              --last N            show at most N events, 1 to 3000 (default: 30)
+              --after NUMBER      show only events after this one (--json shows the numbers)
 
             Examples:
               quloud events

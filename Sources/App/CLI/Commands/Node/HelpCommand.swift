@@ -19,12 +19,12 @@ struct HelpCommand: Command {
 
     /// What the program is for.
     static let description = """
-        Backs up folders onto holders that need not be trusted, and keeps sealed chunks for others.
+        Backs up your folders to peers that you need not trust, and stores their encrypted backups.
         """
 
     static let examples = [
         "quloud init --broker tls://nas.example:4222", "quloud backup ~/Documents",
-        "quloud restore latest --to /srv/restored", "quloud help backup",
+        "quloud restore latest --to ~/restored", "quloud help backup",
     ]
 
     /// The help on a command, or on the whole program.
@@ -58,28 +58,28 @@ struct HelpCommand: Command {
 
     static let globalOptions = """
         Global options:
-          --config FILE, -c   the configuration (default: $QULOUD_CONFIG, ./node.toml,
+          --config FILE, -c   configuration file (default: $QULOUD_CONFIG, ./node.toml,
                               ~/.config/quloud/node.toml, /etc/quloud/node.toml)
-          --json              results and errors as JSON, one object per line
-          --quiet, -q         results and errors only; nothing where all went well
-          --progress json     how far it is, as JSON on standard error, once a second; the signal
-                              USR1 has a line written at any time
-          --verbose, -v       more detail; may be repeated
-          --help, -h          show the help on a command
+          --json              print results and errors as JSON, one object per line
+          --quiet, -q         print only results and errors, no success messages
+          --progress json     report progress as JSON on standard error, once a second; SIGUSR1 prints
+                              a progress line at any time
+          --verbose, -v       print more detail; can be repeated
+          --help, -h          show help for a command
           --version           show the version
         """
 
     static let definition = CommandDefinition(
-        name: "help", summary: "show the help on a command",
+        name: "help", summary: "show help for a command",
         options: [Option("man", value: "PAGE")],
         help: """
             Usage: quloud help [COMMAND]
                    quloud help --man PAGE
 
-            Shows the list of commands, or how to call one of them.
+            Lists all commands, or shows how to use COMMAND.
 
             Options:
-              --man PAGE          a manual page as man(1) reads it; with --json, help lists them all
+              --man PAGE          print a manual page in man(1) format; `quloud help --json` lists the pages
 
             Examples:
               quloud help
@@ -91,7 +91,9 @@ struct HelpCommand: Command {
         if let topic, CommandDefinition.named(topic) == nil { throw CommandLineParser.unknownCommand(topic) }
         guard let name = arguments.value("man") else { return HelpCommand(topic: topic) }
         guard topic == nil, let page = ManualPage.all.first(where: { $0.file == name }) else {
-            throw UsageError("there is no manual page \(name)", hint: "write for example --man quloud-backup.1")
+            throw UsageError(
+                topic == nil ? "there is no manual page \(name)" : "COMMAND and --man cannot be combined",
+                hint: "for example, run `quloud help --man quloud-backup.1`")
         }
         return HelpCommand(manual: page)
     }

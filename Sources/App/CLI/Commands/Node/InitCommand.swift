@@ -29,7 +29,7 @@ struct InitCommand: Command {
     }
 
     static let definition = CommandDefinition(
-        name: "init", summary: "make the keys and the configuration of a new node",
+        name: "init", summary: "create the keys and configuration for a new node",
         options: [
             Option("data-dir", value: "DIR"), Option("broker", value: "ADDRESS"), Option("quorum", value: "N"),
             Option("listen", value: "ADDRESS"), Option("no-owner"), Option("no-holder"), Option("force"),
@@ -37,23 +37,22 @@ struct InitCommand: Command {
         help: """
             Usage: quloud init [options]
 
-            Makes the keys of a new node (mode 0600), its data directory and a commented
-            configuration, and shows the 24 recovery words. Write them down: together with the
-            broker's address they bring everything back, and nothing else does. All of it is made or
-            nothing: when something fails, no keys are left behind.
+            Creates a new node's keys (mode 0600), data directory and commented configuration file, and shows
+            its 24-word recovery phrase. Write the phrase down: if you lose this machine, you need it and the
+            broker's address to recover your backups. If any step fails, nothing is created and no keys are
+            left behind.
 
             Options:
-              --data-dir DIR      where to keep keys, databases and stored blobs
-                                  (default ~/.local/share/quloud, as root /var/lib/quloud)
-              --broker ADDRESS    "embedded" (default): run an own broker;
-                                  or nats://HOST:PORT, tls://HOST:PORT
+              --data-dir DIR      folder for keys, databases and the data stored for peers
+                                  (default: ~/.local/share/quloud, or /var/lib/quloud for root)
+              --broker ADDRESS    broker to use: nats://HOST:PORT, tls://HOST:PORT, or "embedded" to run one
+                                  on this node (default: "embedded")
             \(BrokerLogin.help)
-              --listen ADDRESS    where the embedded broker listens (default 127.0.0.1:0)
-              --quorum N          how many distinct holders keep each chunk, 1 to 8 (default 3)
-              --no-owner          do not back up folders of this machine
-              --no-holder         do not keep sealed chunks for others
-              --force             replace a configuration that is already there. Keys are never
-                                  replaced: those of a node that is there stay
+              --listen ADDRESS    address that the embedded broker listens on (default: 127.0.0.1:0)
+              --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
+              --no-owner          do not back up this machine
+              --no-holder         do not store data for peers
+              --force             overwrite an existing configuration file. Existing keys are never replaced
 
             Examples:
               quloud init
@@ -70,11 +69,13 @@ struct InitCommand: Command {
             holder: !arguments.flag("no-holder"), force: arguments.flag("force"))
         if let broker = command.broker, broker != "embedded", command.listen != nil {
             throw UsageError(
-                "--listen is for the embedded broker, but --broker names another one", hint: "drop one of them")
+                "--listen applies only to the embedded broker, but --broker names an external one",
+                hint: "use only one of them")
         }
         if !command.owner, !command.holder, let broker = command.broker, broker != "embedded" {
             throw UsageError(
-                "--no-owner and --no-holder leave the node nothing to do", hint: "drop one of them")
+                "--no-owner and --no-holder together leave the node with no role", hint: "use only one of them"
+            )
         }
         return command
     }

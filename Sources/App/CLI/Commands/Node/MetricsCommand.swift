@@ -7,13 +7,13 @@ import QuloudSystem
 /// `quloud metrics`: the numbers of `quloud status` for Prometheus.
 struct MetricsCommand: Command {
     static let definition = CommandDefinition(
-        name: "metrics", summary: "print the numbers of the status for Prometheus",
+        name: "metrics", summary: "print status metrics for Prometheus",
         options: [],
         help: """
             Usage: quloud metrics [options]
 
-            Prints when backups, proofs and drills were last made, what is on which holder, and what is
-            wrong, in the text format of Prometheus. docs/reference/metrics.md explains each number.
+            Prints metrics in the Prometheus text format: the times of the last backups, audits and drills,
+            what each peer stores, and current problems. docs/reference/metrics.md describes each metric.
 
             Examples:
               quloud metrics

@@ -10,27 +10,28 @@ struct NodeCommand: Command {
     var requiresBroker = false
 
     static let definition = CommandDefinition(
-        name: "node", summary: "run the node in the foreground, or let it leave",
+        name: "node", summary: "run the daemon, or drain and retire this node",
         options: [Option("require-broker"), Option("by", value: "DURATION"), Option("cancel"), Option("force")],
         help: """
             Usage: quloud node [options]
                    quloud node drain [--by DURATION] | drain --cancel
                    quloud node retire [--force]
 
-            Runs the roles that the configuration enables, in the foreground, until SIGTERM or
-            SIGINT; a second signal ends it at once, and SIGHUP has it read its configuration
-            again, as "quloud reload" does. Logs to standard error. If the broker is
-            away at the start, the node waits and says so.
+            Runs the daemon in the foreground, with the roles that the configuration enables, and logs to
+            standard error. SIGTERM or SIGINT stops it; a second signal stops it immediately. SIGHUP reloads the
+            configuration, like `quloud reload`. If the broker is unreachable at startup, the daemon logs that
+            and waits.
 
-            drain       tells owners that the running node is leaving: they place elsewhere what it keeps,
-                        and let its copies go once others have proved theirs
-            retire      deletes what the running node kept for others, once nobody needs it
+            drain       ask peers to move their data off the running node. They upload it elsewhere, and
+                        release the copies here once the new ones are verified
+            retire      delete the data that the running node stores for peers, once they no longer need it
 
             Options:
-              --require-broker    end with status 20 instead when the broker is away
-              --by DURATION       drain: until when the node should be empty (14d)
-              --cancel            drain: the node stays after all
-              --force             retire: at once, with what is in the trash and what owners still need
+              --require-broker    exit with status 20 if the broker is unreachable at startup
+              --by DURATION       drain: how long peers have to move their data (default: 14d)
+              --cancel            drain: stop draining and return to normal service
+              --force             retire: delete everything now, including the trash and data that peers
+                                  still need
 
             Examples:
               quloud node --config /etc/quloud/node.toml
@@ -41,16 +42,17 @@ struct NodeCommand: Command {
         let action = try arguments.nextIfAny("ACTION")
         let homes = ["by": "drain", "cancel": "drain", "force": "retire"]
         for (option, home) in homes.sorted(by: { $0.key < $1.key }) where arguments.flag(option) && action != home {
-            throw UsageError("--\(option) belongs to node \(home)", hint: arguments.helpHint)
+            throw UsageError("--\(option) applies only to `quloud node \(home)`", hint: arguments.helpHint)
         }
         guard let action else { return NodeCommand(requiresBroker: arguments.flag("require-broker")) }
         if arguments.flag("require-broker") {
-            throw UsageError("--require-broker belongs to quloud node alone", hint: arguments.helpHint)
+            throw UsageError(
+                "--require-broker applies only to `quloud node` without an action", hint: arguments.helpHint)
         }
         switch action {
         case "drain": return try DrainCommand(arguments)
         case "retire": return RetireCommand(isForced: arguments.flag("force"))
-        default: throw UsageError("node does not know \"\(action)\"", hint: arguments.helpHint)
+        default: throw UsageError("node: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 }
@@ -82,7 +84,8 @@ extension NodeCommand {
                     }
                 } catch {
                     logger.tell(
-                        .configurationRefused, "cannot reload", [.error: .string(Failure(explaining: error).message)])
+                        .configurationRefused, "cannot reload the configuration",
+                        [.error: .string(Failure(explaining: error).message)])
                 }
             }
         }

@@ -8,22 +8,23 @@ struct NotifyCommand: Command {
     var names: [String] = []
 
     static let definition = CommandDefinition(
-        name: "notify", summary: "try whether you will be told when something is wrong",
+        name: "notify", summary: "send a test notification",
         options: [],
         help: """
             Usage: quloud notify test [NAME...] [options]
 
-            Sends a test message to everybody whom a [[notify]] of the configuration names, by the same
-            way that real ones take, and says what came of it. Exit status 1: one did not get through.
+            Sends a test message through each [[notify]] channel in the configuration, the same way as a real
+            one, and reports the results. NAME limits the test to the channel with that name; a channel without
+            a name is named after its kind, such as "mail". Exits with status 1 if any delivery fails.
 
             Examples:
               quloud notify test
-              quloud notify test phone
+              quloud notify test mail
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("test")
         guard action == "test" else {
-            throw UsageError("notify does not know \"\(action)\"", hint: arguments.helpHint)
+            throw UsageError("notify: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
         var command = NotifyCommand()
         while let name = try arguments.nextIfAny("NAME") { command.names.append(name) }

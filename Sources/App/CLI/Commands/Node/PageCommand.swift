@@ -6,17 +6,17 @@ import QuloudServices
 /// `quloud page`: the address of the page, with a code that lets one browser in.
 struct PageCommand: Command {
     static let definition = CommandDefinition(
-        name: "page", summary: "show the address of the node's page",
+        name: "page", summary: "print a sign-in link for the web UI",
         options: [],
         help: """
             Usage: quloud page [options]
 
-            The running node serves a page that shows what "quloud status" tells, friends day by day, and
-            how fresh their proofs are. Everybody on this machine can read that much. The address that
-            this command shows lets one browser do more: back up now, ask for proofs, pause, look into
-            snapshots, download and restore. It is good once, for ten minutes.
+            The running node serves a web UI that shows its status, each peer's daily record, and how recently
+            copies were verified. Any user of this machine can view that. The link that this command prints
+            signs in one browser, which can then also start backups and audits, pause the node, and browse,
+            download or restore snapshots. The link works once, within ten minutes.
 
-            From another machine, take the port along: ssh -L 7856:127.0.0.1:7856 nas.example
+            To open it from another machine, forward the port: `ssh -L 7856:127.0.0.1:7856 nas.example`
 
             Examples:
               quloud page

@@ -10,15 +10,14 @@ struct PauseCommand: Command {
     var duration: Duration?
 
     static let definition = CommandDefinition(
-        name: "pause", summary: "keep the node from doing anything by itself for a while",
+        name: "pause", summary: "pause background work for a while",
         options: [],
         help: """
             Usage: quloud pause DURATION [options]
 
-            For so long the running node begins no backup, audit, drill or healing by itself; what is
-            under way is broken off and goes on from there later. What you ask for is done all the
-            same, chunks of others are kept and given back, and the leases of yours are renewed.
-            "quloud resume" ends it, and so does a restart of the node.
+            Stops the running node from starting backups, audits, drills and repairs for DURATION. Work in
+            progress is interrupted and resumes later. The node still runs your commands, stores and serves its
+            peers' data, and renews your leases. `quloud resume` or a restart ends the pause.
 
             Examples:
               quloud pause 2h
@@ -27,18 +26,18 @@ struct PauseCommand: Command {
     ) { arguments throws(UsageError) in
         let text = try arguments.next("DURATION")
         guard let duration = DurationText.parse(text), duration > .zero, duration <= .seconds(30 * 86_400) else {
-            throw UsageError("\"\(text)\" is not a duration of up to 30d", hint: "write for example 2h")
+            throw UsageError("\"\(text)\" is not a duration of up to 30d", hint: "use a duration such as 2h")
         }
         return PauseCommand(duration: duration)
     }
 
     static let resumeDefinition = CommandDefinition(
-        name: "resume", summary: "let the node go on after a pause",
+        name: "resume", summary: "resume background work after a pause",
         options: [],
         help: """
             Usage: quloud resume [options]
 
-            Ends what "quloud pause" began. What was missed meanwhile is made up for, once.
+            Ends a pause started with `quloud pause`. Each job that was missed during the pause runs once.
 
             Examples:
               quloud resume
@@ -49,6 +48,6 @@ struct PauseCommand: Command {
 extension PauseCommand {
     func run(_ session: Session) async throws {
         let report = try await session.perform(PauseRequest(for: duration))
-        try session.conclude(report, text: report.hold?.text(.current) ?? "the node goes on by itself", nil)
+        try session.conclude(report, text: report.hold?.text(.current) ?? "background work resumed", nil)
     }
 }

@@ -6,14 +6,14 @@ import QuloudServices
 /// `quloud reload`: the running node goes on with the configuration as it is by now.
 struct ReloadCommand: Command {
     static let definition = CommandDefinition(
-        name: "reload", summary: "have the running node read its configuration again",
+        name: "reload", summary: "reload the running node's configuration",
         options: [],
         help: """
             Usage: quloud reload [options]
 
-            The running node begins anew with the configuration as it is by now, without anybody
-            noticing but for a moment. Work under way is broken off and goes on from there. If the
-            configuration is wrong, the node says so and goes on with the old one.
+            Makes the running node reread its configuration and restart its services, which takes a moment. Work
+            in progress is interrupted and then resumes. If the new configuration is invalid, the node reports
+            the error and keeps the old one.
 
             Examples:
               quloud reload
@@ -25,6 +25,6 @@ extension ReloadCommand {
     func run(_ session: Session) async throws {
         let report = try await session.perform(ReloadRequest())
         let file = try session.existingFile()
-        try session.conclude(report, text: "the node goes on with \(file)", nil)
+        try session.conclude(report, text: "configuration reloaded from \(file)", nil)
     }
 }

@@ -9,24 +9,24 @@ struct StatusCommand: Command {
     var ifLost: String?
 
     static let definition = CommandDefinition(
-        name: "status", summary: "tell what is safe, and what is kept for others",
+        name: "status", summary: "show whether your backups are safe",
         options: [Option("watch"), Option("if-lost", value: "NAME")],
         help: """
             Usage: quloud status [options]
 
-            Says first what is wrong, if anything is, and what to do. Then, for the owner: snapshots,
-            chunks, replicas that are valid, suspect, lost or pending, the last and the next audit, and
-            the same for each holder. For the holder: what it keeps for others, and how much room is
-            left.
+            Lists any problems first, with what to do about them. Then shows your backups, overall and for each
+            peer: snapshots, chunks, copies (valid, suspect, lost or pending), and the last and next audit.
+            Finally shows what this node stores for its peers, and how much space is left.
 
             Options:
-              --watch             goes on showing it, with the work under way, until Ctrl-C; where the output
-                                  is no terminal, a line whenever something is different
-              --if-lost NAME      lists the files of the newest snapshots that could not be restored after the
-                                  loss of a holder, of "this-machine", or of "this-site": this machine and
-                                  all holders with its [node] label
+              --watch             keep showing the status and running work until Ctrl-C; if the output is not
+                                  a terminal, print a line for each change
+              --if-lost NAME      list the files that could not be restored if NAME were lost. Checks the
+                                  newest snapshots. NAME is a peer, "this-machine", or "this-site" (this
+                                  machine and all peers with the same [node] label)
 
-            Exit status 0: all is well. 3: something needs attention, or would be lost. 4: something is lost.
+            Exits with status 0 if all is well, 3 if something needs attention or --if-lost finds files, and 4
+            if data is lost.
 
             Examples:
               quloud status

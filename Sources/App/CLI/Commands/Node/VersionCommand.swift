@@ -62,14 +62,13 @@ struct VersionCommand: Command {
     }
 
     static let definition = CommandDefinition(
-        name: "version", summary: "tell the version",
+        name: "version", summary: "show the version",
         options: [],
         help: """
             Usage: quloud version [options]
 
-            Prints the program's version and commit, the protocol that it speaks, and the formats that it
-            reads and writes. With --json or -v, also its features, the formats of its databases, and the
-            versions of its libraries.
+            Prints the program's version and commit, its protocol version, and the formats that it reads and
+            writes. With --json or -v, also prints its features, database formats and library versions.
 
             Examples:
               quloud version

@@ -12,20 +12,20 @@ struct OpenCommand: Command {
     var overwrite = false
 
     static let definition = CommandDefinition(
-        name: "open", summary: "read what somebody shares with you",
+        name: "open", summary: "download files that were shared with you",
         options: [Option("to", value: "DIR", isRaw: true), Option("overwrite")],
         help: """
             Usage: quloud open [FILE] --to DIR [--overwrite]
                    quloud open WORD... --to DIR
 
-            Brings files that somebody shared into DIR: from the 12 words that "quloud share" showed
-            there, or from a line that was made for your card. Without FILE and words it asks for the
-            words: others on this machine can see what is on a command line. After an interruption the
-            same command goes on.
+            Downloads shared files into DIR. Give either the 12-word share code that the sender got from
+            `quloud share`, or a FILE that contains the code or a share line encrypted to your contact card.
+            With neither, the command prompts for the code, which is safer: other users of this machine can see
+            command lines. If the download is interrupted, rerun the command to resume it.
 
             Options:
-              --to DIR            the folder for the files; made if it is not there
-              --overwrite         replace files that are there and differ (default: refuse)
+              --to DIR            folder to download into; created if it does not exist
+              --overwrite         replace existing files that differ (default: refuse)
 
             Examples:
               quloud open --to ~/from-ada
@@ -49,7 +49,7 @@ struct OpenCommand: Command {
         case 0:
             try await WordsTerminal.pool.run {
                 try WordsTerminal.explaining {
-                    try WordsInput.asking(for: "the 12 words", count: TypedWords.shareCount) { try Terminal.ask($0) }
+                    try WordsInput.asking(for: "share code", count: TypedWords.shareCount) { try Terminal.ask($0) }
                         .joined(separator: " ")
                 }
             }
@@ -65,17 +65,17 @@ struct ContactCommand: Command {
     var owner: String?
 
     static let definition = CommandDefinition(
-        name: "contact", summary: "print the line with which others can share something with you",
+        name: "contact", summary: "print your contact card, for receiving shared files",
         options: [Option("name", value: "NAME")],
         help: """
             Usage: quloud contact [--name NAME]
 
-            Prints one line with public keys: give it to whoever wants to share files with you and nobody
-            else. It is no secret. Somebody could put another line in its place on the way: so compare the
-            six words below it by phone.
+            Prints your contact card: one line of public keys that lets another person share files with you
+            alone. The card is not secret, but an attacker could replace it in transit, so compare the six
+            verification words below it with that person by phone.
 
             Options:
-              --name NAME         what the card calls you (default: the name of this machine)
+              --name NAME         your name on the card (default: this machine's name)
 
             Examples:
               quloud contact --name Mia > mia.card
@@ -87,6 +87,6 @@ struct ContactCommand: Command {
         guard !session.options.json else { return session.output.result(report, text: "") }
         // Only the line goes into a file.
         session.output.text(report.card + "\n")
-        session.output.note("compare by phone: \(report.words.joined(separator: " "))")
+        session.output.note("compare these verification words by phone: \(report.words.joined(separator: " "))")
     }
 }

@@ -15,7 +15,7 @@ struct ShareCommand: Command {
     var reseals = false
 
     static let definition = CommandDefinition(
-        name: "share", summary: "let somebody read a part of a snapshot, or end that",
+        name: "share", summary: "share files from a snapshot, or end a share",
         options: [
             Option("for", value: "NAME"), Option("to", value: "CARD", isRaw: true),
             Option("paper", value: "FILE", isRaw: true), Option("reseal"),
@@ -24,25 +24,28 @@ struct ShareCommand: Command {
             Usage: quloud share SNAPSHOT [PATH...] [options]
                    quloud share end ID
 
-            Shows 12 words. Whoever has them can read these files with "quloud open" on any node of
-            your friends, and nothing else of yours. Names of folders above them stay hidden. SNAPSHOT
-            is an id from "quloud snapshots", or "latest".
+            Prints a 12-word share code. Anyone who has it can download these files, and nothing else of yours,
+            with `quloud open` on any node in your network. The names of parent folders stay hidden. SNAPSHOT is
+            an id from `quloud snapshots`, or "latest" for the newest snapshot that contains every PATH. Only
+            files that have been backed up can be shared.
 
-            "share end" takes a share back: "quloud shares" lists them. Holders then give nobody what
-            was sealed for it. Files of which no copy was made can still be fetched by whoever opened
-            the share before, until you run "quloud key rotate --reseal" and "quloud prune".
+            `quloud share end` revokes a share; `quloud shares` lists the ids. Peers then stop serving the data
+            that was encrypted for it. Unless the share was made with --reseal, a recipient who has already
+            opened it can still fetch its larger files, until you run `quloud key rotate VAULT --reseal` and
+            `quloud prune`.
 
             Options:
-              --for NAME          whom it is for, to find it in the list
-              --to CARD           make it for one person: CARD is a file with the line that
-                                  "quloud contact" prints there. The result is a line that is useless
-                                  to everybody else
-              --paper FILE        write a page to print, with the words and a code to scan
-              --reseal            make a copy of the files for this share. It takes room at your
-                                  friends; ended, nobody can read any of it
+              --for NAME          label the share with the recipient's name
+              --to CARD           encrypt the share to one person. CARD is a file with that person's contact
+                                  card, from `quloud contact`. Instead of a code, prints a line that only that
+                                  person can use
+              --paper FILE        write a printable page with the share code and a QR code
+              --reseal            store a separate copy of the files for this share. This takes extra space on
+                                  your peers, but none of it can be fetched once the share ends
 
             Examples:
-              quloud share latest ~/Photos/2026 --for Mia --paper mia.html
+              quloud backup ~/Photos ~/contracts
+              quloud share latest ~/Photos --for Mia --paper mia.html
               quloud share latest ~/contracts --to notary.card --reseal
               quloud share end 4f3a
             """
@@ -50,14 +53,14 @@ struct ShareCommand: Command {
         let first = try arguments.next("SNAPSHOT")
         if first == "end" {
             guard !["for", "to", "paper", "reseal"].contains(where: { arguments.flag($0) }) else {
-                throw UsageError("share end takes no options", hint: "quloud share end ID")
+                throw UsageError("`quloud share end` takes no options", hint: "quloud share end ID")
             }
             return EndShareCommand(share: try arguments.next("ID"))
         }
         if arguments.flag("to"), arguments.flag("paper") {
             throw UsageError(
-                "--paper shows words for whoever has the page, and --to makes a line for one person",
-                hint: "drop one of them")
+                "--paper and --to cannot be combined: a share for one person has no share code to print",
+                hint: "use only one of them")
         }
         return ShareCommand(
             snapshot: SnapshotSelector(first), paths: try arguments.paths("PATH"),
@@ -74,7 +77,7 @@ struct ShareCommand: Command {
         let report = try await session.perform(request)
         if let paper, let words = report.words {
             try QuloudNode.writeSecret(try sheet(words, report.share, session), to: session.absolute(paper))
-            session.output.note("\(paper) opens the share: print it, then delete it")
+            session.output.note("\(paper) contains the share code; print it, then delete it")
         }
         session.output.result(report, text: report.text)
     }
@@ -84,7 +87,7 @@ struct ShareCommand: Command {
             words: words, what: HumanText.count(Int(clamping: share.files), "file"),
             host: KeyShowCommand.host(try session.existingNode().configuration),
             date: TimeText.current.date(TimeText.current.now))
-        guard let html = sheet.html else { throw Failure(.failed, "the words cannot be shown as a code") }
+        guard let html = sheet.html else { throw Failure(.failed, "cannot encode the share code as a QR code") }
         return html
     }
 }
@@ -102,12 +105,13 @@ struct EndShareCommand: Command {
 /// `quloud shares`: what others may read.
 struct SharesCommand: Command {
     static let definition = CommandDefinition(
-        name: "shares", summary: "list what others may read", options: [],
+        name: "shares", summary: "list active shares", options: [],
         help: """
             Usage: quloud shares
 
-            Lists what was shared and not ended, the oldest first. "a copy" was made for the share and goes
-            with it; "keys" open chunks that your backups need, too.
+            Lists the shares that you have not ended, oldest first. A share made with `quloud share --reseal`
+            has its own copy of the files, which is released when the share ends. Any other share hands out keys
+            to chunks that your backups also use.
 
             Examples:
               quloud shares
@@ -117,7 +121,7 @@ struct SharesCommand: Command {
 
     func run(_ session: Session) async throws {
         let shares = try await session.perform(SharesRequest())
-        guard !shares.isEmpty || session.options.json else { return session.output.note("nothing is shared") }
+        guard !shares.isEmpty || session.options.json else { return session.output.note("no active shares") }
         session.output.list(shares, text: shares.text(.current))
     }
 }

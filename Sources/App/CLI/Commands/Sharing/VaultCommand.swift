@@ -8,7 +8,7 @@ import QuloudSystem
 /// `quloud vault`: parts of one's data with keys of their own, and who may have those keys.
 enum VaultCommand {
     static let definition = CommandDefinition(
-        name: "vault", summary: "let others read a part of your data from now on, also after you",
+        name: "vault", summary: "give others ongoing or emergency access to part of your data",
         options: [
             Option("need", value: "N"), Option("end", value: "PERSON"), Option("nobody"), Option("from", value: "DAY"),
             Option("until", value: "DAY"), Option("delay", value: "TIME"), Option("transferable"),
@@ -29,51 +29,56 @@ enum VaultCommand {
                    quloud vault index NAME
                    quloud vault ask NAME QUESTION [--with COMMAND]
 
-            A vault is a part of your data with keys of its own: "quloud backup --vault NAME" fills it,
-            or vault in a [[backup]]. Friends' nodes can hold its key together, and give it to people
-            whom you name, also when you cannot. Nobody has to upload anything again for that.
+            A vault is a part of your data with its own keys. Back up into it with `quloud backup --vault NAME`,
+            or set vault in a [[backup]]. Peers that you choose as trustees hold its key jointly and disclose it
+            to readers that you name, even if your machine is gone. No data has to be uploaded again.
 
             For the owner:
-            create      makes the keys of a vault
-            list        shows vaults, who holds their keys, and who may have them
-            trust       has these friends' nodes hold the key. One node alone can read the vault; of
-                        several, N together can, and fewer see nothing. The current trustees stay
+            create      create an empty vault; the first backup into a vault also creates it
+            list        list the vaults with their trustees and readers
+            trust       make these peers the trustees of an existing vault. A sole trustee can read the vault;
+                        with several, any N together can, and fewer learn nothing. The current trustees stay
                         unless N of the new ones confirm and none refuses
-            entitle     lets a person have the key. CARD is a file with the line that "quloud contact"
-                        prints there. "quloud requests" shows who asks
+            entitle     allow a reader to obtain the key from the trustees. CARD is a file with the reader's
+                        contact card, from `quloud contact`. `quloud requests` shows who has asked for the key
+            index       index the vault's text files for searching on this machine. The index holds the text
+                        unencrypted in the data directory, readable only by the node's user, and is never
+                        backed up
+            ask         search the index for passages that match the words of QUESTION
 
-            index       makes the texts of the vault searchable on this machine. The index holds them in
-                        the clear, in the node's data directory, readable by you alone; no backup has it
-            ask         shows what the vault says of a question
-
-            For the other person:
-            request     asks for the key, and tells when it is there; without NAME shows what there is
-            open        brings the newest state of all that is in the vault into DIR, with the
-                        folders that it lay in
-            transfer    hands the right on to somebody else, if the owner allowed that
+            For a reader:
+            request     request the key, and show when it will be available; without NAME, list the vaults
+                        that you are entitled to
+            open        download the vault's newest files into DIR, under their full original paths
+            transfer    pass your access on to another person, if the owner has allowed that
 
             Options:
-              --need N            how many of the friends it takes (default: more than half)
-              --name NAME         what you are called to readers (default: the name of this machine)
-              --nobody            nobody holds the key any more
-              --from DAY          when the right begins (default: now)
-              --until DAY         when it ends, for example 2027-12-31 (default: never)
-              --delay TIME        how long you can say no once somebody has asked, for example 14d:
-                                  at most half of [owner] lease. [[notify]] tells you
-              --transferable      the person may hand the right on
-              --end PERSON        ends the right: what is backed up from now on has new keys. What the
-                                  person has read stays with the person
-              --of OWNER          whose vault: a name, or, to be sure, a file with the contact card
-              --via NODE          ask this node only
-              --snapshot ID       an older state, not the newest
-              --to DIR            the folder for the files; made if it is not there
-              --overwrite         replace files that are there and differ (default: refuse)
-              --with COMMAND      ask: gives question and passages to a program of yours, for example a
-                                  language model on this machine. It runs without any network
+              --need N            trust: number of trustees needed for the key (default: more than half)
+              --name NAME         trust: your name as readers see it (default: this machine's name)
+              --nobody            trust: remove all trustees
+              --from DAY          entitle: first day of access (default: now)
+              --until DAY         entitle: last day of access, such as 2027-12-31 (default: no end)
+              --delay TIME        entitle: how long you have to veto a request, such as 14d. Together with the
+                                  wait for --from, at most half of [owner] lease. [[notify]] reports requests
+              --transferable      entitle: allow the reader to transfer the access
+              --end PERSON        entitle: end a reader's access. Future backups use new keys; the reader keeps
+                                  anything already read
+              --of OWNER          request, open, transfer: the vault's owner. Give a name or, more securely, a
+                                  file with the owner's contact card
+              --via NODE          request, open: ask only this trustee
+              --snapshot ID       open: download this snapshot instead of the newest
+              --to DIR            open: folder to download into; created if it does not exist
+              --overwrite         open: replace existing files that differ (default: refuse)
+              --with COMMAND      ask: pipe the question and passages to a shell command, such as a local
+                                  language model. It has no network access, not even to localhost, but can
+                                  still use Unix sockets
 
             Examples:
+              quloud backup ~/papers --vault papers
               quloud vault trust papers anna ben carl --need 2
               quloud vault entitle papers mia.card --delay 14d
+              # on Mia's node; the second command works once the 14 days have passed
+              quloud vault request papers
               quloud vault open papers --to ~/papers
             """
     ) { arguments throws(UsageError) in
@@ -103,7 +108,7 @@ enum VaultCommand {
             var words = [try arguments.next("QUESTION")]
             while let word = try arguments.nextIfAny("QUESTION") { words.append(word) }
             return AskVaultCommand(name: name, question: words.joined(separator: " "), program: arguments.value("with"))
-        default: throw UsageError("vault does not know \"\(action)\"", hint: arguments.helpHint)
+        default: throw UsageError("vault: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 
@@ -113,12 +118,16 @@ enum VaultCommand {
         while let friend = try arguments.nextIfAny("FRIEND") { friends.append(friend) }
         guard friends.isEmpty == arguments.flag("nobody") else {
             throw UsageError(
-                "vault trust wants friends, or --nobody", hint: "quloud vault trust \(name) anna ben carl --need 2")
+                "vault trust needs either a list of trustees or --nobody",
+                hint: "for example, run `quloud vault trust \(name) anna ben carl --need 2`")
         }
         let needed = try arguments.number("need", in: 1...total)
-        guard friends.count <= total, (needed ?? 0) <= max(friends.count, 0) else {
+        guard friends.count <= total else {
+            throw UsageError("a vault can have at most \(total) trustees", hint: "name fewer peers")
+        }
+        if let needed, needed > friends.count {
             throw UsageError(
-                "--need is more than there are friends, or there are more than \(total)", hint: arguments.helpHint)
+                "--need \(needed) exceeds the number of trustees named (\(friends.count))", hint: arguments.helpHint)
         }
         return TrustVaultCommand(name: name, friends: friends, needed: needed, owner: arguments.value("name"))
     }
@@ -132,7 +141,8 @@ enum VaultCommand {
         command.isTransferable = arguments.flag("transferable")
         if let text = arguments.value("delay") {
             guard let delay = DurationText.parse(text), delay <= .seconds(3660 * 86_400) else {
-                throw UsageError("--delay: \"\(text)\" is not a duration of up to 3660d", hint: "write for example 14d")
+                throw UsageError(
+                    "--delay: \"\(text)\" is not a duration of up to 3660d", hint: "use a duration such as 14d")
             }
             command.delay = delay
         }
@@ -152,14 +162,15 @@ extension Arguments {
     fileprivate func requireHomes(of action: String) throws(UsageError) {
         for (option, homes) in Self.homes.sorted(by: { $0.key < $1.key }) where flag(option) && !homes.contains(action)
         {
-            throw UsageError("--\(option) belongs to vault \(homes.joined(separator: ", "))", hint: helpHint)
+            let commands = homes.map { "`quloud vault \($0)`" }.joined(separator: ", ")
+            throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
         }
     }
 
     fileprivate func day(_ option: String) throws(UsageError) -> Range<Timestamp>? {
         guard let text = value(option) else { return nil }
         guard let day = WallTime.span(text) else {
-            throw UsageError("--\(option): \"\(text)\" is no date", hint: "write for example 2027-12-31")
+            throw UsageError("--\(option): \"\(text)\" is not a valid date", hint: "use a date such as 2027-12-31")
         }
         return day
     }
@@ -171,7 +182,7 @@ struct CreateVaultCommand: Command {
     func run(_ session: Session) async throws {
         let report = try await session.perform(CreateVaultRequest(name))
         session.output.result(
-            report, text: "vault \(name) has keys; to fill it: quloud backup --vault \(name) FOLDER")
+            report, text: "vault \(name) is ready; back up into it with `quloud backup --vault \(name) FOLDER`")
     }
 }
 
@@ -179,7 +190,7 @@ struct CreateVaultCommand: Command {
 struct VaultListCommand: Command {
     func run(_ session: Session) async throws {
         let vaults = try await session.perform(VaultsRequest())
-        guard !vaults.isEmpty else { return session.output.note("there is no vault yet: the first backup makes one") }
+        guard !vaults.isEmpty else { return session.output.note("no vaults yet; the first backup creates one") }
         session.output.list(vaults, text: vaults.text(.current))
     }
 }
@@ -241,13 +252,14 @@ struct VaultRequestCommand: Command {
                 name, of: owner.map { session.card($0) }, via: trustee,
                 successor: try successor.map { try session.text(in: $0) }))
         guard !offers.isEmpty || session.options.json else {
-            return session.output.note("no node that answered has a key to a vault for you")
+            return session.output.note("none of the peers that responded holds a vault key for you")
         }
         if session.options.json {
             for offer in offers { session.output.result(offer, text: "") }
         } else if successor != nil {
             session.output.text(
-                "the owner's node hands the right on when it next comes by, in ten minutes if it runs\n")
+                "transfer requested; it takes effect when the owner's node next contacts the trustees, "
+                    + "within ten minutes if that node is running\n")
         } else {
             session.output.text(offers.map { $0.text(.current) + "\n" }.joined())
         }
@@ -280,16 +292,16 @@ extension Session {
 /// `quloud requests`: who asks trustees for keys to this owner's vaults.
 struct RequestsCommand: Command {
     static let definition = CommandDefinition(
-        name: "requests", summary: "see who asks for the key to a vault of yours, or say no",
+        name: "requests", summary: "list or veto requests for your vault keys",
         options: [],
         help: """
             Usage: quloud requests
                    quloud requests veto ID
 
-            Lists who came to your trustees for a key, and when it is given. Until then you can say no:
-            "veto" has the trustees forget that it was asked for. The person may ask again, and waits as
-            long again; to end the right altogether: quloud vault entitle VAULT --end PERSON.
-            Exit status 3: a trustee did not answer, or the key was given before the veto.
+            Lists the readers who have asked your trustees for a vault key, and when each will get it. Until
+            then, `quloud requests veto` makes the trustees discard the request. The reader can ask again, which
+            restarts the delay; to end the access for good, run `quloud vault entitle VAULT --end PERSON`.
+            Exits with status 3 if a trustee did not respond, or if the key was disclosed before the veto.
 
             Examples:
               quloud requests
@@ -298,7 +310,7 @@ struct RequestsCommand: Command {
     ) { arguments throws(UsageError) in
         guard let action = try arguments.nextIfAny("ACTION") else { return RequestsCommand() }
         guard action == "veto" else {
-            throw UsageError("requests does not know \"\(action)\"", hint: arguments.helpHint)
+            throw UsageError("requests: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
         return VetoCommand(request: try arguments.next("ID"))
     }
@@ -307,7 +319,7 @@ struct RequestsCommand: Command {
         let requests = try await session.perform(KeyRequestsRequest())
         let gap = Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: false)))
         if requests.isEmpty, !session.options.json {
-            session.output.note(gap == nil ? "nobody asks for a key" : "no request is known")
+            session.output.note(gap == nil ? "no key requests" : "no known key requests")
         } else {
             session.output.list(requests, text: requests.text(.current))
         }
@@ -327,13 +339,13 @@ struct VetoCommand: Command {
 /// `quloud releases`: who got which key.
 struct ReleasesCommand: Command {
     static let definition = CommandDefinition(
-        name: "releases", summary: "list who got the key to a vault of yours", options: [],
+        name: "releases", summary: "list disclosures of your vault keys", options: [],
         help: """
             Usage: quloud releases
 
-            Asks the trustees, then lists each time that one gave its part of a key, as the custody log
-            has it. A trustee that lies may leave some out. Exit status 3: a trustee could not be asked,
-            so the list may be incomplete.
+            Queries your trustees, then lists from the custody log each time a trustee disclosed its part of a
+            vault key to a reader. A dishonest trustee can omit disclosures. Exits with status 3 if a trustee
+            could not be reached, because the list may then be incomplete.
 
             Examples:
               quloud releases
@@ -345,7 +357,7 @@ struct ReleasesCommand: Command {
         let gap = try await askTrustees(session)
         let releases = try await session.perform(KeyReleasesRequest())
         if releases.isEmpty, !session.options.json {
-            session.output.note(gap == nil ? "nobody got a key" : "no release is known")
+            session.output.note(gap == nil ? "no keys have been disclosed" : "no known key disclosures")
         } else {
             session.output.list(releases, text: releases.text(.current))
         }
@@ -358,7 +370,7 @@ struct ReleasesCommand: Command {
             return Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: true)))
         } catch let failure as Failure where failure.kind != .interrupted {
             return Failure(
-                .partly, "the list may be incomplete: the trustees could not be asked: \(failure.message)",
+                .partly, "the list may be incomplete because the trustees could not be queried: \(failure.message)",
                 hint: failure.hint)
         }
     }
