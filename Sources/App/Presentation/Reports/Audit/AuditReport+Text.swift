@@ -4,26 +4,26 @@ import QuloudServices
 extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
-        guard challenged > 0 || !silent.isEmpty || !slow.isEmpty else { return "no replica to challenge" }
+        guard challenged > 0 || !silent.isEmpty || !slow.isEmpty else { return "no copies to audit" }
         var lines = [
-            "challenged \(HumanText.count(challenged, "replica")): \(HumanText.number(valid)) valid, "
+            "audited \(HumanText.count(challenged, "copy", "copies")): \(HumanText.number(valid)) valid, "
                 + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
-            "proved \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
-                + "\(HumanText.count(fromSource, "chunk")) compared with own files, "
-                + "\(HumanText.count(bySums, "replica")) checked without any",
+            "verified \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
+                + "\(HumanText.count(fromSource, "chunk")) compared with local files, "
+                + "\(HumanText.count(bySums, "copy", "copies")) checked by aggregate proof",
         ]
         if released > 0 {
             lines.append(
-                "released \(HumanText.count(released, "replica")) on nodes that came back: others hold them now")
+                "released \(HumanText.count(released, "excess copy", "excess copies")) on peers that are back online")
         }
         if let detection {
             lines.append(
-                "a holder that lost 1 % of its replicas is caught by such a sample in \(HumanText.percent(detection)) "
-                    + "of cases")
+                "a sample of this size has a \(HumanText.percent(detection)) chance of catching a peer that has lost "
+                    + "1 % of its copies")
         }
         lines += slow.map {
-            "\(who($0.node, $0.name, $0.label)) takes days for all that it keeps, and came to "
-                + "\(HumanText.percent($0.share)) of it; the running node goes on with that"
+            "\(who($0.node, $0.name, $0.label)) needs days for a full audit and has reached "
+                + "\(HumanText.percent($0.share)); the running node will continue it"
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
         return lines.joined(separator: "\n") + "\n" + findings
@@ -31,7 +31,7 @@ extension AuditReport {
 
     private var findings: String {
         guard !lost.isEmpty else { return "" }
-        var table = Table([("state", .left), ("chunk", .left), ("node", .left), ("label", .left), ("reason", .left)])
+        var table = Table([("state", .left), ("chunk", .left), ("peer", .left), ("label", .left), ("reason", .left)])
         for replica in lost {
             table.add([
                 "lost", shortID(replica.chunk), nodeText(replica.node, replica.name), replica.label, replica.reason,
@@ -48,38 +48,38 @@ extension AuditReport {
             if let chunksWithoutReplica, chunksWithoutReplica > 0 {
                 return Failure(
                     .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no copy left",
-                    hint: "quloud heal uploads them again from this machine")
+                    hint: "run `quloud heal` to upload them again from this machine")
             }
             guard !silent.isEmpty else {
                 return slow.isEmpty
                     ? nil
                     : Failure(
-                        .partly, "\(HumanText.count(slow.count, "node")) did not come to the end of what it keeps",
-                        hint: "quloud status shows how far the running node is with it")
+                        .partly, "\(HumanText.count(slow.count, "peer")) did not finish the audit",
+                        hint: "leave the node running to finish it; `quloud status` shows the progress")
             }
             return Failure(
-                .partly, "\(HumanText.count(silent.count, "node")) proved nothing",
-                hint: "start what is switched off; quloud audit asks again")
+                .partly, "\(HumanText.count(silent.count, "peer")) did not answer the audit",
+                hint: "bring any offline peers back online, then run `quloud audit` again")
         }
         return Failure(
-            .loss, "\(HumanText.count(lostCount, "replica is", "replicas are")) lost",
-            hint: "run \"quloud heal\" to replace \(lostCount == 1 ? "it" : "them")")
+            .loss, "\(HumanText.count(lostCount, "copy is", "copies are")) lost",
+            hint: "run `quloud heal` to replace \(lostCount == 1 ? "it" : "them")")
     }
 }
 
 extension SilentNodeReport {
     package func text(grace: Double) -> String {
         let who = who(node, name, label)
-        let clock = clockLeadSeconds.map { ", for its clock is \(HumanText.clock($0))" } ?? ""
+        let clock = clockLeadSeconds.map { " because its clock is \(HumanText.clock($0))" } ?? ""
         let what =
             owesProof || clockLeadSeconds != nil
-            ? "\(who) answers no challenge\(clock)" : "\(who) does not answer"
+            ? "\(who) does not answer audits\(clock)" : "\(who) is offline"
         guard givenUp == 0 else {
-            return "\(what), and was given up with \(HumanText.count(givenUp, "replica"))"
+            return "\(what); declared lost, with \(HumanText.count(givenUp, "copy", "copies"))"
         }
-        let silent = HumanText.duration(Duration(reported: silentSeconds))
-        return "\(what): silent for \(silent) of \(HumanText.duration(Duration(reported: grace))), "
-            + "after which its replicas are given up; not challenged: \(HumanText.count(replicas, "replica"))"
+        let silent = silentSeconds < 1 ? "" : " (\(HumanText.duration(Duration(reported: silentSeconds))) so far)"
+        return "\(what); its copies will be replaced after \(HumanText.duration(Duration(reported: grace)))\(silent); "
+            + "\(HumanText.count(replicas, "copy", "copies")) not audited"
     }
 }
 

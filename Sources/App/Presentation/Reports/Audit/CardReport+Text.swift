@@ -4,11 +4,10 @@ extension CardReport {
     /// What holders proved to somebody who asked in the owner's place.
     package func text(_ time: TimeText) -> String {
         guard !holders.isEmpty else {
-            return
-                "the card has \(HumanText.count(chunks, "chunk")) as they are now. It reads and deletes nothing; but whoever has it can make "
-                + "proofs up, so give it to nobody who keeps them"
+            return "the audit token covers the \(HumanText.count(chunks, "chunk")) backed up so far. It cannot read or "
+                + "delete data, but it allows forging proofs: never give it to a peer that stores your data"
         }
-        var table = Table([("holder", .left), ("proved", .right), ("lost", .right), ("not heard", .right)])
+        var table = Table([("peer", .left), ("verified", .right), ("lost", .right), ("no answer", .right)])
         for holder in holders {
             table.add([
                 holder.name.isEmpty ? String(holder.node.prefix(12)) : SafeText.line(holder.name),
@@ -16,7 +15,8 @@ extension CardReport {
             ])
         }
         let losses = holders.reduce(0) { $0 + $1.lost.count }
-        return "\(HumanText.count(chunks, "chunk")), as they were \(time.relative(issuedAt))\n" + table.text
-            + (losses == 0 ? "" : "tell the owner: quloud audit and quloud heal there replace what is lost\n")
+        return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.relative(issuedAt))\n"
+            + table.text
+            + (losses == 0 ? "" : "ask the owner to run `quloud audit` and `quloud heal` to replace the lost copies\n")
     }
 }

@@ -6,28 +6,31 @@ extension HealReport {
         let moves =
             moved + unmoved == 0
             ? nil
-            : "moved \(HumanText.number(moved)) of \(HumanText.count(moved + unmoved, "copy", "copies")) away from holders that are "
-                + "leaving" + (unmoved > 0 ? "; the rest goes once other holders have proved theirs" : "")
+            : "moved \(HumanText.number(moved)) of \(HumanText.count(moved + unmoved, "copy", "copies")) "
+                + "off peers that are leaving"
+                + (unmoved > 0 ? "; the rest will follow once their replacements are verified" : "")
         let away = offlineHolders.flatMap {
-            $0.isEmpty ? nil : "\(HumanText.offline($0)); copies there are replaced when [audit] grace is over"
+            $0.isEmpty ? nil : "\(HumanText.offline($0)); offline copies will be replaced after [audit] grace"
         }
         guard chunks > 0 else {
             let copied =
-                replicasPlaced > 0 && moves == nil ? "uploaded \(HumanText.count(replicasPlaced, "replica"))" : nil
+                replicasPlaced > 0 && moves == nil
+                ? "uploaded \(HumanText.count(replicasPlaced, "copy", "copies"))" : nil
             let lines = [moves, copied, away].compactMap(\.self)
-            return lines.isEmpty ? "nothing to heal: every chunk has its quorum" : lines.joined(separator: "\n")
+            return lines.isEmpty
+                ? "nothing to repair: every chunk has the required number of copies" : lines.joined(separator: "\n")
         }
         var lines = [
-            "healed \(HumanText.number(healed)) of \(HumanText.count(chunks, "chunk")): "
-                + "\(HumanText.count(replicasPlaced, "replica")) placed in "
+            "repaired \(HumanText.number(healed)) of \(HumanText.count(chunks, "chunk")): "
+                + "uploaded \(HumanText.count(replicasPlaced, "copy", "copies")) in "
                 + HumanText.duration(Duration(reported: seconds))
-                + (fetchedBytes > 0 ? "; \(HumanText.bytes(Int(fetchedBytes))) came from holders" : "")
+                + (fetchedBytes > 0 ? "; downloaded \(HumanText.bytes(Int(fetchedBytes))) from peers" : "")
         ]
         lines += [moves, away].compactMap(\.self)
         lines += unrecoverable.map { "no copy found: chunk \(shortID($0))" }
         lines += lostPaths.map { "no copy found: \(SafeText.line($0))" }
         if isAccepted, !unrecoverable.isEmpty {
-            lines.append("accepted: these snapshots stay incomplete, and status no longer mentions it")
+            lines.append("losses accepted: these snapshots stay incomplete, and `quloud status` no longer reports them")
         }
         return lines.joined(separator: "\n")
     }
@@ -37,12 +40,12 @@ extension HealReport {
         let names = unrestorable.map(SafeText.line).joined(separator: ", ")
         guard let offlineHolders, let first = offlineHolders.first else {
             return Failure(
-                .partly, "\(names) cannot be recovered now: holders failed to prove copies",
-                hint: "quloud audit checks them again")
+                .partly, "\(names) cannot be recovered right now: some copies could not be verified",
+                hint: "run `quloud audit` to check them again")
         }
         return Failure(
-            .partly, "\(names) cannot be recovered now: \(HumanText.offline(offlineHolders))",
-            hint: "bring it back online; if it is gone for good: quloud friends lost \(SafeText.line(first))")
+            .partly, "\(names) cannot be recovered right now: \(HumanText.offline(offlineHolders))",
+            hint: offlineHint(first, of: offlineHolders.count))
     }
 
     /// What is still not as it should be; nil when all is.
@@ -51,20 +54,19 @@ extension HealReport {
         guard stillBelow > 0 || isLoss else { return outage }
         var messages: [String] = []
         if isLoss {
-            let paths = lostPaths.isEmpty ? "" : ", \(HumanText.count(lostPaths.count, "path")) affected"
-            let verb = unrecoverable.count == 1 ? "chunk has" : "chunks have"
-            messages.append(
-                "\(HumanText.number(unrecoverable.count)) \(verb) no copy left to heal from\(paths)")
+            let paths = lostPaths.isEmpty ? "" : " (\(HumanText.count(lostPaths.count, "path")) affected)"
+            messages.append("cannot repair \(HumanText.count(unrecoverable.count, "chunk")): no copy was found\(paths)")
         }
         if stillBelow > 0 {
-            let verb = stillBelow == 1 ? "chunk is" : "chunks are"
-            messages.append("\(HumanText.number(stillBelow)) \(verb) still below the quorum: too few willing holders")
+            let chunks = HumanText.count(stillBelow, "chunk still has", "chunks still have")
+            messages.append("\(chunks) too few copies: no other peer could store more")
         }
         return Failure(
             .partly, messages,
             hint: isLoss
-                ? "files that are still on this machine: quloud backup stores them again, which mends their snapshots; start all holders and "
-                    + "try again; what is gone for good, quloud heal --accept-losses accepts"
-                : "start another holder with room; the running node then goes on")
+                ? "bring all peers online and try again; if you still have the files, run `quloud backup` to store "
+                    + "them again, which also repairs their snapshots; if they are gone for good, run "
+                    + "`quloud heal --accept-losses`"
+                : "add a peer with free space, or bring one back online, and the running node will upload the rest")
     }
 }

@@ -5,8 +5,8 @@ extension Recoverability {
     /// One row for each set and log. A database gets one if it would not survive the loss of this machine.
     func table(_ time: TimeText) -> String {
         var table = Table([
-            ("backup", .left), ("last whole", .left), ("restorable", .left), ("from the words", .left),
-            ("without this site", .left), ("holders to spare", .right),
+            ("backup", .left), ("last complete", .left), ("restorable", .left), ("from the phrase", .left),
+            ("without this site", .left), ("peers to spare", .right),
         ])
         func answer(_ value: Bool?) -> String { value.map { $0 ? "yes" : "NO" } ?? "no label" }
         for item in backups + items.filter({ $0.kind == .database && !$0.survivesMachineLoss }) {
@@ -25,9 +25,8 @@ extension [Recoverability.ShrunkFolder] {
         guard let first else { return nil }
         return Failure(
             .partly, map { "\(SafeText.line($0.path.text)) was empty or much smaller when this snapshot was made" },
-            hint:
-                "snapshot \(shortID(first.snapshot)) has the missing files: quloud restore \(shortID(first.snapshot)) --to FOLDER"
-        )
+            hint: "run `quloud restore \(shortID(first.snapshot)) --to FOLDER` to get the missing files from the last "
+                + "complete snapshot")
     }
 }
 
@@ -36,20 +35,22 @@ extension IfLostReport {
         var lines: [String] = []
         let names = holders.map(SafeText.line)
         lines.append("assuming the loss of " + ((losesMachine ? ["this machine"] : []) + names).joined(separator: ", "))
-        if !offlineHolders.isEmpty { lines.append("\(HumanText.offline(offlineHolders)) now, and not counted either") }
+        if !offlineHolders.isEmpty { lines.append("\(HumanText.offline(offlineHolders)) and also counted as lost") }
         for backup in backups {
             let name =
                 "\(SafeText.line(backup.name)) (snapshot \(shortID(backup.snapshot)) of \(time.date(backup.createdAt)))"
-            let files = "\(HumanText.count(backup.lostFiles, "file")), \(HumanText.bytes(Int(backup.lostBytes))),"
-            lines.append("\(name): \(backup.lostFiles == 0 ? "no file" : files) would be lost")
-            if backup.isIndexLost { lines.append("  the recovery words would no longer lead to this snapshot") }
+            let files = "\(HumanText.count(backup.lostFiles, "file")) (\(HumanText.bytes(Int(backup.lostBytes))))"
+            lines.append("\(name): \(backup.lostFiles == 0 ? "no files" : files) would be lost")
+            if backup.isIndexLost {
+                lines.append("  this snapshot could no longer be recovered with the recovery phrase")
+            }
             lines += backup.paths.map { "  " + SafeText.line($0.text) }
             let more = backup.lostFiles - backup.paths.count
             if more > 0 { lines.append("  and \(HumanText.count(more, "more file")), not listed") }
         }
         lines += logs.map { "log \(SafeText.line($0)): events would be lost" }
-        if backups.isEmpty, logs.isEmpty { lines.append("there is no snapshot") }
-        if losesMachine { lines.append("changes since these snapshots would be lost, too") }
+        if backups.isEmpty, logs.isEmpty { lines.append("there are no snapshots") }
+        if losesMachine { lines.append("changes made since these snapshots would also be lost") }
         return lines.joined(separator: "\n")
     }
 
@@ -62,16 +63,18 @@ extension AcceptReport {
     package func text(_ time: TimeText) -> String {
         guard !released.isEmpty else { return "nothing to accept: no folder of \(SafeText.line(name)) has shrunk" }
         return
-            (["accepted \(SafeText.line(name)) as it is now"]
+            (["accepted the current contents of \(SafeText.line(name))"]
             + released.map {
-                "retention may now forget snapshot \($0.line(time)); quloud snapshots pin \(shortID($0.id)) keeps it"
+                "the retention policy may now forget snapshot \($0.line(time)); "
+                    + "run `quloud snapshots pin \(shortID($0.id))` to keep it"
             }).joined(separator: "\n")
     }
 }
 
 extension DeclareLostReport {
     package var text: String {
-        "\(SafeText.line(name)) is declared lost, with \(HumanText.count(copies, "copy", "copies")) of your chunks. The running "
-            + "node replaces them, and quloud heal does it now. If it comes back, its copies count again"
+        "declared \(SafeText.line(name)) lost, with \(HumanText.count(copies, "copy", "copies")) of your chunks. "
+            + "The running node will replace them, or run `quloud heal` to do it now. "
+            + "If the peer returns, its copies count again"
     }
 }

@@ -16,11 +16,12 @@ extension BackupReport {
         if excluded > 0 || !idleExcludes.isEmpty { facts.add("excluded", excludes) }
         facts.add(
             "chunks",
-            "\(HumanText.number(newChunks)) new (\(HumanText.bytes(Int(newSealedBytes))) sealed), "
-                + "\(HumanText.number(knownChunks)) known")
-        facts.add("holders", holders)
+            "\(HumanText.number(newChunks)) new (\(HumanText.bytes(Int(newSealedBytes))) encrypted), "
+                + "\(HumanText.number(knownChunks)) already stored")
+        facts.add("stored", holders)
+        facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
         if forgotten > 0 {
-            facts.add("forgotten", "\(HumanText.count(forgotten, "snapshot")) that the set does not keep")
+            facts.add("forgot", "\(HumanText.count(forgotten, "snapshot")) under the retention policy")
         }
         return facts.text
     }
@@ -28,21 +29,23 @@ extension BackupReport {
     private var excludes: String {
         let count = HumanText.count(excluded, "file or folder", "files and folders")
         guard !idleExcludes.isEmpty else { return count }
-        return "\(count); without effect: \(idleExcludes.map(\.text).joined(separator: ", "))"
+        return "\(count); patterns with no effect: \(idleExcludes.map(\.text).joined(separator: ", "))"
     }
 
     private var holders: String {
-        let places = isInPieces ? newPlaces : "on \(fewestReplicas) of \(quorum)"
-        let new = newChunks > 0 ? "new chunks \(places), " : ""
-        let proved = unproved > 0 ? ", \(HumanText.count(unproved, "replica")) not proved yet" : ""
-        return new + "\(HumanText.count(replicasConfirmed, "receipt"))\(proved), "
-            + "catalog head on \(HumanText.number(headCopies))"
+        let stored = newChunks > 0 ? newPlaces : "no new data"
+        return unproved > 0 ? "\(stored); verification follows" : stored
     }
 
     private var newPlaces: String {
+        guard isInPieces else { return "\(copiesOfQuorum) of the new data" }
         let lacking = quorum - fewestReplicas
-        return lacking <= 0 ? "on all that they are wanted on" : "lack up to \(HumanText.count(lacking, "holder"))"
+        guard lacking > 0 else { return "all pieces of the new data" }
+        return "the new data, on up to \(HumanText.count(lacking, "peer")) fewer than required"
     }
+
+    /// "2 of 3 copies"
+    private var copiesOfQuorum: String { "\(fewestReplicas) of \(copiesWanted)" }
 
     /// Why the backup is not whole; nil when it is.
     package var shortfall: Failure? {
@@ -53,47 +56,89 @@ extension BackupReport {
         if unread > 0 {
             messages.append("\(HumanText.count(unread, "file or folder", "files or folders")) could not be read")
         }
-        if shrunk > 0 { messages.append("a folder is empty or much smaller than in its last whole snapshot") }
-        if !isProtected { messages.append(unprotected) }
+        if shrunk > 0 { messages.append("a folder is empty or much smaller than in its last complete snapshot") }
+        if !isProtected { messages.append(unprotected.message) }
         for command in failed {
             let said = command.output.isEmpty ? "" : ": \(SafeText.line(command.output))"
-            messages.append("the command after the backup failed\(said)")
+            messages.append("the set's `after` command failed\(said)")
         }
         guard problems > 0 || !isProtected else {
             return Failure(
-                .partly, messages, hint: "the backup is whole; run the command by hand: \(failed[0].command)")
+                .partly, messages, hint: "the backup itself is complete; run the command by hand: \(failed[0].command)")
         }
         guard shrunk == 0 else {
             return Failure(
                 .partly, messages,
-                hint: "that snapshot is kept; mount the disk and back up again, or see quloud help accept")
+                hint: "that snapshot is kept; mount the missing disk and back up again, or, if you meant to delete "
+                    + "the files, see `quloud help accept`")
         }
         return Failure(
             .partly, messages,
-            hint: isProtected
-                ? "the warnings name them; everything else is backed up"
-                : "quloud status shows the holders; a node that runs, or quloud heal, completes what is missing")
+            hint: isProtected ? "see the warnings for the paths; everything else was backed up" : unprotected.hint)
     }
 
-    private var unprotected: String {
+    /// Why the snapshot has less redundancy than wanted, and what to do about it.
+    private var unprotected: (message: String, hint: String) {
+        let offline = offlineHolders ?? []
+        let repair = "run `quloud heal` or leave the node running to upload the rest; `quloud status` lists the peers"
         if chunksBelowQuorum > 0 {
-            let chunks = HumanText.count(chunksBelowQuorum, "chunk is", "chunks are")
-            let below = chunks + (isInPieces ? " on fewer holders than wanted" : " below the quorum of \(quorum)")
             // Enough holders took the new chunks, so they can take the old ones too.
-            guard fewestReplicas < quorum else { return "\(below), left from earlier" }
-            let them = chunksBelowQuorum == 1 ? "it is" : "they are"
-            return
-                "\(isInPieces ? "" : "\(fewestReplicas) of \(quorum): ")\(below); \(them) completed when another holder joins"
+            guard fewestReplicas >= quorum else { return tooFewPeers }
+            let chunks = HumanText.count(chunksBelowQuorum, "chunk")
+            let verb = chunksBelowQuorum == 1 ? "has" : "have"
+            let lack = isInPieces ? "too few pieces or copies" : "fewer than \(copiesWanted)"
+            return ("\(chunks) from earlier backups \(verb) \(lack)", repair)
         }
-        if let offlineHolders, !offlineHolders.isEmpty {
-            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered now" : "has fewer reachable copies than wanted"
-            return "the snapshot \(effect): \(HumanText.offline(offlineHolders))"
+        if let first = offline.first {
+            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few copies online"
+            return ("the snapshot \(effect): \(HumanText.offline(offline))", offlineHint(first, of: offline.count))
         }
-        if needsOffSiteCopies == true { return "some of the snapshot is stored only at this site" }
-        if isTooWeak == true { return "some of the snapshot is stored with less redundancy than wanted" }
-        return headCopies < headQuorum ?? quorum
-            ? "recovering from the words needs the new catalog head, and "
-                + HumanText.keepers(of: headCopies, headQuorum ?? quorum)
-            : "the snapshot is not on \(HumanText.count(quorum, "holder")) yet"
+        if needsOffSiteCopies == true { return ("part of the snapshot is stored only at this site", repair) }
+        if isTooWeak == true {
+            return (
+                "part of the snapshot is stored with less redundancy than configured",
+                "run `quloud key rotate --reseal` to upload it again with the current settings"
+            )
+        }
+        let headsWanted = headQuorum ?? quorum
+        guard headCopies < headsWanted else {
+            return ("the snapshot is not stored on \(HumanText.count(quorum, "peer")) yet", repair)
+        }
+        return (
+            "the catalog head, which a recovery needs to find this snapshot, is on \(headCopies) of "
+                + HumanText.count(headsWanted, "peer"),
+            "bring more peers online and leave the node running; `quloud status` lists the peers"
+        )
     }
+
+    private var copiesWanted: String { HumanText.count(quorum, "copy", "copies") }
+
+    /// The usual result of a first backup in a network with fewer peers than the replication factor.
+    private var tooFewPeers: (message: String, hint: String) {
+        let offline = offlineHolders ?? []
+        let stored = isInPieces ? "not all pieces stored" : "\(copiesOfQuorum) stored"
+        let cause = offline.isEmpty ? "no other peer could store more" : HumanText.offline(offline)
+        let message = "\(stored); \(cause) (\(HumanText.count(chunksBelowQuorum, "chunk")) affected)"
+        let state = (spareHolders ?? -1) >= 0 ? "the snapshot can be restored; " : ""
+        let upload = "and the running node will upload the rest"
+        guard offline.isEmpty else {
+            return (message, "\(state)bring \(offline.count == 1 ? "that peer" : "them") back online, \(upload)")
+        }
+        let enough = HumanText.count(fewestReplicas, "copy is", "copies are")
+        let alternative =
+            isInPieces
+            ? "or run `quloud plan` to find a `pieces` setting that fits your peers"
+            : "or, if \(enough) enough, set `quorum = \(fewestReplicas)` in [owner] or in the backup set"
+        return (message, "\(state)add a peer with free space, \(upload); \(alternative)")
+    }
+}
+
+/// What to do about holders that are offline.
+func offlineHint(_ first: String, of count: Int) -> String {
+    let name = SafeText.line(first)
+    // A holder with neither a name nor a label is called "node ID", and a label may contain spaces.
+    let argument = name.hasPrefix("node ") ? String(name.dropFirst(5)) : name.contains(" ") ? "'\(name)'" : name
+    return count == 1
+        ? "bring \(name) back online; if it is gone for good, run `quloud friends lost \(argument)`"
+        : "bring them back online; if one is gone for good, run `quloud friends lost NAME`"
 }

@@ -6,14 +6,14 @@ extension ExportReport {
         guard chunks > 0 else {
             return missing > 0
                 ? "nothing was written to the disk"
-                : "every chunk is on as many nodes as wanted already: raise [owner] quorum for one more"
+                : "nothing to export: every chunk has the required number of copies; raise [owner] quorum for one more"
         }
         var lines = ["the disk holds \(HumanText.count(chunks, "chunk", "chunks")) (\(HumanText.bytes(Int(bytes))))"]
         if chunksBelowQuorum > 0 {
             let count = HumanText.count(chunksBelowQuorum, "chunk needs", "chunks need")
-            lines.append("\(count) further copies, which the running node uploads")
+            lines.append("\(count) more copies, which the running node will upload")
         }
-        lines.append("now take the disk to the other machine, and run there: quloud import \(folder)")
+        lines.append("next, take the disk to the other machine and run: quloud import \(folder)")
         return lines.joined(separator: "\n")
     }
 
@@ -22,7 +22,7 @@ extension ExportReport {
         guard missing == 0 else {
             return Failure(
                 .partly, "\(HumanText.count(missing, "chunk", "chunks")) could not be written to the disk",
-                hint: "make room on the disk and export again; quloud heal names files that have no copy left")
+                hint: "free some space on the disk and export again; `quloud heal` lists files that have no copy left")
         }
         return backups.first { $0.problems > 0 || $0.commands.contains(where: \.hasFailed) }?.shortfall
     }

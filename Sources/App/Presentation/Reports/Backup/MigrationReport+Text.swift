@@ -25,8 +25,9 @@ extension MigrationReport {
         let sizes = snapshots.compactMap(\.bytes)
         let scratch = scratchBytes > 0 ? ["Scratch space needed: \(HumanText.bytes(Int(scratchBytes)))."] : []
         return [
-            "Would import \(HumanText.count(count(.planned), "snapshot")): \(HumanText.bytes(Int(sizes.reduce(0, &+)))) before "
-                + "deduplication, \(HumanText.bytes(Int(sizes.max() ?? 0))) in the largest."
+            "Would import \(HumanText.count(count(.planned), "snapshot")): "
+                + "\(HumanText.bytes(Int(sizes.reduce(0, &+)))) before deduplication, "
+                + "\(HumanText.bytes(Int(sizes.max() ?? 0))) in the largest."
         ] + scratch
     }
 
@@ -37,12 +38,12 @@ extension MigrationReport {
             "Imported and verified \(HumanText.count(count(.imported), "snapshot")), adding \(added)\(earlier)."
         ]
         if isPinned, count(.imported) > 0 {
-            lines.append("They are pinned: no retention policy forgets them until you run quloud snapshots unpin.")
+            lines.append("They are pinned: no retention policy forgets them until you run `quloud snapshots unpin`.")
         }
         if let toBeForgotten, toBeForgotten > 0 {
             lines.append(
                 "The next backup of \(set) will forget \(HumanText.count(toBeForgotten, "imported snapshot")); "
-                    + "quloud forget --policy --dry-run lists them.")
+                    + "`quloud forget --policy --dry-run` lists them.")
         }
         return lines
     }
@@ -55,7 +56,7 @@ extension MigrationReport {
         }
         guard snapshots.contains(where: { $0.isProtected == false }) else { return nil }
         return Failure(
-            .partly, "some imported snapshots have fewer copies than wanted",
-            hint: "keep the repository until quloud status reports no chunks below the quorum")
+            .partly, "some imported snapshots have fewer than the required number of copies",
+            hint: "keep the repository until `quloud status` reports no missing copies")
     }
 }

@@ -4,10 +4,10 @@ import QuloudDatabases
 extension [DatabaseReport] {
     package func text(_ time: TimeText) -> String {
         guard !isEmpty else {
-            return "no snapshot has a database: a backup finds SQLite databases by itself\n"
+            return "no snapshot contains a database; backups detect SQLite databases automatically\n"
         }
         var table = Table([
-            ("database", .left), ("set", .left), ("size", .right), ("backed up", .left), ("tried", .left),
+            ("database", .left), ("set", .left), ("size", .right), ("backed up", .left), ("last drill", .left),
         ])
         for database in self {
             let tried = database.drilledAt.map { time.relative($0) } ?? "never"
@@ -39,7 +39,7 @@ extension [DatabaseVersionReport] {
 extension DatabaseRestoreReport {
     package func text(_ time: TimeText) -> String {
         if let problem { return "\(path) was not restored: \(SafeText.line(problem))" }
-        return "restored \(path) as of \(time.date(takenAt)) to \(target): \(HumanText.bytes(Int(bytes))), and it opens"
+        return "restored \(path) as of \(time.date(takenAt)) to \(target): \(HumanText.bytes(Int(bytes))), verified"
     }
 }
 
@@ -51,15 +51,16 @@ extension [DatabaseRestoreReport] {
 
 extension DatabaseDrillReport {
     package func text(_ time: TimeText) -> String {
-        if let problem { return "\(path) did not come back: \(SafeText.line(problem))" }
+        if let problem { return "test restore of \(path) failed: \(SafeText.line(problem))" }
         let took = HumanText.duration(Duration(reported: seconds))
-        return "\(path) of \(time.date(takenAt)) came back and opens: \(HumanText.bytes(Int(bytes))) in \(took)"
+        return
+            "test-restored and verified \(path) as of \(time.date(takenAt)): \(HumanText.bytes(Int(bytes))) in \(took)"
     }
 }
 
 extension [DatabaseDrillReport] {
     package var shortfall: Failure? {
-        databaseShortfall(count { $0.problem != nil }, "database did not come back", "databases did not come back")
+        databaseShortfall(count { $0.problem != nil }, "database failed the drill", "databases failed the drill")
     }
 }
 
@@ -67,5 +68,5 @@ private func databaseShortfall(_ failed: Int, _ one: String, _ many: String) -> 
     guard failed > 0 else { return nil }
     return Failure(
         .partly, HumanText.count(failed, one, many),
-        hint: "what is said above of each tells why; start all holders, then run quloud audit and quloud heal")
+        hint: "see above for the cause; bring all peers online, then run `quloud audit` and `quloud heal`")
 }

@@ -5,10 +5,10 @@ extension LogAppendReport {
     package var text: String {
         let name = SafeText.line(log)
         if let batch, let root {
-            return "log \(name) is with holders up to event \(last); batch \(batch) has the root \(root)"
+            return "log \(name) is uploaded up to event \(last); batch \(batch) has root hash \(root)"
         }
         return first == last
-            ? "event \(last) is in log \(name)" : "events \(first) to \(last) are in log \(name)"
+            ? "appended event \(last) to log \(name)" : "appended events \(first) to \(last) to log \(name)"
     }
 }
 
@@ -28,7 +28,7 @@ extension [LogEventReport] {
 extension [LogReport] {
     package func text(_ time: TimeText) -> String {
         var table = Table([
-            ("log", .left), ("first", .right), ("last", .right), ("only here", .right), ("since", .left),
+            ("log", .left), ("first", .right), ("last", .right), ("not uploaded", .right), ("waiting since", .left),
         ])
         for log in self {
             table.add([
@@ -44,9 +44,10 @@ extension [LogReport] {
 extension LogReport {
     package var trimText: String {
         trimmedBefore > 0
-            ? "log \(name) begins with event \(trimmedBefore) now; after the next backup, \"quloud prune\" lets holders forget the others"
-            : "log \(name) keeps all events: they go to holders together, and those that went before that time have later ones "
-                + "beside them, or there are none"
+            ? "log \(name) now starts at event \(trimmedBefore); after the next backup, run `quloud prune` to release "
+                + "the earlier events"
+            : "nothing was trimmed from log \(name): events are removed in whole batches, and no uploaded batch is "
+                + "entirely older than that time"
     }
 }
 
@@ -54,42 +55,46 @@ extension LogVerifyReport {
     package var text: String {
         let events = HumanText.count(Int(clamping: events), "event")
         var lines = [
-            "compared \(events) of log \(log) in \(HumanText.count(Int(clamping: batches), "batch", "batches")) with the "
-                + "history in \(HumanText.duration(Duration(reported: seconds)))",
-            "the history has \(HumanText.count(Int(clamping: entries), "entry", "entries")) and the root \(root)",
-            "your key signs it: \(owner). Whoever checks a proof should have that from you",
+            "compared \(events) of log \(log) (\(HumanText.count(Int(clamping: batches), "batch", "batches"))) "
+                + "with the custody log in \(HumanText.duration(Duration(reported: seconds)))",
+            "the custody log has \(HumanText.count(Int(clamping: entries), "entry", "entries")) and root hash \(root)",
+            "it is signed with your public key \(owner); give this key to anyone who checks a proof",
         ]
         if witnesses > 0 {
             lines.append(
-                "\(HumanText.count(witnesses, "witness", "witnesses")) signed it, up to entry \(HumanText.number(cosigned))"
-            )
+                "\(HumanText.count(witnesses, "witness", "witnesses")) cosigned it, "
+                    + "up to entry \(HumanText.number(cosigned))")
         }
         if waiting > 0 {
             lines.append(
-                "\(HumanText.count(waiting, "event")) more \(waiting == 1 ? "waits" : "wait") for holders: only this machine "
-                    + "vouches for them")
+                "\(HumanText.count(waiting, "more event is", "more events are")) only on this machine, "
+                    + "waiting to be uploaded")
         }
         return lines.joined(separator: "\n")
     }
 
     package var failure: Failure? {
         guard damaged > 0 else { return nil }
-        let more = damaged > damages.count ? ["\(HumanText.number(damaged - damages.count)) more places"] : []
+        let more =
+            damaged > damages.count
+            ? [HumanText.count(damaged - damages.count, "more mismatch", "more mismatches")] : []
         return Failure(
             .loss, damages + more,
-            hint: "what holders have and the history names is still right: queries never show anything else")
+            hint: "batches on peers that match the custody log are still valid, and queries return nothing else")
     }
 }
 
 /// What `quloud log check` found out.
 package struct ProvenEventReport: Codable, Sendable, Equatable {
+    /// The name of the event log.
     package var log: String
+    /// The event that the proof covers.
     package var event: LogEventReport
-    /// The key that signed.
+    /// The public key of the owner who signed the proof.
     package var owner: String
-    /// When the batch of the event was closed, by the owner's clock: milliseconds since 1970-01-01 UTC.
+    /// When the event's batch was closed, by the owner's clock, in milliseconds since 1970-01-01 UTC.
     package var closed: Int64
-    /// Entries of the history that was signed.
+    /// The number of entries in the signed custody log.
     package var entries: UInt64
 
     package init(_ proven: ProvenEvent) {
@@ -102,10 +107,10 @@ package struct ProvenEventReport: Codable, Sendable, Equatable {
 
     package func text(_ time: TimeText) -> String {
         """
-        the proof holds: event \(event.number) of log \(SafeText.line(log)) is
+        the proof is valid: event \(event.number) of log \(SafeText.line(log)) is
           \(SafeText.line(event.text))
-        and happened by its own word at \(time.second(event.time)), came to the node at \(time.second(event.received))
-        and into the history by \(time.second(closed)), signed by \(owner)
+        it is dated \(time.second(event.time)), reached the node at \(time.second(event.received))
+        and was in the custody log by \(time.second(closed)), signed by \(owner)
         """
     }
 }

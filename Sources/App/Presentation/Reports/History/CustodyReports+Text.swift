@@ -4,12 +4,12 @@ import QuloudServices
 extension [CustodyEntryReport] {
     /// A line for each.
     package func text(_ time: TimeText) -> String {
-        guard !isEmpty else { return "the custody log says nothing of it yet\n" }
+        guard !isEmpty else { return "no matching entries in the custody log\n" }
         let width = compactMap(\.number).map { HumanText.number(Int(clamping: $0)).count }.max() ?? 0
         return map { entry in
             let number = entry.number.map { HumanText.number(Int(clamping: $0)) } ?? ""
             let gap = String(repeating: " ", count: Swift.max(0, width - number.count))
-            let waits = entry.number == nil ? " (comes into the log with the next backup)" : ""
+            let waits = entry.number == nil ? " (pending: written by the next backup)" : ""
             return "\(gap)\(number)  \(time.date(entry.at))  \(SafeText.line(entry.sentence))\(waits)\n"
         }.joined()
     }
@@ -25,44 +25,44 @@ extension CustodyEntryReport {
     fileprivate var sentence: String {
         switch CustodyKind.allCases.first(where: { $0.name == kind }) {
         case .epochBegun:
-            version == 1 ? "vault \(about) was made" : "vault \(about) got its keys number \(version ?? 0)"
-        case .rootChanged: "the recovery words were replaced"
-        case .snapshotMade: "\(shot) was made: \(size)"
-        case .snapshotResealed: "\(shot) was sealed with new keys"
+            version == 1 ? "vault \(about) was created" : "vault \(about) got new keys (epoch \(version ?? 0))"
+        case .rootChanged: "the recovery phrase was replaced"
+        case .snapshotMade: "\(shot) was created: \(size)"
+        case .snapshotResealed: "\(shot) was re-encrypted with new keys"
         case .snapshotForgotten: "\(shot) was forgotten"
-        case .snapshotReturned: "\(shot) was brought back"
-        case .snapshotRestored: "files of \(shot) were restored: \(size)\(losses)"
+        case .snapshotReturned: "\(shot) was undeleted"
+        case .snapshotRestored: "files from \(shot) were restored: \(size)\(losses)"
         case .drillDone: "a drill\(about.isEmpty ? "" : " of \(about)") restored \(size)\(losses)"
-        case .memberAdmitted: "\(about) joined the broker of this node"
-        case .memberChanged: "a friend is called \(about) now, or may do other things"
-        case .memberExpelled: "\(about) may not use the broker of this node any more"
+        case .memberAdmitted: "\(about) joined the network"
+        case .memberChanged: "the name or permissions of member \(about) changed"
+        case .memberExpelled: "\(about) was removed from the network"
         case .grantChanged:
-            bytes.map { "\(about) may fill \(HumanText.bytes(Int(clamping: $0))) here" }
-                ?? "\(about) may fill as much here as everybody"
-        case .auditCardGiven: "an audit card was written: whoever has it may ask holders for proofs"
+            bytes.map { "the quota of \(about) was set to \(HumanText.bytes(Int(clamping: $0)))" }
+                ?? "the quota of \(about) was reset to the default"
+        case .auditCardGiven: "an audit token was written; it lets another node audit this node's copies"
         case .pointerMoved: "pointer \(about) moved" + (version.map { " to version \($0)" } ?? "")
         case .logBatch: "events \(firstEvent ?? 0) to \(lastEvent ?? 0) of log \(about) were stored"
         case .strayFound:
             "a recovery found events \(firstEvent ?? 0) to \(lastEvent ?? 0) of log \(about) outside the history"
-        case .strayAdopted: "log \(about) took in events that a recovery had found"
-        case .logTrimmed: "events before \(firstEvent ?? 0) of log \(about) were let go"
+        case .strayAdopted: "log \(about) adopted events that a recovery had found"
+        case .logTrimmed: "events before \(firstEvent ?? 0) of log \(about) were trimmed"
         case .shareMade:
-            "share \(shortID(about))\(recipient.map { $0.isEmpty ? "" : " for \($0)" } ?? "") was made of snapshot "
-                + "\(shortID(snapshot ?? "")): \(size)"
+            "share \(shortID(about))\(recipient.map { $0.isEmpty ? "" : " for \($0)" } ?? "") was created from "
+                + "snapshot \(shortID(snapshot ?? "")): \(size)"
         case .shareEnded: "share \(shortID(about)) was ended"
         case .trustMade:
             version == 0
-                ? "nobody holds the key to vault \(about) any more"
-                : "friends hold the key to vault \(about) from here on; \(version ?? 0) of them open it"
+                ? "all trustees of vault \(about) were removed"
+                : "the key to vault \(about) was given to trustees, \(version ?? 0) needed to open it"
         case .entitled:
-            "\(recipient ?? "somebody") may have the key to vault \(vault ?? ""), as entitlement \(shortID(about))"
+            "\(recipient ?? "a reader") was entitled to the key to vault \(vault ?? "") (entitlement \(shortID(about)))"
         case .entitlementEnded: "entitlement \(shortID(about)) was ended"
-        case .deedSigned: "the trustees of vault \(about) got a new deed"
-        case .vaultListed: "readers of vault \(about) find its newest state"
-        case .keyGiven: "node \(shortID(node ?? "")) gave its part of a key for entitlement \(shortID(about))"
-        case .keyVetoed: "the owner said no to a request for a key by entitlement \(shortID(about))"
-        case .settingsSaved: "the settings were saved for a recovery"
-        case .extended: "a record of a newer version of quloud: \(about)"
+        case .deedSigned: "a new key-release policy was signed for vault \(about)"
+        case .vaultListed: "the snapshot list of vault \(about) was updated for its readers"
+        case .keyGiven: "node \(shortID(node ?? "")) disclosed its part of a key for entitlement \(shortID(about))"
+        case .keyVetoed: "the owner vetoed a key request under entitlement \(shortID(about))"
+        case .settingsSaved: "the settings were saved for recovery"
+        case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }
     }
@@ -72,7 +72,7 @@ extension CustodyReport {
     package var text: String {
         guard damage.isEmpty else { return "" }
         let size = HumanText.count(Int(clamping: entries), "entry", "entries")
-        let log = "the custody log is as it was written: \(size), root \(root)"
+        let log = "the custody log is intact: \(size), root \(root)"
         return ([log] + [chain?.text].compactMap(\.self)).joined(separator: "\n")
     }
 
@@ -80,14 +80,14 @@ extension CustodyReport {
         guard !damage.isEmpty else { return nil }
         return Failure(
             .loss, damage.prefix(20).map { "the custody log is damaged: \(SafeText.line($0))" },
-            hint: "stop this node and run quloud recover: what holders keep brings the log back")
+            hint: "stop the daemon and run `quloud recover` to restore the log from your peers")
     }
 }
 
 extension CustodyReport.Chain {
     fileprivate var text: String {
         let name = SafeText.line(name)
-        guard count < of else { return "\(name): all \(HumanText.count(of, "version")) follow one another" }
+        guard count < of else { return "\(name): all \(HumanText.count(of, "version")) are in order, without a gap" }
         let last = first + count - 1
         return "\(name): these are versions \(first) to \(last) of \(HumanText.number(of)), without a gap"
     }
@@ -98,11 +98,11 @@ extension PointerReport {
         var facts = Facts()
         facts.add("name", name)
         facts.add("version", "\(version)")
-        facts.add("moved", time.date(movedAt))
+        facts.add("updated", time.date(movedAt))
         facts.add("SHA-256", sha256)
         facts.add("content", content)
         facts.add("entry", "\(entry), \(hash)")
-        if let previous { facts.add("before", previous) }
+        if let previous { facts.add("previous", previous) }
         return facts.text
     }
 }

@@ -4,7 +4,7 @@ import QuloudServices
 extension ForgetByRuleReport {
     /// Each snapshot with what becomes of it, and why.
     package func text(_ time: TimeText) -> String {
-        var table = Table([("set", .left), ("snapshot", .left), ("time", .left), ("stays", .left), ("why", .left)])
+        var table = Table([("set", .left), ("snapshot", .left), ("time", .left), ("keep", .left), ("reasons", .left)])
         for set in sets {
             for judged in set.snapshots {
                 table.add([

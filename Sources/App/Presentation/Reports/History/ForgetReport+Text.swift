@@ -4,9 +4,8 @@ import QuloudServices
 extension ForgetReport {
     package func text(_ time: TimeText) -> String {
         let lines = forgotten.map { "forgot snapshot \($0.line(time))" }
-        return
-            (lines + ["\"quloud prune\" frees what no other snapshot needs; until then \"quloud undelete\" undoes this"])
-            .joined(separator: "\n")
+        let next = "run `quloud prune` to free the space; until then, `quloud undelete` can bring a snapshot back"
+        return (lines + [next]).joined(separator: "\n")
     }
 
     /// Holders that did not hear of it would bring the snapshots back.
@@ -16,27 +15,27 @@ extension ForgetReport {
         guard headCopies < quorum else { return nil }
         return Failure(
             .partly,
-            "a recovery from the words would find them still: of the new catalog head, "
-                + HumanText.keepers(of: headCopies, quorum),
-            hint: "start holders that are away; a node that runs tells them every hour")
+            "a recovery could still find the forgotten snapshots: the new catalog head is on \(headCopies) of "
+                + HumanText.count(quorum, "peer"),
+            hint: "bring offline peers back online; the running node sends them the catalog head every hour")
     }
 }
 
 extension UndeleteReport {
     package func text(_ time: TimeText) -> String {
-        let back = "snapshot \(snapshot.line(time)) is back"
+        let back = "undeleted snapshot \(snapshot.line(time))"
         guard snapshot.isPinned else { return back }
         return back
-            + ", and pinned so that retention keeps it; quloud snapshots unpin \(shortID(snapshot.id)) ends that"
+            + " and pinned it so that the retention policy keeps it; "
+            + "run `quloud snapshots unpin \(shortID(snapshot.id))` to unpin it"
     }
 
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .loss, "holders deleted \(HumanText.count(missingChunks, "chunk")) of it for good",
-            hint:
-                "a restore names the files that lack something; quloud heal takes them from this machine if they are unchanged"
-        )
+            .loss, "the snapshot is incomplete: peers have already deleted \(HumanText.count(missingChunks, "chunk"))",
+            hint: "run `quloud heal` to upload the data again from unchanged local files; "
+                + "a restore lists the affected files")
     }
 }
 

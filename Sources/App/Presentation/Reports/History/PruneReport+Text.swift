@@ -3,15 +3,15 @@ import QuloudServices
 
 extension PruneReport {
     package var text: String {
-        let size = "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(sealedBytes))) sealed"
-        guard chunks > 0 || !holders.isEmpty else { return "nothing to prune: snapshots need every chunk" }
+        let size = "\(HumanText.count(chunks, "chunk")) (\(HumanText.bytes(Int(sealedBytes))))"
+        guard chunks > 0 || !holders.isEmpty else { return "nothing to prune: every chunk is in use" }
         var lines: [String] = []
         if chunks > 0 {
-            lines.append(isDry ? "no snapshot needs \(size); quloud prune lets go of it" : "let go of \(size)")
+            lines.append(isDry ? "would prune \(size)" : "pruned \(size)")
         } else {
-            lines.append("snapshots need every chunk that is left")
+            lines.append("nothing more to prune: every remaining chunk is in use")
         }
-        if !isDry, released > 0 { lines.append("holders released \(HumanText.count(released, "copy", "copies"))") }
+        if !isDry, released > 0 { lines.append("peers released \(HumanText.count(released, "copy", "copies"))") }
         if pendingCopies > 0 || chunks > 0 && isDry { lines.append(pending) }
         return lines.joined(separator: "\n") + "\n\n" + table
     }
@@ -21,16 +21,16 @@ extension PruneReport {
     private var pending: String {
         let span = HumanText.duration(Duration(reported: guardSeconds))
         return guardSeconds > 0
-            ? "holders keep what was let go until its guard of \(span) is over ([owner] guard), and some days more in their trash: until then "
-                + "quloud undelete works, and no room is free\n"
-                + "to free it now, ask the holder to run quloud holdings unlock, then run quloud prune --unfinished"
-            : "holders that are away let go when they are back"
+            ? "peers keep pruned data until its deletion lock of \(span) ends ([owner] guard), and then for some days "
+                + "in their trash; until then no space is freed, and `quloud undelete` still works\nto free the space "
+                + "now, ask the peer to run `quloud holdings unlock NAME`, then run `quloud prune --unfinished`"
+            : "offline peers will release their copies when they are back online"
     }
 
     private var table: String {
         var table = Table([
-            ("holder", .left), ("label", .left), (isDry ? "would let go" : "let go", .right), ("copies", .right),
-            ("still there", .right),
+            ("peer", .left), ("label", .left), (isDry ? "would prune" : "pruned", .right), ("copies", .right),
+            ("not yet released", .right),
         ])
         for holder in holders {
             table.add([

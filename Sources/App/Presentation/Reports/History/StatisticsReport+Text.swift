@@ -8,7 +8,7 @@ extension StatisticsReport {
     private func snapshotTable(_ time: TimeText) -> String {
         var table = Table([
             ("set", .left), ("snapshot", .left), ("time", .left), ("size", .right), ("new", .right),
-            ("new, sealed", .right),
+            ("new, stored", .right),
         ])
         let sets = snapshots.reduce(into: [String]()) {
             if !$0.contains($1.snapshot.set) { $0.append($1.snapshot.set) }
@@ -29,15 +29,15 @@ extension StatisticsReport {
         let once = snapshots.reduce(0) { $0 + Int($1.newBytes) }
         let sealed = snapshots.reduce(0) { $0 + Int($1.newSealedBytes) }
         var facts = Facts()
-        facts.add("in all snapshots", HumanText.bytes(all))
-        facts.add("each chunk once", "\(HumanText.bytes(once)) (\(HumanText.percent(once, of: all)))")
-        facts.add("sealed, one copy", "\(HumanText.bytes(sealed)) (\(HumanText.percent(sealed, of: all)))")
+        facts.add("total size", HumanText.bytes(all))
+        facts.add("deduplicated", "\(HumanText.bytes(once)) (\(HumanText.percent(once, of: all)))")
+        facts.add("stored, per copy", "\(HumanText.bytes(sealed)) (\(HumanText.percent(sealed, of: all)))")
         return facts
     }
 
     private var holderTable: String {
         guard !holders.isEmpty else { return "" }
-        var table = Table([("holder", .left), ("label", .left), ("keeps", .right)])
+        var table = Table([("peer", .left), ("label", .left), ("stores", .right)])
         for holder in holders {
             table.add([nodeText(holder.node, holder.name), holder.label, HumanText.bytes(Int(holder.sealedBytes))])
         }

@@ -16,25 +16,25 @@ extension [VaultReport] {
 extension VaultReport {
     fileprivate func trust(_ time: TimeText) -> String {
         let names = trustees.map { SafeText.line($0.count == 64 ? "node \(shortID($0))" : $0) }.joined(separator: ", ")
-        let readers = readers.isEmpty ? ["nobody may have the key yet"] : readers.map { $0.line(time) }
-        return "\n\(SafeText.line(name)): \(needed) of \(names) open it together\n"
+        let readers = readers.isEmpty ? ["no readers are entitled to the key yet"] : readers.map { $0.line(time) }
+        return "\n\(SafeText.line(name)): \(needed) of \(names) needed to open it\n"
             + readers.map { "  \($0)\n" }.joined()
     }
 }
 
 extension RotateReport {
     package var text: String {
-        let new = "vault \(SafeText.line(vault)) has new keys: what is backed up from now on is sealed with them"
+        let new = "vault \(SafeText.line(vault)) has new keys: later backups will be encrypted with them"
         guard reseals else { return new }
         return new
-            + "\nmoved \(HumanText.count(chunks, "chunk")) of \(HumanText.count(snapshots, "snapshot")) to them in "
-            + "\(HumanText.duration(Duration(reported: seconds))); \"quloud prune\" lets the old ones go"
+            + "\nre-encrypted \(HumanText.count(chunks, "chunk")) of \(HumanText.count(snapshots, "snapshot")) in "
+            + "\(HumanText.duration(Duration(reported: seconds))); run `quloud prune` to release the old chunks"
     }
 
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .loss, "\(HumanText.count(missingChunks, "chunk")) could not be moved: no holder has a copy",
-            hint: "start holders that are away and run it again; quloud heal names the files")
+            .loss, "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no peer returned a copy",
+            hint: "bring offline peers back online and run the command again; `quloud heal` lists the affected files")
     }
 }

@@ -7,8 +7,8 @@ extension InviteReport {
         let picture = withCode ? "\n" + (QRCode(command)?.terminalText ?? "") : ""
         let limit =
             isTicket
-            ? "It is good until \(time.date(expiresAt)), once, for whoever has it."
-            : "It is good for one try, until \(time.date(expiresAt)). Waiting for \(name) …"
+            ? "The invite token works once, until \(time.date(expiresAt)). Anyone who has it can use it."
+            : "The invite code allows one attempt, until \(time.date(expiresAt)). Waiting for \(name) …"
         return "On \(name):\n\n    \(command)\n\(picture)\n\(limit)"
     }
 }
@@ -16,14 +16,14 @@ extension InviteReport {
 extension FriendsReport {
     package func text(_ time: TimeText) -> String {
         guard !friends.isEmpty else {
-            return "nobody has joined yet: quloud invite NAME lets a friend in" + invitations(time)
+            return "no members have joined yet; run `quloud invite NAME` to invite one" + invitations(time)
         }
         var table = Table([
-            ("friend", .left), ("joined", .left), ("we keep", .right), ("of at most", .right), ("it keeps", .right),
-            ("proofs", .right), ("failed", .right), ("there", .right),
+            ("member", .left), ("joined", .left), ("stored here", .right), ("quota", .right), ("stored there", .right),
+            ("proofs", .right), ("failed", .right), ("online", .right),
         ])
         for friend in friends {
-            let joined = friend.joinedAt.map { time.relative($0) } ?? "runs the broker"
+            let joined = friend.joinedAt.map { time.relative($0) } ?? "broker host"
             guard friend.node != isHere else {
                 table.add([friend.name, "this node", "", "", "", "", "", ""])
                 continue
@@ -41,7 +41,9 @@ extension FriendsReport {
 
     private func invitations(_ time: TimeText) -> String {
         (invited ?? []).map {
-            "\n\(SafeText.line($0.name)) is invited until \(time.date($0.expiresAt)); quloud friends remove takes that back"
+            let name = SafeText.line($0.name)
+            return "\n\(name) is invited until \(time.date($0.expiresAt)); "
+                + "run `quloud friends remove \(name)` to cancel the invitation"
         }.joined()
     }
 
@@ -50,9 +52,10 @@ extension FriendsReport {
     private var move: String {
         guard let nextAddress else { return "" }
         let late = friends.filter { $0.knowsNextAddress != true }.map { SafeText.line($0.name) }
-        return "\nthe broker moves to \(SafeText.line(nextAddress)): "
+        return "\nthe broker is moving to \(SafeText.line(nextAddress)): "
             + (late.isEmpty
-                ? "everybody knows\n" : "not heard yet by \(late.joined(separator: ", ")); quloud friends tells when\n")
+                ? "all members have the new address\n"
+                : "waiting for \(late.joined(separator: ", ")) to get the new address; check with `quloud friends`\n")
     }
 }
 
@@ -60,23 +63,24 @@ extension FriendReport {
     /// What was granted.
     package func grantText(_ time: TimeText) -> String {
         let used = HumanText.bytes(Int(keptHereBytes ?? 0))
-        guard let grantBytes else { return "\(SafeText.line(name)) may fill whatever is there; it has \(used)" }
+        guard let grantBytes else { return "\(SafeText.line(name)) has no quota and uses \(used)" }
         let rest =
             returnBy.map {
-                "Its node is asked to move away what is over by \(time.date($0)); each chunk stays here until others have it"
+                "Its node is asked to move the excess by \(time.date($0)); each chunk stays until other peers have it"
             }
-            ?? "What is over stays"
-        let more = (keptHereBytes ?? 0) > grantBytes ? ". \(rest). Nothing new is taken until it is below" : ""
-        return "\(SafeText.line(name)) may fill \(HumanText.bytes(Int(grantBytes))), and has \(used)\(more)"
+            ?? "The excess stays here"
+        let more =
+            (keptHereBytes ?? 0) > grantBytes ? ". \(rest). No new data is accepted until it is below the quota" : ""
+        return "\(SafeText.line(name)) has a quota of \(HumanText.bytes(Int(grantBytes))) and uses \(used)\(more)"
     }
 
     /// After it was let go.
     package var removalText: String {
         let friend = SafeText.line(name)
-        guard !node.isEmpty else { return "the invitation of \(friend) is taken back" }
-        guard let copiesGivenUp, copiesGivenUp > 0 else { return "\(friend) cannot log in any more" }
-        return
-            "\(friend) cannot log in any more. It had \(HumanText.count(copiesGivenUp, "chunk")) of yours: the running node places "
-            + "them elsewhere, and quloud heal does it now"
+        guard !node.isEmpty else { return "cancelled the invitation for \(friend)" }
+        guard let copiesGivenUp, copiesGivenUp > 0 else { return "removed \(friend); it can no longer log in" }
+        return "removed \(friend); it can no longer log in. "
+            + "It stored \(HumanText.count(copiesGivenUp, "copy", "copies")) of your chunks: "
+            + "the running node will replace them, or run `quloud heal` to do it now"
     }
 }

@@ -3,25 +3,25 @@ import QuloudServices
 extension HoldingsReport {
     package func text(_ time: TimeText) -> String {
         var facts = Facts()
-        facts.add("keeps", "\(stored.text), from \(HumanText.count(runs, "backup")) of others")
-        facts.add("since", "\(time.relative(oldestAt)), the newest \(time.relative(newestAt))")
+        facts.add("stored", "\(stored.text), from \(HumanText.count(runs, "backup")) by peers")
+        facts.add("received", "oldest \(time.relative(oldestAt)), newest \(time.relative(newestAt))")
         if let firstLeaseEndsAt, let lastLeaseEndsAt {
             facts.add(
-                "promised until", "\(time.date(firstLeaseEndsAt)) at least, \(time.date(lastLeaseEndsAt)) at most")
+                "leases end", "between \(time.date(firstLeaseEndsAt)) and \(time.date(lastLeaseEndsAt))")
         }
         if trashed.chunks > 0 { facts.add("in the trash", trashed.text) }
         if damaged.chunks + missing > 0 {
-            facts.add("went bad", HumanText.count(damaged.chunks + missing, "chunk"))
+            facts.add("damage", "\(HumanText.count(damaged.chunks + missing, "chunk")) damaged or missing")
         }
         facts.add(
-            "asked for",
-            "\(HumanText.number(proved)) proofs since the start, the last \(time.relative(lastProvedAt)); "
-                + "\(HumanText.count(retrieved, "chunk")) given back")
-        if let leavesAt { facts.add("leaving", "to be empty by \(time.date(leavesAt))") }
-        facts.add("room", "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes))) left")
+            "served",
+            "\(HumanText.count(proved, "proof")) (last: \(time.relative(lastProvedAt))) and "
+                + "\(HumanText.count(retrieved, "chunk")) since the daemon started")
+        if let leavesAt { facts.add("draining", "to be empty by \(time.date(leavesAt))") }
+        facts.add("free space", "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes)))")
         for member in members {
             let quota = member.grantBytes.map { " of \(HumanText.bytes(Int($0)))" } ?? ""
-            let lapse = member.lapsesAt.map { "; not renewed, last lease until \(time.date($0))" } ?? ""
+            let lapse = member.lapsesAt.map { "; not renewed, last lease ends \(time.date($0))" } ?? ""
             facts.add("for \(member.handle)", HumanText.bytes(Int(member.storedBytes)) + quota + lapse)
         }
         return facts.text
@@ -30,7 +30,7 @@ extension HoldingsReport {
 
 extension ExtensionReport {
     package func text(_ time: TimeText) -> String {
-        "the data of \(SafeText.line(member)) is kept until \(time.date(until)) at least "
+        "the data of \(SafeText.line(member)) will be kept until at least \(time.date(until)) "
             + "(\(HumanText.count(chunks, "lease")) extended)"
     }
 }
@@ -38,8 +38,8 @@ extension ExtensionReport {
 extension UnlockReport {
     package func text(_ time: TimeText) -> String {
         "deleted \(HumanText.count(deletedChunks, "chunk")) of \(SafeText.line(member)) from the trash\n"
-            + "until \(time.date(until)) or a restart of this node, what it prunes is deleted at once: "
-            + "have it run quloud prune --unfinished"
+            + "until \(time.date(until)), or until this daemon restarts, data that it prunes is deleted at once; "
+            + "ask its owner to run `quloud prune --unfinished`"
     }
 }
 
@@ -49,8 +49,8 @@ extension HoldingsReport.Kept {
 
 extension ScrubReport {
     package var text: String {
-        let found = damaged == 0 ? "all are right" : "\(HumanText.count(damaged, "chunk")) went bad"
-        return
-            "read \(HumanText.count(chunks, "chunk")) in \(HumanText.duration(Duration(reported: seconds))): \(found)"
+        let found = damaged == 0 ? "no damage found" : "\(HumanText.count(damaged, "chunk")) damaged or missing"
+        let took = HumanText.duration(Duration(reported: seconds))
+        return "checked \(HumanText.count(chunks, "chunk")) in \(took): \(found)"
     }
 }

@@ -2,7 +2,7 @@ import QuloudServices
 
 extension BackgroundHold {
     package func text(_ time: TimeText) -> String {
-        if let until { return "the node does nothing by itself until \(time.date(until)): it is paused" }
-        return "the node does nothing by itself: \(SafeText.line(command ?? "")) says no"
+        if let until { return "background work is paused until \(time.date(until))" }
+        return "background work is paused while the [limits] only_if command fails: \(SafeText.line(command ?? ""))"
     }
 }

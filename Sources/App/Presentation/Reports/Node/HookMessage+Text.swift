@@ -4,7 +4,7 @@ import QuloudServices
 extension HookMessage {
     /// One line, such as "nas: the last backup of documents failed".
     package var title: String {
-        let state = isOver ? "over: " : isReminder ? "still so: " : ""
+        let state = isOver ? "resolved: " : isReminder ? "reminder: " : ""
         let line = SafeText.line(String(text.prefix { $0 != "\n" }))
         return "\(SafeText.line(host)): \(state)\(line.count > 150 ? line.prefix(149) + "…" : line)"
     }
@@ -14,7 +14,7 @@ extension HookMessage {
     package func body(_ time: TimeText, bytesMax: Int = .max) -> String {
         var lines: [String] = []
         if let hint { lines.append(Self.shortened(SafeText.line("What to do: \(hint)"), to: bytesMax / 2)) }
-        if let since { lines.append((isOver ? "It began " : "Since ") + time.date(since)) }
+        if let since { lines.append((isOver ? "Started " : "Since ") + time.date(since)) }
         let rest = "\n" + lines.map { $0 + "\n" }.joined()
         return Self.shortened(SafeText.line(text), to: bytesMax - rest.utf8.count) + rest
     }

@@ -4,7 +4,7 @@ import QuloudServices
 extension [JournalEvent] {
     /// A line for each, the newest first.
     package func text(_ time: TimeText) -> String {
-        guard !isEmpty else { return "nothing has happened here yet\n" }
+        guard !isEmpty else { return "no events\n" }
         let width = map(\.event.count).max() ?? 0
         return map { event in
             let name = event.event + String(repeating: " ", count: width - event.event.count)

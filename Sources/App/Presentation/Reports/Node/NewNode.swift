@@ -1,12 +1,13 @@
 /// What `quloud init` made.
 package struct NewNode: Encodable, Sendable {
-    /// The file.
+    /// The path of the configuration file.
     package let configuration: String
+    /// The path of the data directory.
     package let dataDirectory: String
-    /// nil for a node without the owner role.
+    /// The 24 words of the recovery phrase; nil for a node without the owner role.
     package let words: [String]?
 
-    /// What the node that let this one in is called; nil for one that did not join anybody.
+    /// The name of the broker host that invited this node; nil if the node did not join a network.
     package let host: String?
 
     package init(configuration: String, dataDirectory: String, words: [String]?, host: String? = nil) {
@@ -28,8 +29,8 @@ package struct NewNode: Encodable, Sendable {
         facts.add("configuration", configuration)
         facts.add("data directory", dataDirectory)
         var next = Facts()
-        next.add("  \(start)", "run the node")
-        if words != nil { next.add("  quloud backup FOLDER\(flag)", "make the first backup") }
+        next.add("  \(start)", "start the node")
+        if words != nil { next.add("  quloud backup FOLDER\(flag)", "make your first backup") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
         return welcome + facts.text + (words == nil ? "" : "\n" + advice + "\n" + recovery.text) + "\nNext:\n"
             + next.text
@@ -37,13 +38,13 @@ package struct NewNode: Encodable, Sendable {
 
     private var advice: String {
         """
-        Your 24 recovery words:
+        Your recovery phrase:
 
         \(grid)
-        Write them down on paper, in this order, with the steps below, and keep them away from this
-        machine. With them you can bring back every backup; without them nobody can. Anyone who has
-        them can read everything you back up.
-        On this machine, "quloud key show" shows them again.
+        Write these 24 words on paper, in order, along with the steps below, and keep the paper away
+        from this machine. If the machine is lost, the phrase is the only way to restore your backups.
+        Anyone who has it can read everything you back up.
+        To see it again, run `quloud key show` on this machine.
 
         """
     }

@@ -5,7 +5,7 @@ extension [NotifyTestReport] {
     package var text: String {
         map { report in
             guard let problem = report.problem else {
-                return "\(SafeText.line(report.name)): the message got through\n"
+                return "\(SafeText.line(report.name)): test message delivered\n"
             }
             let hint = report.hint.map { "hint: \(SafeText.line($0))\n" } ?? ""
             return "\(SafeText.line(report.name)): \(SafeText.line(problem))\n\(hint)"

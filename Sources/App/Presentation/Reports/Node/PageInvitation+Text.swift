@@ -6,14 +6,16 @@ extension PageInvitation {
 
     package var text: String {
         let span = HumanText.duration(Duration(reported: goodForSeconds))
-        let limit = "It lets one browser in, within \(span). Without what follows the #, the page shows states only."
+        let limit =
+            "This link signs in one browser and expires in \(span). "
+            + "Without the part after #, the web UI shows only the status."
         guard address == nil, let socket else { return "\(link)\n\n\(limit)" }
         return """
-            The page is on a socket only. From your own machine, with the name of this one for HOST:
+            The web UI listens only on a Unix socket. On your own machine, run this with the node's host name as HOST:
 
                 ssh -L 7856:\(SafeText.line(socket)) HOST
 
-            and then open
+            Then open:
 
                 \(link)
 

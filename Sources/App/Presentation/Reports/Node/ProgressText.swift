@@ -24,7 +24,7 @@ package struct ProgressText: Sendable {
     private static let standstill = Duration.seconds(60)
 
     /// What is known about the way so far, on one line, such as
-    /// "1.20 GiB of 4.00 GiB (30.0 %), 85.1 MiB/s, 33 s left, 1,204 of 2,000 replicas confirmed".
+    /// "1.20 GiB of 4.00 GiB (30.0 %), 85.1 MiB/s, 33 s left, 1,204 of 2,000 copies confirmed".
     package var line: String {
         let problems = report.problems > 0 ? [HumanText.count(report.problems, "problem")] : []
         return (parts + standing + problems).joined(separator: ", ")
@@ -36,21 +36,21 @@ package struct ProgressText: Sendable {
         case .restore: return bytes + [share(report.items, report.totalItems, "file")]
         case .audit:
             let parts = [
-                share(report.items, report.totalItems, "replica") + " answered",
-                "\(HumanText.bytes(Int(report.bytes))) proved",
+                share(report.items, report.totalItems, "copy", "copies") + " audited",
+                "\(HumanText.bytes(Int(report.bytes))) verified",
             ]
             return parts + timeLeft
         case .heal:
             return [
                 share(report.items, report.totalItems, "chunk"),
-                "\(HumanText.count(report.replicasConfirmed, "replica")) placed",
+                "\(HumanText.count(report.replicasConfirmed, "copy", "copies")) uploaded",
             ]
         }
     }
 
     private var replicas: [String] {
         guard report.replicasWanted > 0 || report.replicasConfirmed > 0 else { return [] }
-        return [share(report.replicasConfirmed, report.replicasWanted, "replica") + " confirmed"]
+        return [share(report.replicasConfirmed, report.replicasWanted, "copy", "copies") + " confirmed"]
     }
 
     private var bytes: [String] {
@@ -66,13 +66,14 @@ package struct ProgressText: Sendable {
     }
 
     private var standing: [String] {
-        still < Self.standstill ? [] : ["nothing new for \(HumanText.duration(still))"]
+        still < Self.standstill ? [] : ["no progress for \(HumanText.duration(still))"]
     }
 
     /// "12 of 340 files", or "12 files" while the total is not known.
-    private func share(_ part: Int, _ whole: Int, _ one: String) -> String {
-        guard whole > 0 else { return HumanText.count(part, one) }
-        return "\(HumanText.number(part)) of \(report.isCounted ? "" : "at least ")\(HumanText.count(whole, one))"
+    private func share(_ part: Int, _ whole: Int, _ one: String, _ many: String? = nil) -> String {
+        guard whole > 0 else { return HumanText.count(part, one, many) }
+        let total = HumanText.count(whole, one, many)
+        return "\(HumanText.number(part)) of \(report.isCounted ? "" : "at least ")\(total)"
     }
 
     /// The same as an object that tells itself apart from results and errors. What is not known is null.

@@ -29,7 +29,7 @@ extension StatusReport {
     package var verdict: String {
         if !isCalm, let worst = findings.first { return SafeText.line(worst.text) }
         if let owner { return owner.calm }
-        return holder.map { "all is well: this node keeps \(HumanText.count($0.chunks, "chunk")) for others" }
+        return holder.map { "all is well: this node stores \(HumanText.count($0.chunks, "chunk")) for peers" }
             ?? "all is well"
     }
 }
@@ -38,23 +38,21 @@ extension OwnerStatus {
     package func facts(_ time: TimeText) -> Facts {
         var facts = Facts()
         facts.add(
-            "snapshots", HumanText.number(snapshots) + (lastSnapshotAt.map { ", the last \(time.relative($0))" } ?? ""))
-        facts.add("chunks", "\(HumanText.number(chunks)), \(HumanText.bytes(Int(sealedBytes))) sealed")
+            "snapshots", HumanText.number(snapshots) + (lastSnapshotAt.map { ", latest \(time.relative($0))" } ?? ""))
+        facts.add("chunks", "\(HumanText.number(chunks)) (\(HumanText.bytes(Int(sealedBytes))) encrypted)")
         if snapshots > 0 {
-            facts.add(
-                "recovery", "\(HumanText.count(headCopies, "other node keeps", "other nodes keep")) the catalog head")
+            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
         }
         if let end = recoverability?.keptUntil {
             facts.add("kept until", "\(time.date(end)), even if this node never renews its leases")
         }
         if witnessing.witnesses > 0 {
+            let entries = HumanText.count(witnessing.entries, "entry", "entries")
             facts.add(
-                "witnesses",
-                "\(HumanText.count(witnessing.witnesses, "node")) cosigned the history, \(HumanText.count(witnessing.entries, "entry", "entries"))"
-            )
+                "witnesses", "\(HumanText.count(witnessing.witnesses, "peer")) cosigned the custody log (\(entries))")
         }
         facts.add(
-            "replicas",
+            "copies",
             "\(HumanText.number(valid)) valid, \(HumanText.number(unproved)) unproved, "
                 + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost, "
                 + "\(HumanText.number(pending)) pending")
@@ -62,7 +60,7 @@ extension OwnerStatus {
         let proving = holders.compactMap { holder in
             holder.proving.map { "\(nodeText(holder.node, holder.name)) \($0.text)" }
         }
-        if !proving.isEmpty { facts.add("audit now", proving.joined(separator: "; ")) }
+        if !proving.isEmpty { facts.add("auditing", proving.joined(separator: "; ")) }
         if drills.count > 1 {
             let each = drills.map {
                 "\($0.set.isEmpty ? "others" : SafeText.line($0.set)) \(time.relative($0.finishedAt))"
@@ -72,16 +70,16 @@ extension OwnerStatus {
             let first = HumanText.duration(Duration(reported: drill.firstFileSeconds))
             facts.add(
                 "last drill",
-                "\(time.relative(drill.finishedAt)): \(HumanText.count(drill.files, "file")) came back, the first after \(first)"
-            )
+                "\(time.relative(drill.finishedAt)): restored \(HumanText.count(drill.files, "file")), "
+                    + "the first after \(first)")
         }
         if let databases {
             let sound = HumanText.count(databases.drilled - databases.lost.count, "database")
-            facts.add("databases", "\(sound) came back and opened, the last drill \(time.relative(databases.lastAt))")
+            facts.add("databases", "\(sound) restored and checked, last drill \(time.relative(databases.lastAt))")
         }
-        for work in work { facts.add("under way", work.line) }
-        facts.add("next audit", nextAudit.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "not planned")
-        if let coverage { facts.add("covered", coverage.text) }
+        for work in work { facts.add("in progress", work.line) }
+        facts.add("next audit", nextAudit.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "not scheduled")
+        if let coverage { facts.add("coverage", coverage.text) }
         return facts
     }
 
@@ -90,7 +88,7 @@ extension OwnerStatus {
             ("set", .left), ("schedule", .left), ("snapshots", .right), ("last", .left), ("next", .left),
         ])
         for set in sets {
-            let next = set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "when you ask"
+            let next = set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "on demand"
             table.add([
                 set.name, set.schedule ?? "–", HumanText.number(set.snapshots), time.relative(set.lastAt),
                 set.isRunning ? "running" : next,
@@ -101,7 +99,7 @@ extension OwnerStatus {
 
     package func holderTable(_ time: TimeText) -> String {
         var table = Table([
-            ("holder", .left), ("label", .left), ("last seen", .left), ("valid", .right),
+            ("peer", .left), ("label", .left), ("last seen", .left), ("valid", .right),
             ("unproved", .right), ("suspect", .right), ("lost", .right), ("size", .right), ("oldest proof", .left),
         ])
         for holder in holders {
@@ -119,24 +117,23 @@ extension OwnerStatus {
 extension OwnerStatus.Proving {
     /// Behind the name of the one who does it.
     fileprivate var text: String {
-        "is at \(HumanText.percent(share)) of what it keeps"
+        "at \(HumanText.percent(share))"
             + (secondsLeft.map { ", about \(HumanText.duration(Duration(reported: $0))) left" } ?? "")
     }
 }
 
 extension OwnerStatus.Coverage {
     fileprivate var text: String {
-        let all = "every copy within \(HumanText.duration(Duration(reported: withinSeconds)))"
+        let all = "every copy is audited within \(HumanText.duration(Duration(reported: withinSeconds)))"
         guard sampledPerDay > 0 else { return all }
-        return
-            "\(all), and \(HumanText.number(sampledPerDay)) drawn at random each day: they catch a holder that lost 1 % in "
-            + "\(HumanText.percent(detection)) of cases"
+        return "\(all), plus \(HumanText.number(sampledPerDay)) at random each day "
+            + "(a \(HumanText.percent(detection)) chance of catching a peer that has lost 1 %)"
     }
 }
 
 extension OwnerStatus.Audit {
     package func text(_ time: TimeText) -> String {
-        "\(time.relative(finishedAt)): \(HumanText.number(challenged)) challenged, \(HumanText.number(valid)) valid, "
+        "\(time.relative(finishedAt)): \(HumanText.number(challenged)) audited, \(HumanText.number(valid)) valid, "
             + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost"
     }
 }
@@ -145,8 +142,8 @@ extension HolderStatus {
     private var harm: String {
         var parts: [String] = []
         if damagedChunks > 0 { parts.append("\(HumanText.count(damagedChunks, "chunk")) damaged") }
-        if missingChunks > 0 { parts.append("\(HumanText.count(missingChunks, "chunk")) gone") }
-        if unreadable > 0 { parts.append("\(HumanText.count(unreadable, "read")) failed since the start") }
+        if missingChunks > 0 { parts.append("\(HumanText.count(missingChunks, "chunk")) missing") }
+        if unreadable > 0 { parts.append("\(HumanText.count(unreadable, "read")) failed since the daemon started") }
         return parts.isEmpty ? "none" : parts.joined(separator: ", ")
     }
 
@@ -154,15 +151,15 @@ extension HolderStatus {
         var facts = Facts()
         if let problem { facts.add("store", problem) }
         let trash = trashedChunks > 0 ? ", \(HumanText.number(trashedChunks)) more in the trash" : ""
-        facts.add("for others", "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(storedBytes)))\(trash)")
+        facts.add("for peers", "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(storedBytes)))\(trash)")
         facts.add(
-            "room left",
+            "free space",
             "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes)))")
         facts.add("damage", harm)
         if !dropped.isEmpty {
             let reasons = dropped.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
             facts.add(
-                "dropped", reasons.map { "\(HumanText.number($0.value)) \($0.key)" }.joined(separator: ", "))
+                "dropped messages", reasons.map { "\(HumanText.number($0.value)) \($0.key)" }.joined(separator: ", "))
         }
         return facts
     }

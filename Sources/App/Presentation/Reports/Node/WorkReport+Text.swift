@@ -4,8 +4,8 @@ import QuloudServices
 extension WorkReport {
     /// "backup of documents: 1.20 GiB of 4.00 GiB (30.0 %), 85.1 MiB/s, 33 s left"
     package var line: String {
-        let name = kind == .healing ? "healing" : kind.rawValue
+        let name = kind == .healing ? "repair" : kind.rawValue
         let title = set.isEmpty ? name : "\(name) of \(SafeText.line(set))"
-        return "\(title): \(waitsFor.map { "waits for \($0) to end" } ?? ProgressText(self).line)"
+        return "\(title): \(waitsFor.map { "waiting for \($0) to finish" } ?? ProgressText(self).line)"
     }
 }

@@ -40,7 +40,7 @@ extension EntryReport {
 extension CompareReport {
     package var text: String {
         let parts = [
-            (added, "added"), (removed, "removed"), (changed, "changed"), (touched, "with other attributes only"),
+            (added, "added"), (removed, "removed"), (changed, "changed"), (touched, "with only metadata changed"),
         ]
         let named = parts.filter { $0.0 > 0 }.map { "\(HumanText.number($0.0)) \($0.1)" }
         return named.isEmpty ? "nothing changed" : named.joined(separator: ", ")

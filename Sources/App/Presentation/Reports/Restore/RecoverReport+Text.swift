@@ -4,11 +4,11 @@ import QuloudServices
 extension RecoverReport {
     package func text(_ time: TimeText) -> String {
         (first.map { $0.text(time) + "\n" } ?? "")
-            + "recovered head \(headSequence): \(HumanText.count(snapshots, "snapshot")), "
-            + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "replica")) in "
+            + "recovered catalog head \(headSequence): \(HumanText.count(snapshots, "snapshot")), "
+            + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "copy", "copies")) in "
             + HumanText.duration(Duration(reported: seconds))
             + (keptUntil.map {
-                "\nholders keep the data until at least \(time.date($0)); the running node extends that"
+                "\npeers will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")
             + (settings.map { "\n" + $0.text } ?? "")
     }
@@ -19,28 +19,27 @@ extension RecoverReport {
             return Failure(
                 .partly,
                 snapshots == 0
-                    ? "no list of snapshots is left: what was backed up before cannot be restored"
-                    : "the newest list of snapshots is lost: backups that only it named cannot be restored",
-                hint: "back up now: the next backup goes on with this history")
+                    ? "the snapshot list is lost: earlier backups cannot be restored"
+                    : "the newest snapshot list is lost: snapshots that are not in an older list cannot be restored",
+                hint: "run `quloud backup` now; it continues the existing history")
         }
         if unlearntSnapshots > 0 {
             return Failure(
                 .partly,
-                "no holder gave back the list of files of \(HumanText.count(unlearntSnapshots, "snapshot")): their files "
-                    + "cannot be restored, nor looked after, yet",
-                hint: "start all holders and let \"quloud node\" run, or run \"quloud heal\": both read what is missing"
-            )
+                "no peer returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
+                    + "cannot be restored, audited or repaired yet",
+                hint: "bring all peers online, then start the daemon or run `quloud heal` to fetch the manifests")
         }
         if let firstProblem {
             return Failure(
-                .partly, "what was to come first was not restored: \(firstProblem)",
-                hint: "all the rest is here: quloud restore brings it back")
+                .partly, "the files named with --first were not restored: \(firstProblem)",
+                hint: "the catalog was recovered; run `quloud restore` to restore the files")
         }
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) on no holder that answered",
-            hint: "when more holders are up, run \"quloud audit\" and \"quloud heal\"; quloud status tells what is safe"
-        )
+            .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not on any peer that answered",
+            hint: "when more peers are online, run `quloud audit` and `quloud heal`; "
+                + "`quloud status` shows what can be restored")
     }
 }
 
@@ -53,11 +52,13 @@ extension RestoredSettings {
             listed("  backup sets", sets) + listed("  notifications", notifications) + keys.map { "  \($0)" }
         var lines = restored.isEmpty ? [] : ["settings restored into \(file):"] + restored
         if !commands.isEmpty {
-            lines += ["they run these commands; check them before you start the node:"] + commands.map { "  \($0)" }
+            lines +=
+                ["these settings run the following commands; check them before you start the node:"]
+                + commands.map { "  \($0)" }
         }
-        lines += listed("they name files that are not on this machine yet", missingFiles)
-        lines += listed("scheduled backups wait until you restore with --to / or back up by hand", heldSets)
-        lines += listed("not restored, because this machine has its own", kept)
+        lines += listed("files that the settings need but this machine lacks", missingFiles)
+        lines += listed("schedules on hold until you restore with `--to /` or back up by hand", heldSets)
+        lines += listed("not restored, because this machine has its own values", kept)
         if let problem { lines.append("the settings were not restored: \(problem)") }
         if let copy { lines.append("all saved settings are in \(copy)") }
         return lines.map { SafeText.line($0) }.joined(separator: "\n")

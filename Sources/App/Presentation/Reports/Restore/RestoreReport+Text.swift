@@ -4,23 +4,27 @@ import QuloudServices
 extension RestoreReport {
     package func text(_ time: TimeText) -> String {
         let took = Duration(reported: seconds)
-        let there = unchanged > 0 ? " (\(HumanText.number(unchanged)) of them there already)" : ""
+        let there = unchanged > 0 ? " (\(HumanText.number(unchanged)) already present)" : ""
         let older =
-            newer > 0 ? "; \(HumanText.count(newer, "newer snapshot does", "newer snapshots do")) not have it" : ""
+            newer > 0
+            ? "; \(HumanText.count(newer, "newer snapshot does", "newer snapshots do")) not contain the requested paths"
+            : ""
         let missed =
             missed > 0
-            ? "\n\(HumanText.count(missed, "file or folder", "files or folders")) could not be read, or changed meanwhile, when "
-                + "this snapshot was made: an older one may have more (quloud snapshots)" : ""
+            ? "\n\(HumanText.count(missed, "file or folder", "files or folders")) could not be read, or changed while "
+                + "being read, when this snapshot was made; an older one may have more (see `quloud snapshots`)" : ""
         let source =
             parts.map { HumanText.count($0.count, "snapshot") }
             ?? "snapshot \(shortID(snapshot)) of \(time.date(takenAt))"
         let each = (parts ?? []).map { part in
-            "\n  \(SafeText.line(part.name)): \(HumanText.count(part.files, "file")), \(HumanText.bytes(Int(part.bytes))), "
-                + "from snapshot \(shortID(part.snapshot)) of \(time.date(part.takenAt))"
+            let origin = "snapshot \(shortID(part.snapshot)) of \(time.date(part.takenAt))"
+            return "\n  \(SafeText.line(part.name)): \(HumanText.count(part.files, "file")), "
+                + "\(HumanText.bytes(Int(part.bytes))), from \(origin)"
                 + (part.problems > 0 ? "; \(HumanText.number(part.problems)) not restored" : "")
         }
         let others = leftOut.map {
-            "\nnot in this snapshot: \(SafeText.line($0.joined(separator: ", "))); \"quloud restore --all\" restores those too"
+            "\nnot in this snapshot: \(SafeText.line($0.joined(separator: ", "))); "
+                + "run `quloud restore --all` to restore those too"
         }
         return "restored \(HumanText.count(files, "file"))\(there), \(HumanText.bytes(Int(bytes))), from \(source) "
             + "into \(target) in \(HumanText.duration(took)) (\(HumanText.rate(bytes: Int(bytes), in: took)))"
@@ -30,8 +34,8 @@ extension RestoreReport {
     /// The same for what somebody else shares.
     package func openedText(_ time: TimeText) -> String {
         let took = Duration(reported: seconds)
-        return "\(HumanText.count(files, "file")), \(HumanText.bytes(Int(bytes))), as of \(time.date(takenAt)), "
-            + "came into \(target) in \(HumanText.duration(took))"
+        return "downloaded \(HumanText.count(files, "file")), \(HumanText.bytes(Int(bytes))), "
+            + "as of \(time.date(takenAt)), into \(target) in \(HumanText.duration(took))"
     }
 
     /// Why not everything is there as it was; nil when it is.
@@ -41,12 +45,12 @@ extension RestoreReport {
             parts.append("\(HumanText.count(problems, "file or folder", "files or folders")) could not be restored")
         }
         if incomplete > 0 {
-            let count = HumanText.count(incomplete, "file or folder is", "files or folders are")
-            parts.append("\(count) there, but not in all as saved")
+            let count = HumanText.count(incomplete, "file or folder was", "files or folders were")
+            parts.append("\(count) restored, but not exactly as saved")
         }
         guard !parts.isEmpty else { return shrunk?.shortfall }
         return Failure(
             .partly, parts.joined(separator: "; "),
-            hint: "the warnings name them and say what to do; everything else is as it was saved")
+            hint: "see the warnings for the paths and what to do; everything else was restored exactly")
     }
 }

@@ -9,30 +9,31 @@ extension ShareReport {
 extension NewShareReport {
     /// With the code itself: it is meant for others.
     package var text: String {
-        let what = "\(share.size), of snapshot \(shortID(share.snapshot))"
-        let end = "To take it back: quloud share end \(shortID(share.id))\n"
+        let what = "\(share.size), from snapshot \(shortID(share.snapshot))"
+        let end = "To end the share: quloud share end \(shortID(share.id))\n"
         if let sealed {
-            return "Only \(SafeText.line(share.recipient)) can read this with it: \(what).\n\n\(sealed)\n\n"
-                + "On a node of that person: quloud open FILE --to DIR, with this line in FILE.\n"
-                + "Compare by phone that it is the right card: \((cardWords ?? []).joined(separator: " "))\n\(end)"
+            let check = (cardWords ?? []).joined(separator: " ")
+            return "Only \(SafeText.line(share.recipient)) can open this share: \(what).\n\n\(sealed)\n\n"
+                + "The recipient saves this line in FILE and runs: quloud open FILE --to DIR\n"
+                + "Compare the contact card's verification words by phone: \(check)\n\(end)"
         }
-        return "Whoever has these 12 words can read this, and nothing else: \(what).\n\n"
+        return "Anyone with this 12-word share code can read these files, and nothing else: \(what).\n\n"
             + "\(RecoveryWordsText.grid(words ?? []))\n"
-            + "On any node of this fabric: quloud open --to DIR, which asks for the words.\n\(end)"
+            + "To open the share, run `quloud open --to DIR` on any node in this network and enter the code.\n\(end)"
     }
 }
 
 extension [ShareReport] {
     package func text(_ time: TimeText) -> String {
         var table = Table([
-            ("share", .left), ("made", .left), ("for", .left), ("snapshot", .left), ("files", .right), ("size", .right),
-            ("kept as", .left),
+            ("share", .left), ("created", .left), ("for", .left), ("snapshot", .left), ("files", .right),
+            ("size", .right), ("re-encrypted", .left),
         ])
         for share in self {
             table.add([
                 shortID(share.id), time.date(share.madeAt), share.recipient, shortID(share.snapshot),
                 HumanText.number(Int(clamping: share.files)), HumanText.bytes(Int(clamping: share.bytes)),
-                share.isResealed ? "a copy" : "keys",
+                share.isResealed ? "yes" : "no",
             ])
         }
         return table.text
@@ -42,20 +43,20 @@ extension [ShareReport] {
 extension EndedShareReport {
     package var text: String {
         let told =
-            "share \(shortID(id)) has ended: holders give nobody what was sealed for it. Those that are away are told when "
-            + "they are back"
+            "ended share \(shortID(id)): peers no longer serve the data that was encrypted for it. Offline peers will "
+            + "be notified when they are back"
         let left =
             isResealed
             ? ""
-            : "\nwho has opened it may have kept keys of its larger files: quloud key rotate --reseal, then "
-                + "quloud prune, makes them worthless"
+            : "\na recipient who opened it may have kept the keys to its larger files; to invalidate them, run "
+                + "`quloud key rotate VAULT --reseal`, then `quloud prune`"
         return told + left
     }
 }
 
 extension ContactReport {
     package var text: String {
-        "\(card)\n\nWhoever gets this line can share something with you. Compare these words by phone:\n"
-            + "  \(words.joined(separator: " "))\n"
+        "\(card)\n\nThis line is your contact card: anyone who has it can share files with you.\n"
+            + "Compare these verification words by phone:\n  \(words.joined(separator: " "))\n"
     }
 }

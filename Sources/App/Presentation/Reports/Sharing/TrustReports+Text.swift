@@ -9,19 +9,19 @@ extension TrustReport {
             let name = SafeText.line(vault)
             let state =
                 former.isEmpty
-                ? "nobody holds a key to vault \(name) any more"
+                ? "vault \(name) no longer has trustees"
                 : "\(nodeList(former)) did not answer and may still hold the old key to vault \(name)"
-            return state + "; what is backed up from now on has new keys"
+            return state + "; later backups will use new keys"
         }
-        var lines = [
-            "vault \(SafeText.line(vault)): \(needed) of \(HumanText.count(trustees.count, "trustee")) open it together"
-        ]
+        let all = HumanText.count(trustees.count, "trustee")
+        var lines = ["vault \(SafeText.line(vault)): \(needed) of \(all) needed to open it"]
         lines += trustees.map { "  \($0.line)" }
-        if needed == 1 { lines.append("each of them alone can read the vault: take friends who may") }
-        lines += readers.isEmpty ? ["nobody may have the key yet: quloud vault entitle"] : readers.map { $0.line(time) }
+        if needed == 1 { lines.append("any one trustee can read the vault alone: choose only peers who may see it") }
+        let noReaders = "no readers are entitled to the key yet; run `quloud vault entitle` to add one"
+        lines += readers.isEmpty ? [noReaders] : readers.map { $0.line(time) }
         if !isSettled {
             lines.append(
-                "trustees that were not told yet may still go by what held before: the node tells them when they are back"
+                "offline trustees may still follow the previous policy; the running node updates them when they return"
             )
         }
         return lines.joined(separator: "\n")
@@ -34,19 +34,19 @@ extension TrustReport {
                 + "on \(time.date(disclosure.at))"
         }
         return isSettled
-            ? "refused: trustees forget that it was asked for"
-            : "the veto is recorded, but too few trustees have confirmed it: the key may have been given, or may still be"
+            ? "vetoed: the trustees have dropped the request"
+            : "veto recorded, but too few trustees confirmed it: the key may have been disclosed, or may still be"
     }
 
     package var vetoShortfall: Failure? {
         if let disclosure {
             return Failure(
-                .partly, "a veto cannot take back a key that was already given",
-                hint: "to protect future backups with a new key: "
-                    + "quloud vault entitle \(SafeText.line(vault)) --end \(shortID(disclosure.id))")
+                .partly, "a veto cannot take back a key that was already disclosed",
+                hint: "to protect future backups with a new key, run "
+                    + "`quloud vault entitle \(SafeText.line(vault)) --end \(shortID(disclosure.id))`")
         }
         let unsettled = Failure(
-            .partly, "some trustees did not answer", hint: "start their nodes, then run quloud requests")
+            .partly, "some trustees did not answer", hint: "bring them online, then run `quloud requests`")
         return shortfall ?? (isSettled ? nil : unsettled)
     }
 
@@ -55,16 +55,16 @@ extension TrustReport {
         let confirmed = trustees.count(where: \.isInformed)
         guard shortfall == nil, confirmed < needed else { return shortfall }
         return Failure(
-            .partly, "nobody can obtain the key yet: \(confirmed) of the \(needed) needed trustees have confirmed",
-            hint: "this node tries again every ten minutes; check that they are online and are holders")
+            .partly, "readers cannot obtain the key yet: \(confirmed) of \(needed) required trustees confirmed",
+            hint: "check that the trustees are online and are holders; the running node retries every ten minutes")
     }
 
     package var shortfall: Failure? {
         let refusing = trustees.filter { $0.refusal != nil }
         guard !refusing.isEmpty else { return nil }
         return Failure(
-            .partly, refusing.map { "\($0.title) does not take part: \($0.refusal ?? "")" },
-            hint: "name another node: quloud vault trust")
+            .partly, refusing.map { "\($0.title) refused to be a trustee: \($0.refusal ?? "")" },
+            hint: "run `quloud vault trust` again with a different peer")
     }
 }
 
@@ -86,28 +86,29 @@ extension Failure {
 extension TrustReport.Trustee {
     fileprivate var title: String { name.map(SafeText.line) ?? "node \(shortID(node))" }
     fileprivate var line: String {
-        title + (isInformed ? "" : refusal == nil ? " (away; it is told later)" : " (refuses)")
+        title + (isInformed ? "" : refusal == nil ? " (offline; will be updated later)" : " (refused)")
     }
 }
 
 extension EntitlementReport {
     package func line(_ time: TimeText) -> String {
-        let wait = delaySeconds > 0 ? ", \(HumanText.duration(Duration(reported: delaySeconds))) after asking" : ""
+        let wait =
+            delaySeconds > 0 ? ", \(HumanText.duration(Duration(reported: delaySeconds))) after requesting the key" : ""
         let end = until.map { " until \(time.date($0 - 1))" } ?? ""
         let start = from > time.now + 60_000 ? " from \(time.date(from))" : ""
         return "\(shortID(id))  \(SafeText.line(person)) may read it\(start)\(end)\(wait)"
-            + (isTransferable ? ", and hand that on" : "")
+            + (isTransferable ? ", and may transfer this right" : "")
     }
 }
 
 extension [KeyRequestReport] {
     package func text(_ time: TimeText) -> String {
-        var table = Table([("request", .left), ("asked", .left), ("by", .left), ("vault", .left), ("key", .left)])
+        var table = Table([("request", .left), ("requested", .left), ("by", .left), ("vault", .left), ("key", .left)])
         for request in self {
             let state =
                 request.given > 0
-                ? "given"
-                : request.readyAt.map { $0 > time.now ? "from \(time.date($0))" : "ready" } ?? "too few were asked"
+                ? (request.isOpen ? "partly disclosed" : "disclosed")
+                : request.readyAt.map { $0 > time.now ? "from \(time.date($0))" : "ready" } ?? "too few trustees asked"
             table.add([shortID(request.id), time.date(request.askedAt), request.person, request.vault, state])
         }
         return table.text
@@ -116,7 +117,7 @@ extension [KeyRequestReport] {
 
 extension [KeyReleaseReport] {
     package func text(_ time: TimeText) -> String {
-        var table = Table([("given", .left), ("to", .left), ("vault", .left), ("part of", .left)])
+        var table = Table([("disclosed", .left), ("to", .left), ("vault", .left), ("by trustee", .left)])
         for one in self {
             table.add([time.date(one.at), one.person, one.vault, one.trusteeName ?? "node \(shortID(one.trustee))"])
         }
@@ -128,42 +129,45 @@ extension VaultOfferReport {
     /// How far the key is.
     package func text(_ time: TimeText) -> String {
         "vault \(SafeText.line(vault)) of \(SafeText.line(owner)): \(state(time))\n"
-            + "  compare by phone who that is: \(ownerWords.joined(separator: " "))"
+            + "  compare the owner's verification words by phone: \(ownerWords.joined(separator: " "))"
     }
 
     private func state(_ time: TimeText) -> String {
-        if isEarly { return "you may have its key from \(time.date(from)) on" }
-        if isOver, let until { return "your right to it ended \(time.relative(until))" }
-        if !isAsked { return "nobody has asked for its key yet: quloud vault request \(SafeText.line(vault))" }
-        guard let readyAt else { return "\(ready) of \(needed) trustees that are needed are there and ready" }
-        guard readyAt > time.now else { return "the key is there: quloud vault open \(SafeText.line(vault)) --to DIR" }
-        return "the key is there \(time.relative(readyAt)), unless its owner says no"
+        if isEarly { return "your access starts on \(time.date(from))" }
+        if isOver, let until { return "your access ended \(time.relative(until))" }
+        if !isAsked { return "the key has not been requested yet; run `quloud vault request \(SafeText.line(vault))`" }
+        guard let readyAt else { return "\(ready) of \(needed) required trustees online and ready" }
+        guard readyAt > time.now else {
+            return "the key is available; run `quloud vault open \(SafeText.line(vault)) --to DIR`"
+        }
+        return "the key will be available \(time.relative(readyAt)), unless the owner vetoes the request"
     }
 
     private var lies: [String] {
-        wrong.isEmpty ? [] : ["\(wrong.map(SafeText.line).joined(separator: ", ")) gave a wrong part of the key"]
+        wrong.isEmpty ? [] : ["\(wrong.map(SafeText.line).joined(separator: ", ")) returned an invalid part of the key"]
     }
 
     /// Why the vault could not be opened.
     package func shortfall(_ time: TimeText) -> Failure {
         Failure(
             .partly, [state(time)] + lies,
-            hint: "trustees that are away have to come back first; quloud vault request \(vault) tells how far it is")
+            hint: "wait for any offline trustees to return; `quloud vault request \(vault)` shows the progress")
     }
 }
 
 extension OpenedVaultReport {
     package func text(_ time: TimeText) -> String {
-        (restore?.openedText(time) ?? "") + "\n" + "from \(SafeText.line(offer.owner)): compare by phone who that is: "
-            + offer.ownerWords.joined(separator: " ") + retention(time)
+        let (files, words) = (restore?.openedText(time) ?? "", offer.ownerWords.joined(separator: " "))
+        return "\(files)\nfrom \(SafeText.line(offer.owner)); compare the owner's verification words by phone: "
+            + words + retention(time)
     }
 
     private func retention(_ time: TimeText) -> String {
         guard let keptUntil else { return "" }
         let promise =
             keptUntil > time.now
-            ? "holders keep this data until \(time.date(keptUntil)) at least"
-            : "the leases on this data ended on \(time.date(keptUntil)), so holders may delete it"
-        return "\n\(promise); a holder can keep it longer: quloud holdings extend"
+            ? "peers will keep this data until at least \(time.date(keptUntil))"
+            : "the leases on this data ended on \(time.date(keptUntil)), so peers may delete it"
+        return "\n\(promise); to keep it longer, ask them to run `quloud holdings extend`"
     }
 }
