@@ -23,8 +23,8 @@ package struct RequestRule: Sendable {
         let host = request.headers["host"] ?? ""
         guard allows(host) else {
             return Failure(
-                .usage, "the page is not served under the name \"\(host.prefix(100))\"",
-                hint: "quloud page shows its address; to reach it by another name, add that to [page] hosts")
+                .usage, "the web UI does not accept the host name \"\(host.prefix(100))\"",
+                hint: "use the address that `quloud page` prints, or add this name to [page] hosts")
         }
         if let origin = request.headers["origin"], !Self.isSame(origin, host) { return Self.foreign }
         guard let site = request.headers["sec-fetch-site"], site != "same-origin", site != "none" else { return nil }
@@ -34,7 +34,8 @@ package struct RequestRule: Sendable {
     }
 
     private static let foreign = Failure(
-        .usage, "another web page asked for this", hint: "open the page itself: quloud page shows its address")
+        .usage, "cross-site requests are not allowed",
+        hint: "open the web UI directly, at the address that `quloud page` prints")
 
     private func allows(_ host: String) -> Bool {
         let name = Self.name(of: host.lowercased())

@@ -23,12 +23,12 @@ async function ask(address, content) {
   try {
     answer = await fetch(address, options);
   } catch {
-    throw new Error("The node does not answer. Is it running?");
+    throw new Error("The node is not responding. Is it running?");
   }
   if (answer.ok) return answer;
   if (answer.status === 401) localStorage.removeItem(place);
-  const { error } = await answer.json().catch(() => ({ error: { message: `status ${answer.status}`, hint: "" } }));
-  throw new Error(error.hint ? `${error.message}: ${error.hint}` : error.message);
+  const { error } = await answer.json().catch(() => ({ error: { message: `HTTP status ${answer.status}`, hint: "" } }));
+  throw new Error(error.hint ? `${error.message}; ${error.hint}` : error.message);
 }
 
 // MARK: Letting in
@@ -42,8 +42,8 @@ function showDoor() {
   const door = find("#door");
   if (!key()) return;
   const leave = document.createElement("button");
-  leave.textContent = "Lock this page";
-  leave.title = "This browser may not act any more";
+  leave.textContent = "Sign out";
+  leave.title = "End this browser's session";
   leave.onclick = async () => {
     await ask("/api/v1/leave", {}).catch(() => {});
     localStorage.removeItem(place);
@@ -57,7 +57,7 @@ function showDoor() {
 // Puts new parts in the place of old ones that look different. Whoever reads or types in one is not disturbed.
 async function refresh() {
   const answer = await fetch("/", { headers: headers() }).catch(() => null);
-  if (!answer) return tell("The node does not answer. Is it running?");
+  if (!answer) return tell("The node is not responding. Is it running?");
   if (answer.status >= 500) return tell("The node is not ready yet.");
   if (find("#notice span")?.textContent.startsWith("The node ")) tell("");
   const next = new DOMParser().parseFromString(await answer.text(), "text/html");
@@ -130,8 +130,8 @@ async function act(button, what, content, said) {
 }
 
 const said = {
-  backup: "The backup begins.", audit: "Friends are asked to prove what they keep.", pause: "The node pauses.",
-  resume: "The node goes on.", veto: "Your friends forget that it was asked for.",
+  backup: "Backup started.", audit: "Audit started.", pause: "Background work paused.",
+  resume: "Background work resumed.", veto: "Key request vetoed.",
 };
 
 document.addEventListener("click", async (event) => {
@@ -156,7 +156,7 @@ document.addEventListener("click", async (event) => {
     dialog.onclose = () => {
       const target = find("#target").value;
       if (dialog.returnValue === "restore") {
-        act(one, "restore", { snapshot, path: restore, target }, `${name} is being restored into ${target}.`);
+        act(one, "restore", { snapshot, path: restore, target }, `Restoring ${name} to ${target}.`);
       }
     };
     dialog.showModal();

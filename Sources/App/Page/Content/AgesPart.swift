@@ -8,25 +8,27 @@ struct AgesPart {
         let rows = friends.filter { $0.proofAges.contains { $0 > 0 } }
         guard !rows.isEmpty else { return nil }
         return """
-            <section id="ages" aria-labelledby="ages-title"><h2 id="ages-title">How fresh the proofs are</h2>
-            <div class="scroll" tabindex="0" role="region" aria-label="Ages of proofs"><table class="ages">
-            <thead><tr><th scope="col">Stored or proved</th>\(heads(rows[0].proofAges.count))<th scope="col">Half within</th></tr></thead>
+            <section id="ages" aria-labelledby="ages-title"><h2 id="ages-title">Age of proofs</h2>
+            <div class="scroll" tabindex="0" role="region" aria-label="Age of proofs by peer"><table class="ages">
+            <thead><tr><th scope="col">Stored or audited</th>\(heads(rows[0].proofAges.count))<th scope="col">Median age</th></tr></thead>
             <tbody>\(rows.map(row))</tbody></table></div></section>
             """
     }
 
     private func heads(_ days: Int) -> [HTML] {
-        let names = [0: "today", 7: "a week", 14: "2 weeks", 21: "3 weeks", days - 1: "30+"]
-        return (0..<days).map { "<th scope=\"col\" aria-label=\"\($0) days ago\">\(names[$0] ?? "")</th>" }
+        let names = [0: "today", 7: "1 week", 14: "2 weeks", 21: "3 weeks", days - 1: "30+"]
+        return (0..<days).map { day -> HTML in
+            "<th scope=\"col\" aria-label=\"\(HumanText.count(day, "day")) ago\">\(names[day] ?? "")</th>"
+        }
     }
 
     private func row(_ friend: FriendOverview) -> HTML {
         let all = friend.proofAges.reduce(0, +)
         let cells = friend.proofAges.enumerated().map { day, count -> HTML in
-            let when =
-                day == 0 ? "today" : day == friend.proofAges.count - 1 ? "\(day) days ago or more" : "\(day) days ago"
+            let age = day == friend.proofAges.count - 1 ? "\(day) or more days" : HumanText.count(day, "day")
+            let when = day == 0 ? "today" : "\(age) ago"
             return """
-                <td class="heat-\(Self.heat(count, of: all))" title="\(HumanText.count(count, "copy", "copies")) stored or proved \(when)">\
+                <td class="heat-\(Self.heat(count, of: all))" title="\(HumanText.count(count, "copy", "copies")) uploaded or audited \(when)">\
                 <span class="spoken">\(count)</span></td>
                 """
         }
@@ -47,6 +49,7 @@ struct AgesPart {
             sum += count
             return sum * 2 >= all
         }
-        return (day ?? 0) == 0 ? "a day" : HumanText.count((day ?? 0) + 1, "day")
+        guard let day, day > 0 else { return "< 1 day" }
+        return day == ages.count - 1 ? "\(day)+ days" : HumanText.count(day, "day")
     }
 }

@@ -12,10 +12,11 @@ struct EventsPart {
         guard !events.isEmpty else { return nil }
         let lines = events.map { event -> HTML in
             let tone = event.severity == .error ? "loss" : event.severity == .warning ? "attention" : "calm"
-            let mark: HTML? = event.severity >= .warning ? "<span class=\"severity\">Warning</span> " : nil
+            let level = event.severity == .error ? "Error" : "Warning"
+            let mark: HTML? = event.severity >= .warning ? "<span class=\"severity\">\(level)</span> " : nil
             return """
                 <li class="\(tone)"><time title="\(time.date(event.time))">\(time.words(event.time))</time>
-                <p>\(mark)\(event.line.sentence)</p></li>
+                <p>\(mark)\(event.line.sentence.withCode)</p></li>
                 """
         }
         return """

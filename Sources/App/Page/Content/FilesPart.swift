@@ -59,7 +59,7 @@ struct FilesPart {
     private var more: HTML? {
         guard hasMore, let last = entries.last else { return nil }
         let address = EntryTable.address(folder, in: snapshot.id) + "&after=" + PercentText.text(last.path.bytes)
-        return "<p><a href=\"#files\" data-from=\"\(address)\">More of this folder</a></p>"
+        return "<p><a href=\"#files\" data-from=\"\(address)\">Next page</a></p>"
     }
 }
 
@@ -80,7 +80,7 @@ struct SearchPart {
     }
 
     var html: HTML {
-        let some = found > entries.count ? "; the first \(entries.count) are here" : ""
+        let some = found > entries.count ? "; showing the first \(entries.count)" : ""
         return """
             <div class="tools"><p><a href="#files" data-from="/files">Back to folders</a></p>\(Self.form(pattern))</div>
             <p role="status">\(HumanText.count(found, "match", "matches")) in \(HumanText.count(searched, "snapshot"))\(some).</p>
@@ -97,9 +97,9 @@ struct EntryTable {
     let snapshot: String?
 
     var html: HTML {
-        guard !entries.isEmpty else { return "<p class=\"quiet\">Nothing is here.</p>" }
+        guard !entries.isEmpty else { return "<p class=\"quiet\">No files.</p>" }
         return """
-            <table class="entries"><thead><tr><th scope="col">Name</th><th scope="col">Size</th><th scope="col">Changed</th>
+            <table class="entries"><thead><tr><th scope="col">Name</th><th scope="col">Size</th><th scope="col">Modified</th>
             <th scope="col"><span class="spoken">Actions</span></th></tr></thead><tbody>\(entries.map(row))</tbody></table>
             """
     }
@@ -126,9 +126,9 @@ struct EntryTable {
 
     static let restoreDialog: HTML = """
         <dialog id="restore" aria-labelledby="restore-title"><form method="dialog"><h3 id="restore-title">Restore</h3>
-        <p><b id="restore-name"></b> comes back with its whole path below a folder on the node's machine. What is there already \
-        stays as it is.</p>
-        <label for="target">Folder on that machine</label>
+        <p><b id="restore-name"></b> will be restored with its full path under a folder on the node's machine. \
+        Existing files are not overwritten.</p>
+        <label for="target">Target folder</label>
         <input id="target" name="target" placeholder="/srv/restored" required pattern="/.*" autocomplete="off">
         <p class="actions"><button value="restore">Restore</button>
         <button value="" formnovalidate class="plain">Cancel</button></p></form></dialog>

@@ -10,18 +10,18 @@ struct FriendsPart {
     var html: HTML {
         let content: HTML =
             friends.isEmpty
-            ? "<p>Nobody is here yet. <code>quloud invite NAME</code> lets a friend in.</p>"
+            ? "<p>No peers yet. Run <code>quloud invite NAME</code> to invite one.</p>"
             : "<ul class=\"friends\">\(friends.map(row))</ul>"
         return """
-            <section id="friends" aria-labelledby="friends-title"><h2 id="friends-title">Friends</h2>
+            <section id="friends" aria-labelledby="friends-title"><h2 id="friends-title">Peers</h2>
             \(content)\(room)</section>
             """
     }
 
     private var room: HTML? {
         guard let holder else { return nil }
-        let kept = "You keep \(HumanText.bytes(Int(holder.storedBytes))) for others"
-        return "<p class=\"after quiet\">\(kept), and have room for \(HumanText.bytes(Int(holder.freeBytes))) more.</p>"
+        let kept = "You store \(HumanText.bytes(Int(holder.storedBytes))) for peers"
+        return "<p class=\"after quiet\">\(kept) and have space for \(HumanText.bytes(Int(holder.freeBytes))) more.</p>"
     }
 
     private func row(_ friend: FriendOverview) -> HTML {
@@ -35,16 +35,16 @@ struct FriendsPart {
 
     private func seen(_ friend: FriendOverview) -> String {
         // Clocks differ by moments.
-        guard let last = friend.lastSeen.map({ min($0, time.now) }) else { return "keeps nothing of yours" }
-        if let silent = friend.silentSeconds, silent > 0 { return "silent, last seen \(time.words(last))" }
-        return "seen \(time.words(last))"
+        guard let last = friend.lastSeen.map({ min($0, time.now) }) else { return "stores none of your data" }
+        if let silent = friend.silentSeconds, silent > 0 { return "offline, last seen \(time.words(last))" }
+        return "last seen \(time.words(last))"
     }
 
     private func exchange(_ friend: FriendOverview) -> HTML {
-        let theirs: HTML = "keeps <b>\(HumanText.bytes(Int(friend.keepsForUsBytes ?? 0)))</b> for you"
+        let theirs: HTML = "stores <b>\(HumanText.bytes(Int(friend.keepsForUsBytes ?? 0)))</b> for you"
         guard let given = friend.keptHereBytes else { return theirs }
         let most = friend.grantBytes.map { " of \(HumanText.bytes(Int($0)))" } ?? ""
-        return "\(theirs), you keep <b>\(HumanText.bytes(Int(given)))</b>\(most)"
+        return "\(theirs), you store <b>\(HumanText.bytes(Int(given)))</b>\(most)"
     }
 
     /// A bar for each day; its height is what was proved, on the scale of the best one.
@@ -72,15 +72,15 @@ struct FriendsPart {
     private func title(_ day: FriendOverview.Day, daysAgo: Int) -> String {
         let when = daysAgo == 0 ? "Today" : daysAgo == 1 ? "Yesterday" : "\(daysAgo) days ago"
         let failed = day.failures > 0 ? ", \(HumanText.count(day.failures, "copy", "copies")) lost" : ""
-        let there = day.presence.map { ", there \(Int($0 * 100)) % of the day" } ?? ""
+        let there = day.presence.map { ", online for \(Int($0 * 100)) % of the day" } ?? ""
         return "\(when): \(HumanText.count(day.proofs, "proof"))\(failed)\(there)"
     }
 
     private func summary(_ friend: FriendOverview) -> String {
         let proved = friend.days.count { $0.proofs > 0 }
         let failures = friend.days.reduce(0) { $0 + $1.failures }
-        return "\(friend.title) proved copies on \(proved) of the last \(friend.days.count) days; "
-            + (failures == 0 ? "none was lost" : "\(HumanText.count(failures, "copy was", "copies were")) lost")
+        return "\(friend.title) passed audits on \(proved) of the last \(friend.days.count) days; "
+            + (failures == 0 ? "no copies were lost" : "\(HumanText.count(failures, "copy was", "copies were")) lost")
     }
 }
 

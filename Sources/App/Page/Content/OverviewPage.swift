@@ -49,8 +49,8 @@ struct OverviewPage {
     private var title: String {
         switch status.findings.worst {
         case .good, .note: "All is well – Quloud"
-        case .attention: "Look here – Quloud"
-        case .loss: "Data is lost – Quloud"
+        case .attention: "Needs attention – Quloud"
+        case .loss: "Data loss – Quloud"
         }
     }
 
@@ -58,10 +58,10 @@ struct OverviewPage {
         let told = status.findings.filter { $0.severity > .good }
         guard !told.isEmpty else { return nil }
         let items = told.map { finding -> HTML in
-            let hint: HTML? = finding.hint.isEmpty ? nil : "<p class=\"hint\">\(finding.hint.sentence)</p>"
+            let hint: HTML? = finding.hint.isEmpty ? nil : "<p class=\"hint\">\(finding.hint.sentence.withCode)</p>"
             return """
                 <li class="\(finding.severity.tone)"><span class="severity">\(finding.severity.title)</span>
-                <div><p>\(finding.text.sentence)</p>\(hint)</div></li>
+                <div><p>\(finding.text.sentence.withCode)</p>\(hint)</div></li>
                 """
         }
         return "<ul class=\"findings\">\(items)</ul>"
@@ -72,9 +72,9 @@ struct OverviewPage {
         let pause: HTML =
             owner.hold?.until == nil
             ? "<button data-do=\"pause\" data-seconds=\"7200\">Pause for 2 hours</button>"
-            : "<button data-do=\"resume\">Go on now</button>"
+            : "<button data-do=\"resume\">Resume</button>"
         return """
-            <p class="actions"><button data-do="audit">Have friends prove everything</button> \(pause)</p>
+            <p class="actions"><button data-do="audit">Audit all copies</button> \(pause)</p>
             """
     }
 
@@ -87,7 +87,7 @@ struct OverviewPage {
         guard visitor == .letIn, status.owner != nil else { return nil }
         return """
             <section id="files" data-keep aria-labelledby="files-title"><h2 id="files-title">Files</h2>
-            <div id="browser" data-from="/files"><p class="quiet">Loading …</p></div></section>
+            <div id="browser" data-from="/files"><p class="quiet">Loading…</p></div></section>
             """
     }
 }
@@ -99,7 +99,18 @@ extension String {
         // A name such as nats-server stays as it is.
         let isWord = prefix { $0 != " " }.allSatisfy(\.isLetter)
         return (isWord ? prefix(1).uppercased() : String(prefix(1))) + dropFirst()
-            + (last.isLetter || last.isNumber || last == ")" ? "." : "")
+            + (last.isLetter || last.isNumber || last == ")" || last == "`" ? "." : "")
+    }
+
+    /// Escaped, with the commands that a message puts between backticks marked as code.
+    var withCode: HTML {
+        let parts = split(separator: "`" as Character, omittingEmptySubsequences: false).map { String($0) }
+        guard !parts.count.isMultiple(of: 2) else { return "\(self)" }
+        let marked = parts.enumerated().map { index, part -> HTML in
+            if index.isMultiple(of: 2) { return "\(part)" }
+            return "<code>\(part)</code>"
+        }
+        return "\(marked)"
     }
 }
 

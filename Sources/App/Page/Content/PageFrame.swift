@@ -17,13 +17,13 @@ enum PageFrame {
         </head>
         <body>
         <header><a class="mark" href="/">Quloud</a>
-        <p id="door" data-keep><span class="needs-script">To act and to see files, open this page with the address that \
-        <code>quloud page</code> shows.</span></p></header>
+        <p id="door" data-keep><span class="needs-script">To browse files and run backups, sign in with the link that \
+        <code>quloud page</code> prints.</span></p></header>
         <p id="notice" role="status" aria-live="polite" data-keep></p>
         <main data-visitor="\(visitor.rawValue)">
         \(content)
         </main>
-        <footer><p>Served by this node. The same as data: <a href="/api/v1/status">/api/v1/status</a></p></footer>
+        <footer><p>Served by this node. Status as JSON: <a href="/api/v1/status">/api/v1/status</a></p></footer>
         </body>
         </html>
 
@@ -35,7 +35,7 @@ enum PageFrame {
         """
         <!DOCTYPE html>
         <html lang="en"><head><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Quloud</title></head>
-        <body><h1>\(reason.message.sentence)</h1><p>\((reason.hint ?? "").sentence)</p></body></html>
+        <body><h1>\(reason.message.sentence.withCode)</h1><p>\((reason.hint ?? "").sentence.withCode)</p></body></html>
 
         """
     }
@@ -45,8 +45,8 @@ enum PageFrame {
         html(
             title: "Quloud", tone: "note", for: .stranger,
             """
-            <section id="now" class="note"><h1 id="headline">This page is for whoever runs the node.</h1>
-            <p>On its machine, <code>quloud page</code> shows an address that lets you in.</p></section>
+            <section id="now" class="note"><h1 id="headline">Sign in to see this node.</h1>
+            <p>Run <code>quloud page</code> on the node's machine and open the link that it prints.</p></section>
             """)
     }
 }

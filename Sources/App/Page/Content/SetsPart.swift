@@ -16,10 +16,10 @@ struct SetsPart {
     }
 
     private var byHand: HTML {
-        let last = owner.lastSnapshotAt.map { ", the last one \(time.words($0))" } ?? ""
+        let last = owner.lastSnapshotAt.map { ", the latest \(time.words($0))" } ?? ""
         return """
-            <p>\(HumanText.count(owner.snapshots, "snapshot"))\(last). Nothing is backed up by itself yet: a \
-            <code>[[backup]]</code> in the configuration says what, and when.</p>
+            <p>\(HumanText.count(owner.snapshots, "snapshot"))\(last). No backups are scheduled yet. To schedule one, \
+            add a <code>[[backup]]</code> section to the configuration.</p>
             """
     }
 
@@ -27,12 +27,12 @@ struct SetsPart {
         var facts: [HTML] = [fact("Next", next(set))]
         if let bytes = set.bytes { facts.append(fact("Size", HumanText.bytes(Int(bytes)) + growth(set))) }
         if let spare = owner.recoverability?.item(ofSet: set.name)?.spareHolders {
-            let text = spare < 0 ? "cannot be recovered now" : "survives \(HumanText.count(spare, "more lost holder"))"
+            let text = spare < 0 ? "cannot be recovered right now" : "\(HumanText.count(spare, "holder")) to spare"
             facts.append(fact("Safety", text))
         }
-        facts.append(fact("Schedule", set.schedule ?? "when you ask"))
+        facts.append(fact("Schedule", set.schedule ?? "none"))
         facts.append(fact("Keeps", set.keeps ?? "all snapshots"))
-        facts.append(fact("Has", HumanText.count(set.snapshots, "snapshot")))
+        facts.append(fact("History", HumanText.count(set.snapshots, "snapshot")))
         let button: HTML? =
             visitor == .letIn && !set.isRunning
             ? "<button data-do=\"backup\" data-set=\"\(set.name)\" aria-label=\"Back up \(set.name) now\">Back up now</button>"
@@ -47,23 +47,23 @@ struct SetsPart {
     }
 
     private func state(_ set: SetReport) -> String {
-        if set.isRunning { return "Being backed up now" }
+        if set.isRunning { return "Backup in progress" }
         guard let last = set.lastAt else { return "Not backed up yet" }
-        return "Backed up \(time.words(last))" + (set.problem == nil ? "" : "; the last try failed")
+        return "Backed up \(time.words(last))" + (set.problem == nil ? "" : "; the last attempt failed")
     }
 
     private func isLate(_ set: SetReport) -> Bool { set.dueAt.map { time.now - $0 > 2 * 3_600_000 } ?? false }
 
     private func next(_ set: SetReport) -> String {
         if set.isRunning { return "now" }
-        return set.nextAt.map { $0 <= time.now ? "due now" : time.words($0) } ?? "when you ask"
+        return set.nextAt.map { $0 <= time.now ? "due now" : time.words($0) } ?? "on demand"
     }
 
     private func growth(_ set: SetReport) -> String {
         guard let growth = set.growthBytes, growth != 0 else { return "" }
         let size = HumanText.bytes(Int(clamping: growth.magnitude))
         let isOld = set.firstAt.map { time.now - $0 > 30 * 86_400_000 } ?? false
-        return ", \(size) \(growth > 0 ? "more" : "less") than \(isOld ? "a month ago" : "at first")"
+        return ", \(size) \(growth > 0 ? "more" : "less") than \(isOld ? "a month ago" : "the first backup")"
     }
 
     private func fact(_ name: String, _ text: String) -> HTML { "<div><dt>\(name)</dt><dd>\(text)</dd></div>" }

@@ -20,7 +20,7 @@ extension OverviewReport {
 }
 
 extension StatusReport {
-    private static let hidden = "quloud page lets you read why"
+    private static let hidden = "sign in with `quloud page` for details"
 
     /// Before findings are made of it: they repeat what is here.
     fileprivate var withoutReasons: StatusReport {
@@ -40,10 +40,14 @@ extension StatusReport {
         report.owner?.keyRequests = []
         report.owner?.keyDisclosures = nil
         report.owner?.recoverability = owner.recoverability?.withoutNames
-        report.owner?.logProblem = owner.logProblem.map { _ in "the logs have a problem: \(Self.hidden)" }
-        report.owner?.historyProblem = owner.historyProblem.map { _ in "the history has a problem: \(Self.hidden)" }
+        report.owner?.logProblem = owner.logProblem.map { _ in
+            "an event log or the custody log has a problem: \(Self.hidden)"
+        }
+        report.owner?.historyProblem = owner.historyProblem.map { _ in
+            "the backup history has a problem: \(Self.hidden)"
+        }
         report.owner?.brokerProblem = owner.brokerProblem.map { _ in "the broker has a problem: \(Self.hidden)" }
-        report.owner?.hold?.command = owner.hold?.command.map { _ in "the command of [limits] only_if" }
+        report.owner?.hold?.command = owner.hold?.command.map { _ in "(hidden)" }
         for index in owner.databases?.lost.indices ?? 0..<0 {
             report.owner?.databases?.lost[index].path = "a database"
             report.owner?.databases?.lost[index].problem = Self.hidden
@@ -66,7 +70,7 @@ extension Recoverability {
             if masked.items[index].kind != .set { masked.items[index].name = "(hidden)" }
             for folder in masked.items[index].shrunk.indices { masked.items[index].shrunk[folder].path = "a folder" }
         }
-        for index in keys.indices { (masked.keys[index].vault, masked.keys[index].person) = ("(hidden)", "somebody") }
+        for index in keys.indices { (masked.keys[index].vault, masked.keys[index].person) = ("(hidden)", "a reader") }
         return masked
     }
 }

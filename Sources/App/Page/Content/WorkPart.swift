@@ -20,12 +20,12 @@ extension WorkLine {
         let title =
             switch work.kind {
             case .backup: "Backing up\(of)"
-            case .audit: "Friends prove what they keep"
-            case .healing: "Placing lost copies anew"
+            case .audit: "Auditing peers"
+            case .healing: "Replacing lost copies"
             case .restore: "Restoring\(of)"
-            case .drill: "Restoring some files\(of.isEmpty ? "" : " of\(of)") for a trial"
+            case .drill: "Running a restore drill\(of.isEmpty ? "" : " for\(of)")"
             }
-        self.init(title: title, text: work.waitsFor.map { "Waits for \($0) to end." } ?? work.progressText)
+        self.init(title: title, text: work.waitsFor.map { "Waiting for \($0) to finish." } ?? work.progressText)
         let progress = work.progress
         guard progress.isCounted, progress.measure.total > 0 else { return }
         share = min(1, Double(progress.measure.done) / Double(progress.measure.total))
@@ -36,7 +36,7 @@ extension WorkReport {
     /// "1.20 GiB of 4.00 GiB, 85.1 MiB/s, 33 s left"
     fileprivate var progressText: String {
         let (done, total) = progress.measure
-        guard done > 0 || total > 0 else { return "Beginning …" }
+        guard done > 0 || total > 0 else { return "Starting…" }
         let isBytes = progress.phase == .backup || progress.phase == .restore
         func amount(_ number: Int) -> String { isBytes ? HumanText.bytes(number) : HumanText.number(number) }
         var parts = [
@@ -55,9 +55,9 @@ struct WorkPart {
 
     var html: HTML {
         let content: HTML =
-            work.isEmpty ? "<p class=\"quiet\">Nothing is under way.</p>" : "<ul class=\"work\">\(work.map(line))</ul>"
+            work.isEmpty ? "<p class=\"quiet\">Nothing is running.</p>" : "<ul class=\"work\">\(work.map(line))</ul>"
         return """
-            <section id="work" aria-labelledby="work-title"><h2 id="work-title">Work</h2>
+            <section id="work" aria-labelledby="work-title"><h2 id="work-title">Activity</h2>
             \(content)</section>
             """
     }
@@ -71,9 +71,9 @@ struct WorkPart {
             }
                 ?? "<progress aria-label=\"\(work.title)\"></progress>"
             : nil
-        let hint: HTML? = work.hint.isEmpty ? nil : "<p class=\"hint\">\(work.hint.sentence)</p>"
+        let hint: HTML? = work.hint.isEmpty ? nil : "<p class=\"hint\">\(work.hint.sentence.withCode)</p>"
         return """
-            <li class="\(work.tone)"><h3>\(work.title)</h3>\(bar)<p>\(work.text)</p>\(hint)</li>
+            <li class="\(work.tone)"><h3>\(work.title)</h3>\(bar)<p>\(work.text.withCode)</p>\(hint)</li>
             """
     }
 }

@@ -56,9 +56,9 @@ final class Exchange {
         return send(wait(for: request), to: connection)
     }
 
-    private static let tooLarge = HTTPResponse.failure(413, Failure(.usage, "this is too long for a request"))
+    private static let tooLarge = HTTPResponse.failure(413, Failure(.usage, "the request body is too large"))
     private static let notUnderstood = HTTPResponse.failure(
-        400, Failure(.usage, "this is no request that is understood"))
+        400, Failure(.usage, "malformed request or unsupported method"))
 
     private static func headers(of connection: OpaquePointer) -> [String: String] {
         var headers: [String: String] = [:]
@@ -140,6 +140,6 @@ private final class Answer: Sendable {
 
     func wait() -> HTTPResponse {
         isThere.wait()
-        return response.withLock { $0 } ?? .failure(500, Failure(.failed, "there is no answer"))
+        return response.withLock { $0 } ?? .failure(500, Failure(.failed, "internal error: no response was produced"))
     }
 }

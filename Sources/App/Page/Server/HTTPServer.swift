@@ -46,9 +46,9 @@ final class HTTPServer: Sendable {
         guard daemon != nil else {
             close(http.listening)
             throw Failure(
-                .failed, "the page cannot be served",
-                hint: tls == nil ? "the log of the node says more" : "does [page] tls_key_file belong to tls_cert_file?"
-            )
+                .failed, "cannot start the web UI",
+                hint: tls == nil
+                    ? "see the daemon log for details" : "check that [page] tls_key_file matches tls_cert_file")
         }
     }
 

@@ -26,7 +26,10 @@ struct API: Sendable {
     static func letIn(_ request: HTTPRequest, _ access: Access) throws(Failure) -> HTTPResponse {
         guard let key = access.session(for: try read(Code.self, of: request).code) else {
             return .failure(
-                401, Failure(.usage, "this code was used, or is too old", hint: "quloud page shows a new one"))
+                401,
+                Failure(
+                    .usage, "this sign-in link has expired or was already used",
+                    hint: "run `quloud page` to get a new one"))
         }
         return .json(Session(key: key, goodForSeconds: Access.sessionGoodFor.inSeconds))
     }
@@ -36,7 +39,8 @@ struct API: Sendable {
         let isJSON = request.headers["content-type"]?.lowercased().hasPrefix("application/json") ?? false
         guard isJSON, let value = try? JSONDecoder().decode(type, from: Data(request.body)) else {
             throw Failure(
-                .usage, "the request has to hold JSON with the right fields", hint: "docs/reference/api.md lists them")
+                .usage, "the request body must be JSON with the required fields",
+                hint: "send it as application/json; see docs/reference/api.md for the fields")
         }
         return value
     }
@@ -78,7 +82,7 @@ struct API: Sendable {
         case _ where place.count == 3 && place[0] == "snapshots" && place[2] == "entries":
             let all = try await node.perform(SnapshotsRequest()) { _ in }
             guard let snapshot = all.first(where: { $0.id == place[1] }) else {
-                throw Failure(.notFound, "there is no such snapshot", hint: "/api/v1/snapshots lists them")
+                throw Failure(.notFound, "no such snapshot", hint: "list the snapshots with GET /api/v1/snapshots")
             }
             let path = request.query["path"].map { RawText(bytes: $0) }
             let entries = try await service.entries(
@@ -102,7 +106,7 @@ struct API: Sendable {
 
         func bytes() throws(Failure) -> RawText {
             guard let bytes = PercentText.bytes(path), bytes.first == UInt8(ascii: "/") else {
-                throw Failure(.usage, "path has to be absolute, with what is special in addresses behind percent signs")
+                throw Failure(.usage, "\"path\" must be an absolute, percent-encoded path")
             }
             return RawText(bytes: bytes)
         }
@@ -118,7 +122,7 @@ struct API: Sendable {
                 try jobs.begin("Backup of \(set)", BackupRequest(set: set)) { report in
                     let files = HumanText.count(report.files, "file")
                     let new = HumanText.bytes(Int(report.newSealedBytes))
-                    return ("\(files) are safe, \(new) of it new", report.shortfall)
+                    return ("backed up \(files), \(new) of new data", report.shortfall)
                 })
         case ["audit"]:
             return begun(
@@ -149,11 +153,13 @@ struct API: Sendable {
 
     private func restore(_ wanted: Place) throws(Failure) -> Int {
         guard let target = wanted.target, target.hasPrefix("/") else {
-            throw Failure(.usage, "target has to be a folder of the node's machine", hint: "for example /srv/restored")
+            throw Failure(
+                .usage, "the target must be the absolute path of a folder on the node's machine",
+                hint: "use a path such as /srv/restored")
         }
         let request = RestoreRequest(
             snapshot: wanted.snapshot, paths: [try wanted.bytes()], target: RawText(target), overwrite: false)
-        return try jobs.begin("Restore into \(target)", request) { ($0.text(.current), $0.shortfall) }
+        return try jobs.begin("Restore to \(target)", request) { ($0.text(.current), $0.shortfall) }
     }
 }
 

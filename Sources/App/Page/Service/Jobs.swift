@@ -53,7 +53,7 @@ final class Jobs: Sendable {
             return number
         }
         guard let number else {
-            throw Failure(.locked, "the node has enough to do", hint: "wait until some of it is done")
+            throw Failure(.locked, "too many jobs are running", hint: "wait for one to finish, then try again")
         }
         return number
     }

@@ -69,7 +69,7 @@ final class Overlook: Sendable {
         jobs.all.reversed().compactMap { job in
             guard let outcome = job.outcome else {
                 guard !job.isShownElsewhere else { return nil }
-                return WorkLine(title: job.title, text: job.note.isEmpty ? "Beginning …" : job.note.sentence)
+                return WorkLine(title: job.title, text: job.note.isEmpty ? "Starting…" : job.note.sentence)
             }
             return WorkLine(
                 title: "\(job.title), \(moment.words(outcome.at))", text: outcome.text.sentence, tone: outcome.tone,

@@ -11,8 +11,8 @@ extension PageService {
         let snapshots = Array(try await node.perform(SnapshotsRequest()) { _ in }.reversed())
         let wanted = request.text("snapshot")
         guard let snapshot = wanted == nil ? snapshots.first : snapshots.first(where: { $0.id == wanted }) else {
-            guard wanted == nil else { throw Failure(.notFound, "this snapshot is not there any more") }
-            return "<p>There is no snapshot yet. <code>quloud backup FOLDER</code> makes one.</p>"
+            guard wanted == nil else { throw Failure(.notFound, "this snapshot no longer exists") }
+            return "<p>No snapshots yet. Run <code>quloud backup FOLDER</code> to create one.</p>"
         }
         var folder = request.query["path"].map { RawText(bytes: $0) }
         if folder == nil, wanted == nil || snapshot.roots.count == 1 {
@@ -69,7 +69,9 @@ extension PageService {
     /// A file as it was, or a folder as a tar archive, always to be saved and never to be shown: it may be a web page.
     func download(_ ticket: String) async throws -> HTTPResponse {
         guard let request = access.download(for: ticket) else {
-            throw Failure(.notFound, "this address was used, or is too old", hint: "choose Download on the page again")
+            throw Failure(
+                .notFound, "this download link has expired or was already used",
+                hint: "click Download again in the web UI")
         }
         let dump = try await SnapshotDump(request, of: node)
         let last = Array(dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...])

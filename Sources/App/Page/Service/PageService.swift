@@ -85,9 +85,9 @@ package struct PageService: Sendable {
     private static let parts = [["files"], ["search"]]
 
     private static let nothing = HTTPResponse.failure(
-        404, Failure(.notFound, "there is nothing here", hint: "the page itself is at /"))
+        404, Failure(.notFound, "not found", hint: "the web UI is at /"))
     private static let notLetIn = HTTPResponse.failure(
-        401, Failure(.usage, "this is for whoever runs the node", hint: "quloud page shows an address that lets you in")
+        401, Failure(.usage, "you are not signed in", hint: "run `quloud page` to get a sign-in link")
     )
 
     private func forEverybody(_ place: [String], _ visitor: Visitor) async throws -> HTTPResponse? {

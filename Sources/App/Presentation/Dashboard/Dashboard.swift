@@ -22,7 +22,7 @@ package struct Dashboard: Sendable {
 
     /// At most `height` lines of at most `width` characters. What matters more comes first, and the rest gets what is left.
     package func lines(width: Int, height: Int) -> [Line] {
-        let footer = Line(.faint, Self.cut("\(time.date(time.now))  Ctrl-C ends", to: width))
+        let footer = Line(.faint, Self.cut("\(time.date(time.now))  Ctrl-C to quit", to: width))
         var lines: [Line] = []
         for part in [headline(width), findings(width), work(width), sets(width), holders(width), happenings(width)] {
             // A title alone says nothing.
@@ -50,7 +50,7 @@ package struct Dashboard: Sendable {
 
     private func work(_ width: Int) -> [Line] {
         let work = report.owner?.work ?? []
-        return title("Under way", width, work.flatMap { Self.wrapped("  " + $0.line, width) })
+        return title("In progress", width, work.flatMap { Self.wrapped("  " + $0.line, width) })
     }
 
     private func sets(_ width: Int) -> [Line] {
@@ -66,7 +66,7 @@ package struct Dashboard: Sendable {
 
     private func holders(_ width: Int) -> [Line] {
         guard let owner = report.owner, !owner.holders.isEmpty else { return [] }
-        var table = Table([("holder", .left), ("last seen", .left), ("proved", .left), ("size", .right)])
+        var table = Table([("holder", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right)])
         for holder in owner.holders {
             table.add([
                 holder.name ?? (holder.label.isEmpty ? shortID(holder.node) : holder.label),
@@ -79,7 +79,7 @@ package struct Dashboard: Sendable {
 
     private func happenings(_ width: Int) -> [Line] {
         let lines = events.map { Self.cut("  \(time.date($0.time).suffix(5))  \(SafeText.line($0.line))", to: width) }
-        return title("Last events", width, lines)
+        return title("Recent events", width, lines)
     }
 
     private func title(_ title: String, _ width: Int, _ lines: [String]) -> [Line] {

@@ -6,12 +6,12 @@ extension MachineStatus.ConfigurationChange {
         guard let problem else {
             return Finding(
                 .attention, .configurationChanged,
-                "the configuration file was edited, but the node still runs with the old settings",
-                hint: "apply the change: quloud reload")
+                "the configuration file has changed, but the node is still using the old settings",
+                hint: "run `quloud reload` to apply the change")
         }
         return Finding(
             .attention, .configurationChanged,
-            "the configuration file no longer loads, so the node could not restart: \(SafeText.line(problem))",
-            hint: "correct the file, then run quloud reload")
+            "the configuration file no longer loads, so a restart would fail: \(SafeText.line(problem))",
+            hint: "fix the file, then run `quloud reload`")
     }
 }

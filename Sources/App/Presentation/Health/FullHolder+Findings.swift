@@ -8,8 +8,8 @@ extension [FullHolder] {
             return Finding(
                 holder.isFull && holder.isNeeded ? .attention : .note, .holderFull, of: holder.name ?? holder.node,
                 "\(name) is \(holder.isFull ? "full" : "almost full"): it has \(left) left for this node",
-                hint: "ask for a larger quota (quloud grant there), add a holder, or free space: "
-                    + "quloud prune --unfinished")
+                hint: "ask its administrator to raise your quota with `quloud grant`, add a holder, "
+                    + "or free space with `quloud prune --unfinished`")
         }
     }
 }

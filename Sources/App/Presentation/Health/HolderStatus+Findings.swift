@@ -8,35 +8,35 @@ extension HolderStatus {
             findings.append(
                 Finding(
                     .attention, .storeTroubled, problem,
-                    hint:
-                        "check the volume and its mount; what is gone for good is found by a new index: move index.sqlite* out of the "
-                        + "data directory and restart the node"))
+                    hint: "check the disk and that it is mounted; if the data is gone for good, rebuild the index: "
+                        + "move index.sqlite* out of the data directory and restart the node"))
         } else if let leavesAt {
             findings.append(leaving(by: leavesAt, time))
         } else if freeBytes <= 0 {
             findings.append(
                 Finding(
-                    .note, .storeFull, "there is no room left for new chunks of others",
-                    hint: "make room, or change [holder] capacity or reserve_free"))
+                    .note, .storeFull, "this node has no space left for its peers' backups",
+                    hint: "free some disk space, or change [holder] capacity or reserve_free"))
         }
         findings += missed.map { missed in
             let name = missed.name ?? "node \(shortID(missed.node))"
             let span = HumanText.duration(Duration(reported: Double(time.now - missed.lastHeardAt) / 1000))
             return Finding(
-                .attention, .friendMissed, of: name, "nothing from \(SafeText.line(name)) for \(span)",
-                hint: "its owner wants to know: is the machine on, and does its node run?")
+                .attention, .friendMissed, of: name, "\(SafeText.line(name)) has been offline for \(span)",
+                hint: "let its owner know: the machine may be off, or its node may have stopped")
         }
         findings += (incompatible ?? []).compactMap {
             $0.runs.finding(
-                about: SafeText.line($0.name ?? "node \(shortID($0.node))"), effect: "it cannot back up here")
+                about: SafeText.line($0.name ?? "node \(shortID($0.node))"), effect: "it cannot back up to this node")
         }
         findings += members.flatMap { $0.findings(time) }
         if damagedChunks + missingChunks > 0 {
             findings.append(
                 Finding(
                     .note, .storeDamaged,
-                    "\(HumanText.count(damagedChunks + missingChunks, "chunk")) of others went bad here; their owners "
-                        + "replace them", hint: "if the number grows, check the disk: smartctl -a"))
+                    "some data stored here for peers is damaged or missing "
+                        + "(\(HumanText.count(damagedChunks + missingChunks, "chunk"))); its owners will replace it",
+                    hint: "if the number grows, check the disk with `smartctl -a`"))
         }
         return findings
     }
@@ -44,15 +44,16 @@ extension HolderStatus {
     private func leaving(by end: Int64, _ time: TimeText) -> Finding {
         guard neededChunks > 0 else {
             return Finding(
-                .note, .nodeLeaving, "this node is leaving, and owners need nothing of it any more",
+                .note, .nodeLeaving, "this node is drained: peers no longer need anything stored here",
                 hint: trashedChunks > 0
-                    ? "it can go; its trash empties by itself within days, in case an owner was wrong"
-                    : "it can go; quloud node drain --cancel lets it stay")
+                    ? "you can shut it down; if it keeps running, it empties its trash within days, "
+                        + "which gives peers time to undo a mistake"
+                    : "run `quloud node retire` to finish, or `quloud node drain --cancel` to stay")
         }
         let needed = HumanText.count(neededChunks, "chunk")
         return Finding(
             end < time.now ? .attention : .note, .nodeLeaving,
-            "this node is leaving, to be empty by \(time.date(end)): owners still need \(needed)",
-            hint: "leave it running until they have moved away")
+            "this node is draining (deadline \(time.date(end))): peers still need \(needed)",
+            hint: "keep it running until they have moved their data")
     }
 }

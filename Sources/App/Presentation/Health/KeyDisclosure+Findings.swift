@@ -8,9 +8,9 @@ extension [KeyDisclosure] {
             let (person, vault) = (SafeText.line(one.person), SafeText.line(one.vault))
             return Finding(
                 one.isDelayed && one.at > time.now - 7 * day ? .attention : .note, .keyReleased, of: one.id,
-                "\(person) obtained the key to vault \(vault) \(time.relative(one.at))",
-                hint: "to protect future backups with a new key: quloud vault entitle \(vault) --end \(shortID(one.id))"
-            )
+                "\(person) obtained the key to vault \(vault) \(time.words(one.at))",
+                hint: "to protect future backups with a new key, run "
+                    + "`quloud vault entitle \(vault) --end \(shortID(one.id))`")
         }
     }
 }

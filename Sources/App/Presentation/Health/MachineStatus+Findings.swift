@@ -12,16 +12,18 @@ extension MachineStatus {
     private var owner: Finding? {
         guard isOwnerMissing == true else { return nil }
         return Finding(
-            .attention, .ownerMissing, "nothing is backed up: the owner's key is missing, or a recovery did not finish",
-            hint: "stop the node and run quloud recover; to only store for others, set [owner] enabled = false")
+            .attention, .ownerMissing,
+            "nothing is being backed up: the owner key is missing, or a recovery did not finish",
+            hint: "stop the node and run `quloud recover`; to only store data for peers, set [owner] enabled = false")
     }
 
     private var notifiers: [Finding] {
         (notifierProblems ?? []).enumerated().map { number, problem in
             Finding(
                 .attention, .messagesStuck, of: "secret file \(number + 1)",
-                "notifications cannot be sent: \(SafeText.line(problem))",
-                hint: "put the file there, with mode 0600 and owned by the node's user; then run quloud notify test")
+                "cannot send notifications: \(SafeText.line(problem))",
+                hint: "make sure that the file exists, has mode 0600 and belongs to the node's user; "
+                    + "then run `quloud notify test`")
         }
     }
 
@@ -31,9 +33,9 @@ extension MachineStatus {
         let hasEnded = certificate.endsAt <= time.now
         return Finding(
             days < 14 ? .attention : .note, .certificateEnds, of: certificate.file,
-            "the certificate in \(certificate.file) \(hasEnded ? "ended" : "ends") \(time.relative(certificate.endsAt))"
-                + (hasEnded ? ": nodes refuse the connection" : ""),
-            hint: "put a new one in its place, and restart the node")
+            "the certificate in \(certificate.file) \(hasEnded ? "expired" : "expires") "
+                + time.words(certificate.endsAt) + (hasEnded ? ": nodes refuse to connect" : ""),
+            hint: "replace it with a new certificate and restart the node")
     }
 
     private var link: Finding? {
@@ -41,28 +43,28 @@ extension MachineStatus {
         guard isBrokerRefusing != true else {
             return Finding(
                 .attention, .brokerRefuses,
-                "the broker does not let this node in any more: nothing can be placed, proved or fetched",
-                hint: "ask whoever runs it for an invitation, and take it up with quloud join")
+                "the broker no longer accepts this node: backups, audits and restores cannot run",
+                hint: "ask the broker's administrator for a new invite code, then run `quloud join`")
         }
         return Finding(
-            .attention, .brokerAway, "the broker is away: nothing can be placed, proved or fetched",
-            hint: "start it, or check the network; the node goes on by itself as soon as it is back")
+            .attention, .brokerAway, "the broker is unreachable: backups, audits and restores cannot run",
+            hint: "start the broker or check the connection to it; the node reconnects automatically")
     }
 
     private var disk: Finding? {
         guard let freeBytes, let totalBytes, freeBytes < min(1 << 30, totalBytes / 20) else { return nil }
         return Finding(
-            .attention, .diskFull, "the disk with the data directory has \(HumanText.bytes(Int(freeBytes))) left",
-            hint: "make room: a node whose databases cannot be written stops working")
+            .attention, .diskFull, "the disk with the data directory has only \(HumanText.bytes(Int(freeBytes))) free",
+            hint: "free some space; the node stops working if it cannot write its databases")
     }
 
     private var twoHubs: Finding? {
         rival.map {
             Finding(
                 .attention, .brokerTwice,
-                "\(SafeText.line($0.name)) runs a broker for the same friends at \(SafeText.line($0.address)), from the same 24 "
-                    + "words: some of them go there, and some come here",
-                hint: "keep one of the two: stop the other node, and set its [broker] listen back to 127.0.0.1")
+                "the network is split between two brokers: \(SafeText.line($0.name)) runs a second one at "
+                    + "\(SafeText.line($0.address)) with the same recovery phrase, and some peers connect to it",
+                hint: "keep only one broker: stop the other node and set its [broker] listen back to 127.0.0.1")
         }
     }
 
@@ -70,7 +72,7 @@ extension MachineStatus {
         brokerHoles.map {
             Finding(
                 .note, .brokerOutdated, $0,
-                hint: "use a current nats-server where strangers can connect; quloud doctor tells more")
+                hint: "upgrade nats-server if untrusted machines can reach it; run `quloud doctor` for details")
         }
     }
 }

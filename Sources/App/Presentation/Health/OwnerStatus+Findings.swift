@@ -12,9 +12,11 @@ extension OwnerStatus {
     }
 
     private var offlineHolders: [String] {
-        holders.filter { $0.silentSeconds != nil && $0.valid + $0.unproved + $0.suspect > 0 }.map {
-            $0.name ?? ($0.label.isEmpty ? shortID($0.node) : $0.label)
-        }
+        holders.filter { $0.silentSeconds != nil && $0.valid + $0.unproved + $0.suspect > 0 }.map(Self.title)
+    }
+
+    private static func title(of holder: Holder) -> String {
+        holder.name ?? (holder.label.isEmpty ? shortID(holder.node) : holder.label)
     }
 
     /// What is wrong with a set, apart from its backups.
@@ -34,17 +36,16 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .attention, .commandFailed, of: set.name,
-                    "the command after the last backup of \(name) \(SafeText.line(problem))",
-                    hint:
-                        "check that whatever the command before the backup stopped is running; the next backup runs both again"
-                ))
+                    "the `after` command for the last backup of \(name) \(SafeText.line(problem))",
+                    hint: "check that any service stopped by the `before` command is running again; "
+                        + "the next backup runs both commands"))
         }
         if let problem = set.keepProblem {
             findings.append(
                 Finding(
                     .attention, .keepAmbiguous, of: set.name,
-                    "no snapshot of \(name) is forgotten: \(SafeText.line(problem))",
-                    hint: "edit the configuration, then run quloud reload"))
+                    "the retention policy of \(name) is not being applied: \(SafeText.line(problem))",
+                    hint: "edit the configuration, then run `quloud reload`"))
         }
         return findings
     }
@@ -52,11 +53,12 @@ extension OwnerStatus {
     /// Of keys that the owner can still refuse.
     private func keyFindings(_ time: TimeText) -> [Finding] {
         keyRequests.filter { $0.isOpen && ($0.readyAt ?? .max) > time.now }.map { request in
-            let end = request.readyAt.map { "gets it \(time.relative($0))" } ?? "gets it when more trustees are asked"
+            let when = request.readyAt.map { time.words($0) } ?? "once enough trustees have been asked"
+            let (person, vault) = (SafeText.line(request.person), SafeText.line(request.vault))
             return Finding(
                 .attention, .keyAsked, of: request.id,
-                "\(SafeText.line(request.person)) asks for the key to vault \(SafeText.line(request.vault)), and \(end)",
-                hint: "to refuse: quloud requests veto \(shortID(request.id))")
+                "\(person) has requested the key to vault \(vault) and will get it \(when)",
+                hint: "to refuse, run `quloud requests veto \(shortID(request.id))`")
         }
     }
 
@@ -73,38 +75,40 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .attention, .historyForked,
-                    "a witness has a checkpoint that this owner's key signed \(time.relative(fork.foundAt)), and this history does not "
-                        + "contain it: another machine uses the same words, or this one was set back",
-                    hint:
-                        "stop the other machine, or run quloud recover on this one; if you know of no other, somebody has your words: "
-                        + "quloud key rotate --root makes new ones"))
+                    "another machine is using this recovery phrase, or this machine was rolled back: "
+                        + "a witness has a checkpoint signed with your key that is not in this node's history "
+                        + "(found \(time.words(fork.foundAt)))",
+                    hint: "stop the other machine, or run `quloud recover` on this one if it was rolled back; "
+                        + "if neither applies, your recovery phrase is compromised: "
+                        + "replace it with `quloud key rotate --root`"))
         }
         if let clockProblem {
             findings.append(
                 Finding(
-                    .attention, .clockOff, "\(clockProblem): no backup and no audit until it is set",
-                    hint: Self.setClock))
+                    .attention, .clockOff, "\(clockProblem): backups and audits fail until it is corrected",
+                    hint: "set this machine's clock, \(Self.clockExample)"))
         }
         if let logProblem {
             findings.append(
                 Finding(
                     .attention, .logsStuck, SafeText.line(logProblem),
-                    hint: "check that the holders are online, then run quloud heal; quloud log list shows what waits"))
+                    hint: "check that the holders are online, then run `quloud heal`; "
+                        + "`quloud log list` shows how many events are waiting"))
         }
         if let brokerProblem {
             findings.append(
                 Finding(
                     .attention, .brokerStuck, brokerProblem,
-                    hint: "look at the disk and the log of the broker's machine"))
+                    hint: "check the disk and the broker's log on the broker host"))
         }
         return findings
     }
 
     /// A first backup takes days on many lines: that is no reason for alarm.
     package var makesFirstSnapshot: Bool { snapshots == 0 && work.contains { $0.kind == .backup } }
-    package static let firstSnapshot = "nothing can be restored yet: a backup is under way"
+    package static let firstSnapshot = "nothing can be restored yet: the first backup is still running"
 
-    private static let setClock = "set the clock there, for example with timedatectl set-ntp true"
+    private static let clockExample = "for example with `timedatectl set-ntp true`"
 
     private var chunkFindings: [Finding] {
         var findings: [Finding] = []
@@ -113,61 +117,91 @@ extension OwnerStatus {
         } else if chunks > chunksUnplaced, snapshots == 0 {
             findings.append(
                 Finding(
-                    .attention, .noSnapshot, "there is no snapshot: nothing can be restored",
-                    hint:
-                        "quloud backup FOLDER makes one; quloud snapshots --forgotten lists those that quloud undelete may bring back"
-                ))
+                    .attention, .noSnapshot, "there are no snapshots, so nothing can be restored",
+                    hint: "run `quloud backup FOLDER`; `quloud snapshots --forgotten` lists the snapshots "
+                        + "that `quloud undelete` may be able to bring back"))
         }
         if chunks == 0, !makesFirstSnapshot {
             findings.append(
-                Finding(.note, .nothingBackedUp, "nothing is backed up yet", hint: "quloud backup FOLDER"))
+                Finding(.note, .nothingBackedUp, "nothing has been backed up yet", hint: "quloud backup FOLDER"))
         }
         if chunksWithoutReplica > 0 {
             findings.append(
                 Finding(
-                    .loss, .chunksLost,
-                    "\(HumanText.count(chunksWithoutReplica, "chunk is", "chunks are")) "
-                        + (chunksInPieces == 0 ? "on no holder" : "on too few holders to come back"),
-                    hint: "quloud heal makes them anew where the files are still here, and names the files where not"))
+                    .loss, .chunksLost, lossText,
+                    hint: "run `quloud heal` to upload it again from the original files; "
+                        + "the command lists any files that it cannot repair"))
         }
         if unlearntSnapshots > 0 {
             findings.append(
                 Finding(
                     .attention, .snapshotsUnlearnt,
-                    "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be looked after: no holder gave back the list of "
-                        + "files yet",
-                    hint: "start all holders, then run quloud heal"))
+                    "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be audited or repaired: no holder has "
+                        + "returned \(unlearntSnapshots == 1 ? "its manifest" : "their manifests") since the recovery",
+                    hint: "start all holders, then run `quloud heal`"))
         }
         if chunksBelowQuorum > 0 {
             findings.append(
                 Finding(
-                    .attention, .chunksBelowQuorum,
-                    "\(HumanText.count(chunksBelowQuorum, "chunk is", "chunks are")) on fewer "
-                        + (chunksInPieces == 0 ? "than \(HumanText.count(quorum, "holder"))" : "holders than wanted"),
-                    hint:
-                        "a running node places more copies as soon as enough holders have room; quloud heal does it now"
-                ))
+                    .attention, .chunksBelowQuorum, shortageText,
+                    hint: "the running node uploads more copies once enough holders are online and have space; "
+                        + "run `quloud heal` to try now"))
         }
         if endedLeases > 0 {
             findings.append(
                 Finding(
                     .attention, .leasesEnded,
-                    "\(HumanText.count(endedLeases, "lease has", "leases have")) ended: holders may delete what they keep",
-                    hint: "start quloud node: it renews them"))
+                    "holders may delete some of your data: "
+                        + "\(HumanText.count(endedLeases, "lease has", "leases have")) expired",
+                    hint: "start the node with `quloud node`; it renews leases automatically"))
         }
         if suspect > 0 {
             findings.append(
                 Finding(
-                    .note, .replicasSuspect, "\(HumanText.count(suspect, "replica is", "replicas are")) suspect",
-                    hint: "quloud audit finds out now"))
+                    .note, .replicasSuspect, "\(copiesText(suspect, \.suspect)) suspect: the proof is overdue",
+                    hint: "run `quloud audit` to check now"))
         }
         if unproved > 0 {
             findings.append(
                 Finding(
-                    .note, .replicasUnproved,
-                    "\(HumanText.count(unproved, "replica is", "replicas are")) not proved yet"))
+                    .note, .replicasUnproved, "\(copiesText(unproved, \.unproved)) stored but not audited yet"))
         }
         return findings
+    }
+
+    /// "12 copies on garden and attic are"
+    private func copiesText(_ total: Int, _ count: (Holder) -> Int) -> String {
+        let names = holders.filter { count($0) > 0 }.map { SafeText.line(Self.title(of: $0)) }
+        let place = names.isEmpty ? "" : " on \(HumanText.shortList(names))"
+        return "\(HumanText.count(total, "copy", "copies"))\(place) \(total == 1 ? "is" : "are")"
+    }
+
+    /// Recoverability covers only the latest backups, whereas chunks are counted over all snapshots.
+    private var lossText: String {
+        let backups = recoverability?.backups ?? []
+        let affected = backups.filter { $0.lostBytes > 0 }.map(\.title)
+        let state = chunksInPieces == 0 ? "has no copy left" : "has too few copies or pieces left to be restored"
+        let chunks = HumanText.count(chunksWithoutReplica, "chunk")
+        guard affected.isEmpty else {
+            return "some data in \(HumanText.shortList(affected)) \(state) (\(chunks) in total)"
+        }
+        let areIntact = !backups.isEmpty && backups.allSatisfy { $0.storedSpareHolders >= 0 }
+        return "\(areIntact ? "the latest backups are intact, but other" : "some") data \(state) (\(chunks))"
+    }
+
+    private var shortageText: String {
+        let backups = recoverability?.backups ?? []
+        let affected = backups.filter { $0.storedSpareHolders < $0.wantedSpareHolders }
+        let chunks = HumanText.count(chunksBelowQuorum, "chunk")
+        var state = chunksInPieces == 0 ? "fewer copies than required" : "fewer copies or pieces than required"
+        guard let first = affected.first else {
+            let subject = backups.isEmpty ? "some" : "the latest backups have enough copies, but other"
+            return "\(subject) data has \(state) (\(chunks))"
+        }
+        let (stored, wanted) = (first.storedSpareHolders, first.wantedSpareHolders)
+        let areAlike = affected.allSatisfy { $0.storedSpareHolders == stored && $0.wantedSpareHolders == wanted }
+        if chunksInPieces == 0, areAlike, stored >= 0 { state = "only \(stored + 1) of \(wanted + 1) copies" }
+        return "some data in \(HumanText.shortList(affected.map(\.title))) has \(state) (\(chunks) in total)"
     }
 
     /// A set that is late, or whose last backup failed.
@@ -178,18 +212,17 @@ extension OwnerStatus {
             if let problem = set.problem {
                 let lastGood =
                     set.lastAt == nil
-                    ? "there is no good one yet" : "the last good one is from \(time.relative(set.lastAt))"
+                    ? "no backup has succeeded yet" : "the last successful backup was \(time.words(set.lastAt))"
+                let retry = set.isRunning ? "a retry is running" : "run `quloud backup \(name)` to retry now"
                 return Finding(
                     .attention, .backupFailed, of: set.name, "the last backup of \(name) failed: \(problem)",
-                    hint:
-                        "\(set.isRunning ? "it is tried again now" : "quloud backup \(name) tries again at once"); \(lastGood)"
-                )
+                    hint: "\(retry); \(lastGood)")
             }
             guard !set.isRunning, let due = set.dueAt, time.now - due > Self.lateAfter else { return partial(set) }
             return Finding(
                 .attention, .backupLate, of: set.name,
-                "the backup of \(name) is late: it was due \(time.relative(due))",
-                hint: "does quloud node run? quloud backup \(name) makes it now")
+                "the backup of \(name) is late: it was due \(time.words(due))",
+                hint: "check that the node is running, or run `quloud backup \(name)` now")
         }
     }
 
@@ -199,8 +232,9 @@ extension OwnerStatus {
         let name = SafeText.line(set.name)
         return Finding(
             .attention, .backupPartial, of: set.name,
-            "the last backup of \(name) had trouble with \(HumanText.count(missed, "file or database", "files or databases"))",
-            hint: "quloud backup \(name) says which, and why; mend them, or leave them out")
+            "the last backup of \(name) could not fully save "
+                + HumanText.count(missed, "file or database", "files or databases"),
+            hint: "run `quloud backup \(name)` to see the paths and errors, then fix or exclude those paths")
     }
 
     private func drillFindings(_ time: TimeText) -> [Finding] {
@@ -212,8 +246,8 @@ extension OwnerStatus {
         return never.map { set in
             Finding(
                 .attention, .drillOld, of: set.name,
-                "no file of \(SafeText.line(set.name)) was ever restored for a trial",
-                hint: "quloud drill \(SafeText.line(set.name)) proves that files come back")
+                "\(SafeText.line(set.name)) has never been tested with a restore drill",
+                hint: "run `quloud drill \(SafeText.line(set.name))` to check that its files can be restored")
         } + pastDrills(time) + databaseDrills(time)
     }
 
@@ -221,8 +255,9 @@ extension OwnerStatus {
         (databases?.lost ?? []).map { lost in
             Finding(
                 .loss, .drillFailed, of: lost.path.text,
-                "\(lost.path) did not come back in the drill \(time.relative(lost.at)): \(SafeText.line(lost.problem))",
-                hint: "start all holders and run quloud database drill again; then quloud audit and quloud heal")
+                "\(lost.path) could not be restored in the drill \(time.words(lost.at)): "
+                    + SafeText.line(lost.problem),
+                hint: "start all holders and run `quloud database drill` again, then `quloud audit` and `quloud heal`")
         }
     }
 
@@ -235,13 +270,14 @@ extension OwnerStatus {
                 }
                 return Finding(
                     .attention, .drillOld, of: drill.set,
-                    "the last drill\(of) is from \(time.relative(drill.finishedAt))",
-                    hint: "quloud drill proves now that files come back")
+                    "the last drill\(of) was \(time.words(drill.finishedAt))",
+                    hint: "run `quloud drill` to check that files can be restored")
             }
             return Finding(
                 .loss, .drillFailed, of: drill.set,
-                "\(HumanText.count(drill.failed, "file"))\(of) did not come back in the drill \(time.relative(drill.finishedAt))",
-                hint: "start all holders and run quloud drill again; then quloud audit and quloud heal")
+                "\(HumanText.count(drill.failed, "file"))\(of) could not be restored in the drill "
+                    + time.words(drill.finishedAt),
+                hint: "start all holders and run `quloud drill` again, then `quloud audit` and `quloud heal`")
         }
     }
 
@@ -257,10 +293,10 @@ extension OwnerStatus {
         let usual = usualGapSeconds.map { max(2 * Self.day, 3 * $0) } ?? .infinity
         guard age > min(usual, 30 * Self.day) else { return nil }
         let habit =
-            usualGapSeconds.map { "; they used to come every \(HumanText.duration(Duration(reported: $0)))" } ?? ""
+            usualGapSeconds.map { "; backups used to run every \(HumanText.duration(Duration(reported: $0)))" } ?? ""
         return Finding(
-            .attention, .backupsOld, "the last backup is from \(time.relative(lastSnapshotAt))\(habit)",
-            hint: "run quloud backup, or look at the timer that does")
+            .attention, .backupsOld, "the last backup was \(time.words(lastSnapshotAt))\(habit)",
+            hint: "run `quloud backup`, or check the schedule or timer that should run it")
     }
 
     private func holderFindings(_ time: TimeText) -> [Finding] {
@@ -269,47 +305,47 @@ extension OwnerStatus {
         return keeping.flatMap { holder in
             let label = holder.label.isEmpty ? "node \(shortID(holder.node))" : holder.label
             let name = SafeText.line(holder.name ?? label)
-            let version = holder.runs?.finding(about: name, effect: "its copies cannot be proved or restored")
+            let version = holder.runs?.finding(about: name, effect: "its copies cannot be audited or restored")
             var findings = version.map { [$0] } ?? []
             if let end = holder.leavesAt {
-                let copies = HumanText.count(holder.valid + holder.unproved + holder.suspect, "chunk")
+                let copies = HumanText.count(holder.valid + holder.unproved + holder.suspect, "copy", "copies")
                 let what =
                     holder.asksBackBytes.map {
-                        "\(name) wants \(HumanText.bytes(Int($0))) moved away by \(time.date(end))"
-                    } ?? "\(name) is leaving, to be empty by \(time.date(end)): \(copies) not moved away yet"
+                        "\(name) has asked you to move \(HumanText.bytes(Int($0))) elsewhere by \(time.date(end))"
+                    } ?? "\(name) is draining (deadline \(time.date(end))) and still stores \(copies)"
                 findings.append(
                     Finding(
                         end < time.now ? .attention : .note, .holderLeaving, of: name, what,
-                        hint:
-                            "the running node moves them; it needs \(HumanText.count(quorum, "other holder")) with room"
-                    ))
+                        hint: "keep this node running; it needs \(HumanText.count(quorum, "other holder")) "
+                            + "with free space to move the data"))
             }
             if let lead = holder.clockLeadSeconds {
                 findings.append(
                     Finding(
                         .attention, .holderClockOff, of: name,
                         "the clock of \(name) is \(HumanText.clock(lead)), so its proofs do not count",
-                        hint: Self.setClock))
+                        hint: "set the clock on \(name), \(Self.clockExample)"))
             }
             if let record = holder.record, let reason = record.avoidedFor {
                 let why =
                     reason == .losses
-                    ? "it lost \(HumanText.count(record.failures, "copy", "copies")) in 30 days"
-                    : "it was there \(Int((record.presence ?? 0) * 100)) % of the last 30 days"
+                    ? "it lost \(HumanText.count(record.failures, "copy", "copies")) in the last 30 days"
+                    : "it was online for only \(Int((record.presence ?? 0) * 100)) % of the last 30 days"
                 findings.append(
                     Finding(
-                        .note, .holderAvoided, of: name, "new chunks go to others before \(name): \(why)",
-                        hint: "ask whoever runs it about the disk, or the hours at which it is on"))
+                        .note, .holderAvoided, of: name, "uploads prefer other holders to \(name): \(why)",
+                        hint: reason == .losses
+                            ? "ask its administrator to check the disk"
+                            : "ask its administrator to keep it online for longer"))
             }
             if let silent = holder.silentSeconds {
                 findings.append(
                     Finding(
                         !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
-                        "\(name) does not answer; it last did \(time.relative(holder.lastSeen))"
-                            + (isTooMany ? "; too many holders are away for a whole restore" : ""),
-                        hint:
-                            "is it switched on? After \(HumanText.duration(Duration(reported: graceSeconds))) of silence its copies are "
-                            + "replaced"))
+                        "\(name) is offline (last seen \(time.words(holder.lastSeen)))"
+                            + (isTooMany ? "; too many holders are offline for a complete restore" : ""),
+                        hint: "check that it is switched on; its copies will be replaced after "
+                            + "\(HumanText.duration(Duration(reported: graceSeconds))) offline"))
             }
             return findings
         }
@@ -321,8 +357,9 @@ extension OwnerStatus {
         return [
             Finding(
                 headCopies == 0 ? .attention : .note, .headThin,
-                "the 24 words need the newest list of snapshots, and \(HumanText.keepers(of: headCopies, quorum))",
-                hint: "a running node sends it again within the hour")
+                "recovering this machine requires the latest catalog head, but "
+                    + HumanText.keepers(of: headCopies, quorum),
+                hint: "start any offline holders; the running node sends it again within an hour")
         ]
     }
 
@@ -330,16 +367,22 @@ extension OwnerStatus {
     var calm: String {
         let placed = chunks - chunksUnplaced
         if makesFirstSnapshot { return Self.firstSnapshot }
-        guard placed > 0 else { return "nothing is backed up yet" }
+        guard placed > 0 else { return "nothing has been backed up yet" }
         if let unsaved = sets.first(where: { $0.snapshots == 0 }) {
-            return "\(SafeText.line(unsaved.name)) is not backed up yet"
+            return "\(SafeText.line(unsaved.name)) has not been backed up yet"
         }
+        let backups = recoverability?.backups ?? []
+        let restorable = backups.filter(\.isRestorable).map(\.title)
+        let lead = restorable.isEmpty ? "" : "\(HumanText.shortList(restorable)) can be restored; "
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
+        // A set can have its own replication factor.
+        let isUniform = chunksInPieces == 0 && backups.allSatisfy { $0.wantedSpareHolders + 1 == quorum }
+        let place = isUniform ? HumanText.count(quorum, "holder") : "the required number of holders"
+        let coded = chunksInPieces == 0 ? "" : " (\(HumanText.number(chunksInPieces)) erasure-coded)"
         let others =
             chunksUnplaced == 0
             ? ""
-            : "; \(HumanText.number(chunksUnplaced)) more on none: accepted as lost, or of a backup that was interrupted"
-        guard chunksInPieces > 0 else { return "\(all) on \(HumanText.count(quorum, "holder"))\(others)" }
-        return "\(all) on as many holders as wanted, \(HumanText.number(chunksInPieces)) of them in pieces\(others)"
+            : ", not counting \(HumanText.number(chunksUnplaced)) accepted as lost or left by an interrupted backup"
+        return "\(lead)\(all) on \(place)\(coded)\(others)"
     }
 }

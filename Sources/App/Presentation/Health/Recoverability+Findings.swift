@@ -14,24 +14,23 @@ extension Recoverability {
             let (name, people) = (SafeText.line(vault), keys.map { SafeText.line($0.person) }.joined(separator: ", "))
             return Finding(
                 .attention, .keyUnobtainable, of: vault,
-                "\(people) could not obtain the key to vault \(name): \(keys.first?.problem ?? "")",
-                hint:
-                    "start the offline nodes and run quloud requests, or name other trustees: quloud vault trust \(name) FRIEND..."
-            )
+                "\(people) cannot obtain the key to vault \(name): \(keys.first?.problem ?? "")",
+                hint: "start the offline nodes and run `quloud requests`, or choose other trustees with "
+                    + "`quloud vault trust \(name) FRIEND...`")
         }
     }
 
     private var siteFinding: Finding? {
         let exposed = backups.filter { $0.siteOnlyBytes > 0 || $0.needsOffSiteCopies }
         guard !exposed.isEmpty else { return nil }
-        let names = exposed.map(\.title).joined(separator: ", ")
+        let names = HumanText.shortList(exposed.map(\.title))
         let bytes = HumanText.bytes(Int(exposed.reduce(0) { $0 + $1.siteOnlyBytes }))
         let canBeFixed = exposed.contains(where: \.needsOffSiteCopies)
+        let remedy = canBeFixed ? "run `quloud heal` to copy it off site" : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
             "\(bytes) of \(names) would not survive the loss of this site (\(SafeText.line(site)))",
-            hint: (canBeFixed ? "quloud heal copies it to a holder elsewhere" : "add a holder at another site")
-                + "; quloud status --if-lost this-site lists the files")
+            hint: "\(remedy); `quloud status --if-lost this-site` lists the files")
     }
 }
 
@@ -43,47 +42,56 @@ extension Recoverability.Item {
             let path = SafeText.line(folder.path.text)
             return Finding(
                 .attention, .sourceShrunk, of: "\(name) \(folder.path.text)",
-                "most or all files of \(path), or of a folder in it, are missing from the last backup; snapshot "
-                    + "\(shortID(folder.snapshot)) of \(time.date(folder.snapshotAt)) has them and is kept",
-                hint:
-                    "mount the disk and back up again; if they are meant to be gone: quloud accept \(kind == .set ? title : path)"
-            )
+                "most or all files in \(path), or in one of its subfolders, are missing from the last backup; "
+                    + "they are kept in snapshot \(shortID(folder.snapshot)) from \(time.date(folder.snapshotAt))",
+                hint: "mount the disk and back up again; if you meant to delete the files, run "
+                    + "`quloud accept \(kind == .set ? title : path)`")
         }
     }
 
     fileprivate func unrestorable(_ offline: [String]) -> Finding? {
         guard !survivesMachineLoss else { return nil }
-        let list = "quloud status --if-lost this-machine lists the files"
+        let list = "`quloud status --if-lost this-machine` lists the affected files"
         guard lostBytes == 0 else {
             // Lost chunks have a finding of their own until the owner accepts the loss. The newest backup stays broken.
             return Finding(
-                .attention, .notRestorable, of: name, "the newest backup of \(title) cannot be recovered completely",
-                hint: "back it up again, or run quloud heal; \(list)")
+                .attention, .notRestorable, of: name, "the latest backup of \(title) cannot be fully recovered",
+                hint: "back it up again, or run `quloud heal`; \(list)")
         }
-        let what = isRestorable ? "could not be recovered without this machine" : "cannot be restored now"
+        let what = isRestorable ? "could not be recovered if this machine were lost" : "cannot be restored right now"
         guard storedSpareHolders >= 0 else {
-            return Finding(.attention, .notRestorable, of: name, "\(title) \(what)", hint: "run quloud heal; \(list)")
+            return Finding(.attention, .notRestorable, of: name, "\(title) \(what)", hint: "run `quloud heal`; \(list)")
         }
         guard let first = offline.first else {
             return Finding(
-                .attention, .notRestorable, of: name, "\(title) \(what): holders failed to prove copies",
-                hint: "quloud audit checks them again")
+                .attention, .notRestorable, of: name, "\(title) \(what): holders have failed to prove their copies",
+                hint: "run `quloud audit` to check them again")
         }
+        let (holder, all) = (SafeText.line(first), offline.count == 1 ? "it" : "them")
         return Finding(
             .attention, .notRestorable, of: name, "\(title) \(what): \(HumanText.offline(offline))",
-            hint: "bring it back online; if it is gone for good: quloud friends lost \(SafeText.line(first))")
+            hint: "bring \(all) back online; if \(holder) is gone for good, run `quloud friends lost \(holder)`")
     }
 
     fileprivate var weakness: Finding? {
         guard isTooWeak, kind != .log, storedSpareHolders >= 0 else { return nil }
         return Finding(
             .attention, .redundancyWeak, of: name,
-            "\(title) survives \(HumanText.count(storedSpareHolders, "lost holder")), not \(wantedSpareHolders)",
-            hint: "run quloud heal; if this stays, the data was erasure-coded earlier: quloud key rotate --reseal")
+            "\(title) can survive the loss of \(HumanText.count(storedSpareHolders, "holder")), "
+                + "but its settings ask for \(wantedSpareHolders)",
+            hint: "run `quloud heal`; if that does not help, the data was erasure-coded with earlier settings: "
+                + "run `quloud key rotate --reseal` to upload it again")
     }
 }
 
 extension HumanText {
+    /// "photos", "photos and mail"; of more than four names, the first three and how many more there are.
+    static func shortList(_ names: [String]) -> String {
+        let shown = names.count > 4 ? Array(names.prefix(3)) + ["\(names.count - 3) more"] : names
+        guard shown.count > 1, let last = shown.last else { return shown.first ?? "" }
+        return "\(shown.dropLast().joined(separator: ", ")) and \(last)"
+    }
+
     /// "garden is offline", "garden and carl are offline".
     static func offline(_ names: [String]) -> String {
         let names = names.map(SafeText.line)

@@ -24,8 +24,9 @@ extension StatusReport {
             let name = SafeText.line(problem.name)
             return Finding(
                 .attention, .messagesStuck, of: problem.name,
-                "nobody can be told by \(name), since \(time.date(problem.since)): \(SafeText.line(problem.text))",
-                hint: "quloud notify test \(name) tries it at once")
+                "notifications via \(name) have been failing since \(time.date(problem.since)): "
+                    + SafeText.line(problem.text),
+                hint: "fix the channel, then run `quloud notify test \(name)`")
         }
     }
 
@@ -40,7 +41,7 @@ extension StatusReport {
         if let waiting {
             return [
                 Finding(
-                    .attention, .nodeWaits, "the node waits \(waiting)",
+                    .attention, .nodeWaits, "the node is waiting \(waiting)",
                     hint: "start the broker, or check [fabric] broker")
             ]
         }
@@ -49,8 +50,8 @@ extension StatusReport {
         return [
             Finding(
                 .attention, .nodeStopped,
-                "the node is not running: nothing is proved, healed or renewed meanwhile",
-                hint: "start it with quloud node, or systemctl start quloud")
+                "the node is not running: audits, repairs and lease renewals are suspended",
+                hint: "start it with `systemctl start quloud` or `quloud node`")
         ]
     }
 }

@@ -1,24 +1,24 @@
 import QuloudServices
 
 extension StatusReport {
-    /// The one sentence that a person wants to read, such as "Everything is on 3 friends, proved 2 hours ago, last drill 3 days ago." The
+    /// The one sentence that a person wants to read, such as "Everything is on 3 peers, audited 2 hours ago, last drill 3 days ago." The
     /// findings say the rest. Of a report that was examined.
     package func headline(_ time: TimeText) -> String {
         let safety = owner.flatMap { $0.safety(time) }
         switch findings.worst {
         case .good, .note:
             if let safety { return safety + "." }
-            if owner?.makesFirstSnapshot == true { return "The first backup is under way." }
+            if owner?.makesFirstSnapshot == true { return "The first backup is running." }
             if let owner, owner.snapshots > 0 { return owner.qualifiedSafety }
             // Whoever has files to lose is not to read that all is well.
-            if owner != nil { return "Nothing is backed up yet." }
+            if owner != nil { return "Nothing has been backed up yet." }
             guard let chunks = holder?.chunks, chunks > 0 else { return "All is well." }
-            return "All is well: this node keeps \(HumanText.count(chunks, "chunk")) for others."
+            return "All is well: this node stores \(HumanText.count(chunks, "chunk")) for its peers."
         case .attention:
             let count = findings.count { $0.severity == .attention }
             let needs = count == 1 ? "one thing needs your attention" : "\(count) things need your attention"
             return safety.map { "\($0), but \(needs)." } ?? needs.prefix(1).uppercased() + needs.dropFirst() + "."
-        case .loss: return "Some data is lost, or on this machine only."
+        case .loss: return "Some data is lost, or exists only on this machine."
         }
     }
 }
@@ -28,12 +28,13 @@ extension OwnerStatus {
     fileprivate var qualifiedSafety: String {
         if let set = sets.first(where: { $0.snapshots == 0 }) {
             let name = SafeText.line(set.name)
-            return set.isRunning ? "The first backup of \(name) is under way." : "The set \(name) is not backed up yet."
+            return set.isRunning
+                ? "The first backup of \(name) is running." : "The set \(name) has not been backed up yet."
         }
         let isWhole = recoverability?.backups.allSatisfy { $0.isWhole || $0.kind == .log } ?? true
         return isWhole
             ? "Everything can be restored, but some copies are offline."
-            : "The backups can be restored, but some lack files."
+            : "The backups can be restored, but some are missing files."
     }
 
     /// nil unless everything is where it is wanted.
@@ -46,8 +47,8 @@ extension OwnerStatus {
             backups.allSatisfy({ $0.isProtected && ($0.isWhole || $0.kind == .log) })
         else { return nil }
         let copies = backups.map { $0.spareHolders + 1 }.min() ?? quorum
-        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough friends" : HumanText.count(copies, "friend"))"]
-        if let lastAudit, lastAudit.valid > 0 { parts.append("proved \(time.words(lastAudit.finishedAt))") }
+        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough peers" : HumanText.count(copies, "peer"))"]
+        if let lastAudit, lastAudit.valid > 0 { parts.append("audited \(time.words(lastAudit.finishedAt))") }
         if let drill = drills.map(\.finishedAt).min() { parts.append("last drill \(time.words(drill))") }
         return parts.joined(separator: ", ")
     }

@@ -7,15 +7,20 @@ package enum EventsPage {
         """
         # Events and findings
 
-        Made from the source: `QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests` writes it anew.
+        <!-- Generated: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests -->
 
         ## Events
 
-        What a node tells, it tells by a name that stays. In its log a line has `time`, `level`, `event`, a `message` for people and the fields below; how lines look, `[log]` says.
-        Under systemd each has its priority: `journalctl -u quloud -p warning`. Those marked *kept* stay in the node's journal, the last \(JournalRule.eventsMax) of them and at most
-        \(JournalRule.perNameMax) of one name, also when the node is restarted: `quloud events`. None of these names a file that is backed up, unless a reason does.
+        Event names are stable across versions. Each line of the daemon log has `time`, `level`, `event`, a
+        human-readable `message` and the fields listed below; `[log]` sets the format. Under systemd, each line
+        also has a priority, so `journalctl -u quloud -p warning` shows only problems.
 
-        | event | level | | what happened | fields |
+        Events marked *kept* are also saved in the node's journal, which survives restarts. `quloud events` shows
+        it. The journal holds the last \(JournalRule.eventsMax) events, and at most \(JournalRule.perNameMax) with \
+        the same name.
+        Kept events do not name backed-up files, except as part of an error message.
+
+        | event | level | journal | meaning | fields |
         |---|---|---|---|---|
         \(events)
 
@@ -25,30 +30,32 @@ package enum EventsPage {
 
         ## Findings
 
-        What `quloud status` finds. When one that needs attention, or is a loss, has lasted for a minute, it is the event `finding.began`, and `finding.ended` when it is over. `[[notify]] on` takes their
-        names, as it takes those of events that are kept.
+        Findings are the problems and notes that `quloud status` reports. When a finding with the severity
+        `attention` or `loss` has lasted for a minute, the node logs `finding.began`, followed by `finding.ended`
+        once it is resolved. `[[notify]] on` accepts the names of findings and of kept events.
 
-        | finding | what it is |
+        | finding | meaning |
         |---|---|
         \(findings)
 
         ## Messages
 
-        What a `[[notify]]` with `command` or `webhook` gets, as one JSON object:
+        A `[[notify]]` channel with `command` or `webhook` receives each message as one JSON object:
 
         | field | meaning |
         |---|---|
-        | `id` | the same when a message comes twice, since nobody knew whether it had got through |
-        | `time`, `since` | when it was said, and when it began: milliseconds since 1970-01-01 UTC |
-        | `event` | `finding.began`, `finding.lasts` (a reminder), `finding.ended`, `test`, or the event that was asked for |
-        | `severity` | `note`, `attention` or `loss`; of an event its level |
+        | `id` | identifies the message; unchanged if it is sent again because delivery was not confirmed |
+        | `time`, `since` | the time of the message and the start of the problem, in milliseconds since 1970-01-01 UTC |
+        | `event` | `finding.began`, `finding.lasts` (a reminder), `finding.ended`, `test`, or an event listed in `on` |
+        | `severity` | `note`, `attention` or `loss`; for an event, its level |
         | `host` | the name of the machine |
-        | `finding`, `about` | the name from the table above, and which set, holder or friend |
-        | `text`, `hint` | what is the matter, and what to do |
-        | `fields` | of an event |
+        | `finding`, `about` | the name from the table above, and the set or peer that it concerns |
+        | `text`, `hint` | the problem, and what to do about it |
+        | `fields` | the fields of an event |
 
-        With a `secret_file`, a webhook also gets `Quloud-Signature: t=SECONDS,v1=TAG`. `TAG` is the HMAC-SHA-256 of `SECONDS`, a full stop and the body, in hexadecimal digits, with the
-        first line of that file as its key. Refuse what is older than some minutes: somebody may have kept it.
+        With a `secret_file`, a webhook request also has the header `Quloud-Signature: t=SECONDS,v1=TAG`. `TAG` is
+        the hexadecimal HMAC-SHA-256 of `SECONDS`, a full stop and the body, keyed with the first line of that file.
+        To prevent replays, reject requests that are more than a few minutes old.
 
         """
     }

@@ -8,10 +8,12 @@ package enum MetricsPage {
         return """
             # Metrics
 
-            Made from the source: `QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests` writes it anew.
+            <!-- Generated: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests -->
 
-            `quloud metrics` prints them in the text format of Prometheus. Points in time are seconds since 1970-01-01 UTC: an age is `time() - …`, and stays true when the numbers come from a file that
-            nobody writes any more. [Monitoring](../guide/monitoring.md) has alerts that are worth it, and [grafana-dashboard.json](../grafana-dashboard.json) a dashboard.
+            `quloud metrics` prints these metrics in the Prometheus text format. Timestamps are seconds since
+            1970-01-01 UTC. Compute ages as `time() - …`, which stays correct even if the metrics come from a file
+            that is no longer updated. See [Monitoring](../guide/monitoring.md) for recommended alerts and
+            [grafana-dashboard.json](../grafana-dashboard.json) for a dashboard.
 
             | metric | type | labels | meaning |
             |---|---|---|---|

@@ -8,10 +8,10 @@ package struct ExitStatus: Sendable, Equatable {
     package let details: String
 
     package static let all: [ExitStatus] =
-        [ExitStatus(code: 0, meaning: "done", details: "all that was asked for")]
+        [ExitStatus(code: 0, meaning: "success", details: "the command did everything it was asked to do")]
         + Failure.Kind.allCases.map { ExitStatus(code: $0.rawValue, meaning: $0.meaning, details: $0.details) }
 
-    /// "0 done, 1 failed, …", in lines of so many characters.
+    /// "0 success, 1 failure, …", in lines of so many characters.
     package static func lines(width: Int) -> [String] {
         var lines = [""]
         for (index, status) in all.enumerated() {
@@ -26,36 +26,43 @@ package struct ExitStatus: Sendable, Equatable {
 extension Failure.Kind {
     fileprivate var meaning: String {
         switch self {
-        case .failed: "failed"
-        case .usage: "wrong usage or configuration"
-        case .partly: "partly done, or something needs attention"
-        case .loss: "something is lost"
-        case .notFound: "no such store or snapshot"
+        case .failed: "failure"
+        case .usage: "invalid usage or configuration"
+        case .partly: "incomplete or needs attention"
+        case .loss: "data lost"
+        case .notFound: "not found"
         case .locked: "locked"
         case .wrongKey: "wrong key"
-        case .history: "another history"
-        case .fabricUnreachable: "fabric unreachable"
+        case .history: "history conflict"
+        case .fabricUnreachable: "broker unreachable"
         case .interrupted: "interrupted"
         }
     }
 
     fileprivate var details: String {
         switch self {
-        case .failed: "the message says what; quloud doctor"
-        case .usage: "all wrong keys are named with their lines; a pattern leaves out what is to be backed up"
+        case .failed: "the error message gives the reason; run `quloud doctor` to check the node"
+        case .usage:
+            "an argument is invalid, the configuration has errors (each is listed with its line), or a pattern "
+                + "excludes a path that you asked to back up"
         case .partly:
-            "some files unreadable, not restored or not in all as saved, fewer holders than the quorum, or nodes that proved "
-                + "nothing; quloud status"
-        case .loss: "from audit, status, doctor and scrub; quloud heal, or wait for the node to do it"
+            "some files could not be read or were not restored exactly, data has fewer copies than required, or a "
+                + "holder gave no proof; run `quloud status`"
+        case .loss:
+            "reported by audit, status, doctor, drill and scrub; run `quloud heal`, or wait for the running node "
+                + "to repair the loss"
         case .notFound:
-            "quloud init, quloud snapshots; the blob directory is missing, empty, read-only, or another store's"
-        case .locked: "another quloud works in the data directory, or works as the same node elsewhere"
-        case .wrongKey: "key and database of different nodes, words that do not check, modes of key files"
-        case .history: "the data directory is an old copy, or two machines use one owner"
+            "the node is not set up (run `quloud init`), a snapshot does not exist (see `quloud snapshots`), or the "
+                + "blob directory is missing, empty, read-only or belongs to another store"
+        case .locked: "another quloud process is using the data directory, or is running as the same node elsewhere"
+        case .wrongKey:
+            "a key and a database belong to different nodes, the recovery phrase is invalid, or a key file has "
+                + "unsafe permissions"
+        case .history: "the data directory is an old copy, or two machines are using the same recovery phrase"
         case .fabricUnreachable:
-            "the broker stayed away, or unable to work, for ten minutes; login, TLS, JetStream, limits, permissions; the "
-                + "node waits for its broker"
-        case .interrupted: "run it again; it goes on from where it was"
+            "the broker was unreachable or not working for ten minutes, or there is a problem with its login, TLS, "
+                + "JetStream, limits or permissions; the daemon waits for an unreachable broker instead of exiting"
+        case .interrupted: "run the command again; it resumes where it stopped"
         }
     }
 }

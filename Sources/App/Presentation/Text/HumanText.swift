@@ -43,10 +43,10 @@ package enum HumanText {
         "\(duration(Duration(reported: abs(lead)))) \(lead > 0 ? "ahead" : "behind")"
     }
 
-    /// How far too few nodes keep the catalog head: "only 2 of 3 other nodes keep it yet"
+    /// How far too few nodes keep the catalog head: "only 2 of 3 peers store it so far"
     package static func keepers(of copies: Int, _ quorum: Int) -> String {
-        guard copies > 0 else { return "no other node keeps it yet" }
-        return "only \(number(copies)) of \(number(quorum)) other nodes \(copies == 1 ? "keeps" : "keep") it yet"
+        guard copies > 0 else { return "no peer stores it yet" }
+        return "only \(number(copies)) of \(number(quorum)) peers \(copies == 1 ? "stores" : "store") it so far"
     }
 
     /// "1,234,567"

@@ -19,19 +19,20 @@ package struct KeyPartSheets: Sendable {
             guard let code = QRCode(words.joined(separator: " ")) else { return nil }
             pages += page(index + 1, words, code)
         }
-        return Paper.document(title: "Parts of the recovery words", pages)
+        return Paper.document(title: "Quloud recovery shares", pages)
     }
 
     private func page(_ number: Int, _ words: [String], _ code: QRCode) -> String {
         """
-        <section><h1>Quloud recovery words, part \(number) of \(parts.count)</h1>
+        <section><h1>Quloud recovery share \(number) of \(parts.count)</h1>
         \(code.svg)
-        <p>This is a part of the key to the backups of <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)). Alone it opens nothing.
-        Any \(needed) of the \(parts.count) parts together open everything: keep this one where the others are not.</p>
+        <p>This is one share of the recovery phrase for the backups of <b>\(Paper.escaped(host))</b>, as of
+        \(Paper.escaped(date)). It unlocks nothing by itself. Any \(needed) of the \(parts.count) shares together
+        unlock all the backups, so keep this one apart from the others.</p>
         \(Paper.list(words))
-        <h2>When the backups are needed</h2>
-        <p>Bring \(needed) of these pages together at a machine with quloud, and run<br><code>quloud key join</code><br>It asks for the words of each
-        page, and shows the 24 recovery words.</p>
+        <h2>To recover the backups</h2>
+        <p>Take \(needed) of these pages to a machine with Quloud installed, and run<br><code>quloud key join</code><br>
+        It asks for the words on each page, then shows the 24-word recovery phrase.</p>
         \(instructions.html)</section>
 
         """

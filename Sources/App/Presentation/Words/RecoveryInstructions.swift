@@ -33,36 +33,40 @@ package struct RecoveryInstructions: Sendable, Equatable {
         case .host(let listen):
             steps = [
                 step(
-                    "Make the address that your friends joined lead to it, and enter the words. Friends return by themselves:",
+                    "Point the address that your peers use at the new machine; they will reconnect automatically. "
+                        + "Run this and enter the recovery phrase:",
                     "quloud recover --listen \(listen)")
             ]
         case .member(let address, let name):
             steps = [
                 step(
-                    "Ask the friend who runs the broker for a new code. On their machine:",
+                    "Get a new invite code. The administrator of the broker host runs:",
                     "quloud invite \(name ?? "NAME") --replace"),
-                step("On the new machine, with that code, enter the words:", "quloud join \(address) CODE --recover"),
+                step(
+                    "On the new machine, join with that code and enter the recovery phrase:",
+                    "quloud join \(address) CODE --recover"),
             ]
         case .broker(let options, let files):
-            steps = [step("Enter the words:", "quloud recover \(options)")]
+            steps = [step("Run this and enter the recovery phrase:", "quloud recover \(options)")]
             if !files.isEmpty {
-                let text =
-                    "The words do not bring back the files for the broker ([fabric] \(files.joined(separator: ", ")))"
-                steps.insert(Step(text: text + ". Keep copies with the words."), at: 0)
+                let keys = files.joined(separator: ", ")
+                let text = "A recovery cannot restore the files needed to connect to the broker ([fabric] \(keys))."
+                steps.insert(Step(text: text + " Keep copies with the recovery phrase."), at: 0)
             }
         case .undecided:
             steps = [
-                step("If this machine ran the broker for friends:", "quloud recover --listen 0.0.0.0:4222"),
-                step("If it joined a friend, ask for a new code:", "quloud join ADDRESS CODE --recover"),
+                step("If the lost machine was the broker host:", "quloud recover --listen 0.0.0.0:4222"),
+                step(
+                    "If it had joined a network, get a new invite code and run:", "quloud join ADDRESS CODE --recover"),
             ]
         }
         return steps + [
             step("Start the node:", isService ? "systemctl start quloud" : "quloud node"),
-            step("Put all files back where they were:", "quloud restore --all --to /"),
+            step("Restore all files to their original locations:", "quloud restore --all --to /"),
         ]
     }
 
-    private static let opening = "If this machine is lost, install quloud on another one."
+    private static let opening = "If this machine is lost, install Quloud on another one."
 
     package var text: String {
         Self.opening + "\n"

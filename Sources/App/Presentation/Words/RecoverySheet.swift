@@ -13,7 +13,7 @@ package struct RecoverySheet: Sendable {
     }
 
     private static let warning =
-        "Anyone who has them can read everything. Keep this sheet away from the machine, where you would keep a will."
+        "Anyone who has it can read all your backups. Keep this sheet in a safe place, away from the machine."
 
     /// - Returns: `nil` when the words cannot be shown as a code.
     package var html: String? {
@@ -23,11 +23,12 @@ package struct RecoverySheet: Sendable {
             """
             <h1>Quloud recovery sheet</h1>
             \(code.svg)
-            <p>These 24 words open the backups of <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)).
+            <p>This recovery phrase unlocks the backups of <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)).
             \(Self.warning)</p>
             \(Paper.list(words))
-            <h2>When the machine is lost</h2>
-            \(instructions.html)<p>Instead of typing the words, you can scan the code into a file and add --words-file FILE.</p>
+            <h2>To recover the backups</h2>
+            \(instructions.html)<p>Instead of typing the phrase, you can scan the QR code, save its text to a file
+            and add --words-file FILE to the command.</p>
             """)
     }
 
@@ -36,7 +37,7 @@ package struct RecoverySheet: Sendable {
         """
         Quloud recovery sheet
 
-        These 24 words open the backups of \(SafeText.line(host)), as of \(date).
+        This recovery phrase unlocks the backups of \(SafeText.line(host)), as of \(date).
         \(Self.warning)
 
         \(RecoveryWordsText.grid(words))

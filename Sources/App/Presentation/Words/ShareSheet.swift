@@ -16,16 +16,18 @@ package struct ShareSheet: Sendable {
     package var html: String? {
         guard let code = QRCode(words.joined(separator: " ")) else { return nil }
         return Paper.document(
-            title: "A key to some files",
+            title: "Files shared with you",
             """
-            <h1>A key to some files</h1>
+            <h1>Files shared with you</h1>
             \(code.svg)
-            <p>These 12 words open \(Paper.escaped(what)), from the backups of <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)).
-            Whoever has them can read these files, and nothing else.</p>
+            <p>This 12-word share code unlocks \(Paper.escaped(what)) from the Quloud backups of
+            <b>\(Paper.escaped(host))</b>, as of \(Paper.escaped(date)).
+            Anyone who has the code can read the shared files, but nothing else.</p>
             \(Paper.list(words))
             <h2>To read the files</h2>
-            <p>On a machine where quloud is joined to the same friends, run<br><code>quloud open --to FOLDER</code><br>and type the words when it asks.
-            The files come into the folder. Does it find nothing? Then some of the friends' machines are off, or the share was ended.</p>
+            <p>On a machine that has joined the same Quloud network, run<br><code>quloud open --to FOLDER</code><br>
+            and enter the words when asked. The files are restored to FOLDER. If the command finds nothing, either
+            some of the machines that store the files are offline, or the owner has ended the share.</p>
             """)
     }
 }

@@ -17,12 +17,12 @@ struct DatabasesPart {
         let others = databases.count - Self.shownMax
         let more: HTML? =
             others > 0
-            ? "<p class=\"quiet\">\(HumanText.count(others, "smaller one")) besides: <code>quloud database list</code></p>"
+            ? "<p class=\"quiet\">Run <code>quloud database list</code> to see \(HumanText.number(others)) more.</p>"
             : nil
         return """
             <section id="databases" aria-labelledby="databases-title"><h2 id="databases-title">Databases</h2>
             <table class="entries"><thead><tr><th scope="col">Name</th><th scope="col">Size</th>
-            <th scope="col">Backed up</th><th scope="col">Restored for a trial</th></tr></thead>
+            <th scope="col">Backed up</th><th scope="col">Last drill</th></tr></thead>
             <tbody>\(ordered.prefix(Self.shownMax).map(row))</tbody></table>\(more)</section>
             """
     }

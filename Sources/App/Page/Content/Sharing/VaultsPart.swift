@@ -12,10 +12,10 @@ struct VaultsPart {
     var html: HTML? {
         guard !entrusted.isEmpty else { return nil }
         return """
-            <section id="vaults" aria-labelledby="vaults-title"><h2 id="vaults-title">Keys that friends hold</h2>
+            <section id="vaults" aria-labelledby="vaults-title"><h2 id="vaults-title">Vault keys held by trustees</h2>
             \(asking)
-            <table class="entries"><thead><tr><th scope="col">Vault</th><th scope="col">Opened by</th>
-            <th scope="col">For</th></tr></thead><tbody>\(entrusted.map(row))</tbody></table></section>
+            <table class="entries"><thead><tr><th scope="col">Vault</th><th scope="col">Trustees needed</th>
+            <th scope="col">Readers</th></tr></thead><tbody>\(entrusted.map(row))</tbody></table></section>
             """
     }
 
@@ -23,10 +23,11 @@ struct VaultsPart {
         let open = requests.filter(\.isOpen)
         guard !open.isEmpty else { return nil }
         let items = open.map { request -> HTML in
-            let end = request.readyAt.map { "gets it \(time.relative($0))" } ?? "has asked too few friends yet"
+            let ready = request.readyAt.map { $0 > time.now ? time.words($0) : "now" }
+            let when = ready ?? "once enough trustees have been asked"
             return """
-                <li>\(request.person) asks for the key to \(request.vault), and \(end).
-                <button data-do="veto" data-request="\(request.id)">Say no</button></li>
+                <li>\(request.person) has requested the key to vault \(request.vault) and can get it \(when).
+                <button data-do="veto" data-request="\(request.id)">Veto</button></li>
                 """
         }
         return "<ul class=\"requests\">\(items)</ul>"
@@ -37,7 +38,7 @@ struct VaultsPart {
         let readers = vault.readers.map(\.person).joined(separator: ", ")
         return """
             <tr><td>\(vault.name)</td><td>\(vault.needed) of \(names)</td>
-            <td>\(readers.isEmpty ? "nobody yet" : readers)</td></tr>
+            <td>\(readers.isEmpty ? "none yet" : readers)</td></tr>
             """
     }
 }
