@@ -16,11 +16,11 @@ package struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertib
 
     init(_ kind: Kind, _ reason: String) {
         self.kind = kind
-        description = "\(reason): give the address, as quloud invite shows it"
+        description = "\(reason); specify the address that `quloud invite` shows"
     }
 
-    static let noDaemon = DiscoveryError(.noDaemon, "no Avahi daemon runs here")
-    static let silent = DiscoveryError(.silent, "the Avahi daemon does not answer")
+    static let noDaemon = DiscoveryError(.noDaemon, "the Avahi daemon is not running")
+    static let silent = DiscoveryError(.silent, "the Avahi daemon is not responding")
 
     /// - Parameter code: one of the library's `AVAHI_ERR_…`.
     init(code: Int32) {
@@ -28,7 +28,7 @@ package struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertib
         // Without D-Bus, there is no telling whether the daemon runs, and no use in it.
         case AVAHI_ERR_NO_DAEMON, AVAHI_ERR_DISCONNECTED, AVAHI_ERR_DBUS_ERROR: self = .noDaemon
         case AVAHI_ERR_NOT_PERMITTED, AVAHI_ERR_ACCESS_DENIED:
-            self.init(.refused, "the Avahi daemon does not permit it")
+            self.init(.refused, "the Avahi daemon denied the request")
         case AVAHI_ERR_TIMEOUT: self = .silent
         default: self.init(.failed, "Avahi: \(String(cString: avahi_strerror(code)))")
         }

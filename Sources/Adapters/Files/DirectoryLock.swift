@@ -10,8 +10,8 @@ package enum DirectoryLockError: Error, Sendable, Equatable, CustomStringConvert
 
     package var description: String {
         switch self {
-        case .alreadyLocked(let directory, let pid?): "directory \(directory) is in use by process \(pid)"
-        case .alreadyLocked(let directory, nil): "directory \(directory) is in use by another process"
+        case .alreadyLocked(let directory, let pid?): "folder \(directory) is in use by process \(pid)"
+        case .alreadyLocked(let directory, nil): "folder \(directory) is in use by another process"
         case .failed(let text): text
         }
     }
@@ -28,19 +28,19 @@ package final class DirectoryLock: Sendable {
             let parent = try FileDescriptor.open(directory.forSystem, O_RDONLY | O_DIRECTORY)
             file = try parent.open(Array("lock".utf8), O_RDWR | O_CREAT | O_NOFOLLOW, mode: 0o600)
         } catch {
-            throw .failed("cannot lock directory \(directory.text): \(error)")
+            throw .failed("cannot lock folder \(directory.text): \(error)")
         }
         do {
             try file.lock()
         } catch {
-            guard error.code == EWOULDBLOCK else { throw .failed("cannot lock directory \(directory.text): \(error)") }
+            guard error.code == EWOULDBLOCK else { throw .failed("cannot lock folder \(directory.text): \(error)") }
             throw .alreadyLocked(directory: directory.text, pid: Self.pid(in: file))
         }
         do {
             try file.truncate(to: 0)
             try file.write(Array("\(getpid())\n".utf8))
         } catch {
-            throw .failed("cannot lock directory \(directory.text): \(error)")
+            throw .failed("cannot lock folder \(directory.text): \(error)")
         }
     }
 
@@ -65,7 +65,7 @@ extension DirectoryLockError: ExplainedError {
     package var failure: Failure {
         switch self {
         case .alreadyLocked:
-            Failure(.locked, description, hint: "stop the other quloud first, or wait for its command to end")
+            Failure(.locked, description, hint: "stop the other quloud process, or wait for it to finish")
         case .failed: Failure(.failed, description, hint: "check the permissions of the data directory")
         }
     }

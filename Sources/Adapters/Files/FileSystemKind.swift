@@ -65,9 +65,9 @@ package enum FileSystemKind: Sendable, Equatable, CustomStringConvertible {
         switch self {
         case .ext4, .xfs, .btrfs, .zfs: nil
         case .nfs, .smb: "locks and shared memory do not work reliably over a network"
-        case .fuse: "what fsync and locks do depends on the program behind it"
-        case .overlay: "it goes away with its container, and fsync may not reach the disk"
-        case .tmpfs: "it is lost when the machine stops"
+        case .fuse: "whether fsync and locks work depends on the FUSE program"
+        case .overlay: "its contents disappear with the container, and fsync may not reach the disk"
+        case .tmpfs: "its contents are lost at shutdown"
         case .other("9p"), .other("ceph"): "locks and shared memory do not work reliably over a network"
         case .other("vfat"), .other("exfat"): "it has no journal"
         case .other: nil

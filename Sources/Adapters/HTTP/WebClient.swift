@@ -21,7 +21,7 @@ package final class WebClient: Sendable {
     }
 
     private static func perform(_ request: WebRequest, _ exchange: Exchange) throws(WebError) -> WebAnswer {
-        guard isReady, let handle = curl_easy_init() else { throw WebError(description: "libcurl cannot be used") }
+        guard isReady, let handle = curl_easy_init() else { throw WebError(description: "cannot initialize libcurl") }
         defer { curl_easy_cleanup(handle) }
         var headers: UnsafeMutablePointer<curl_slist>?
         // "Expect:" keeps old servers from making large bodies wait.

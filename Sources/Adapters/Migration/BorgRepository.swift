@@ -15,7 +15,8 @@ package struct BorgRepository: ForeignRepository {
 
     package init(_ access: RepositoryAccess, in workspace: Workspace) async throws {
         borg = try ForeignProgram(
-            "borg", at: access.program, environment: access.environment, advice: "install it: apt install borgbackup")
+            "borg", at: access.program, environment: access.environment,
+            advice: "install it with `apt install borgbackup`")
         (self.workspace, isShared) = (workspace, access.isShared)
         let location = access.location ?? borg.environment["BORG_REPO"] ?? ""
         folder = realpath(location.hasPrefix("file://") ? String(location.dropFirst(7)) : location, nil).map {
@@ -162,7 +163,7 @@ package struct BorgRepository: ForeignRepository {
             if failed.mentions("previously unknown", "previously located") {
                 throw Failure(
                     .failed, "Borg wants you to confirm that this is the right repository: \(failed.complaint)",
-                    hint: "run borg list on it once, as the same user, and answer its question")
+                    hint: "run `borg list` on it once as the same user, and answer the prompt")
             }
             if failed.mentions("does not exist", "not a valid repository", "invalid location") {
                 throw RepositoryError.missing(failed.complaint)

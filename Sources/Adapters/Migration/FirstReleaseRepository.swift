@@ -15,19 +15,20 @@ package struct FirstReleaseRepository: ForeignRepository {
     ///   - access: its location is the old configuration file.
     ///   - data: the data directory that the file names.
     package init(_ access: RepositoryAccess, data: String, in workspace: Workspace) async throws {
-        let advice = "name the first release's program with --program; scripts/build-release 0.1 builds it"
+        let advice = "specify the Quloud 0.1 program with --program; `scripts/build-release 0.1` builds it"
         old = try ForeignProgram("quloud-0.1", at: access.program, environment: access.environment, advice: advice)
         (configuration, self.workspace) = (access.location ?? "", workspace)
         let version = String(decoding: try await run("version"), as: UTF8.self)
         // The second release prints the same version, but has more commands.
         guard version.contains("0.1.0"), (try? await run("help", "prune")) == nil else {
-            throw Failure(.usage, "\(access.program ?? old.name) is not the first release of Quloud", hint: advice)
+            throw Failure(.usage, "\(access.program ?? old.name) is not Quloud 0.1", hint: advice)
         }
         guard FileAccess.exists(data + "/owner.key") else {
             throw Failure(
-                .notFound, "there is no owner in \(data)",
+                .notFound, "no owner found in \(data)",
                 hint:
-                    "name the configuration of a node that made backups; after a lost machine, run recover with the old program first"
+                    "specify the configuration of a node that made backups; if that machine was lost, first run "
+                    + "`recover` with the old program"
             )
         }
         // Even a listing writes to the data directory. A node that runs does that anyway, and has the lock.
@@ -74,7 +75,7 @@ package struct FirstReleaseRepository: ForeignRepository {
     }
 
     package func mount(_ snapshot: ForeignSnapshot) -> Result<SystemPath, Failure> {
-        .failure(Failure(.failed, "the first release cannot mount"))
+        .failure(Failure(.failed, "Quloud 0.1 cannot mount snapshots"))
     }
 
     package func extract(_ snapshot: ForeignSnapshot) async throws -> SystemPath {
@@ -91,11 +92,11 @@ package struct FirstReleaseRepository: ForeignRepository {
         do { return try await old.run(arguments + ["--config", configuration], in: workspace) } catch let failed
             as ForeignProgram.Failed
         {
-            let hint = "the old broker and holders have to run until the migration is done"
+            let hint = "keep the old broker and holders running until the migration is done"
             // It has the same exit statuses. Without its broker, no other snapshot could be read either.
             let kind: Failure.Kind =
                 failed.exit == .code(Failure.Kind.fabricUnreachable.rawValue) ? .fabricUnreachable : .failed
-            throw Failure(kind, "the first release failed: \(failed.complaint)", hint: hint)
+            throw Failure(kind, "Quloud 0.1 failed: \(failed.complaint)", hint: hint)
         }
     }
 }

@@ -27,7 +27,8 @@ struct ForeignProgram: Sendable {
         let candidates: [String] = path.map { [$0] } ?? folders.map { "\($0)/\(name)" }
         guard let found = candidates.first(where: { FileAccess.permits(X_OK, $0) && !FileAccess.exists($0 + "/.") })
         else {
-            throw Failure(.notFound, path.map { "\($0) is not a program" } ?? "\(name) is not installed", hint: advice)
+            throw Failure(
+                .notFound, path.map { "\($0) is not an executable file" } ?? "\(name) is not installed", hint: advice)
         }
         (self.name, self.path) = (name, found)
         self.environment = environment.filter { !$0.key.hasPrefix("QULOUD_") }

@@ -37,7 +37,7 @@ struct JSONObjects: Sendable {
 
     private static func decode<Value: Decodable>(_ bytes: [UInt8]) throws(Failure) -> Value {
         do { return try JSONDecoder().decode(Value.self, from: Data(withoutSurrogates(bytes))) } catch {
-            throw Failure(.failed, "the program's JSON output is not understood: \(error)", hint: "check its version")
+            throw Failure(.failed, "cannot parse the program's JSON output: \(error)", hint: "check its version")
         }
     }
 
@@ -66,7 +66,7 @@ extension Timestamp {
     init(foreign text: String) throws(Failure) {
         guard let moment = EventTime.parse(Array(text.utf8)) else {
             throw Failure(
-                .failed, "the time \"\(text)\" of a snapshot is not understood", hint: "check the program's version")
+                .failed, "cannot parse the snapshot time \"\(text)\"", hint: "check the program's version")
         }
         self = moment
     }

@@ -17,21 +17,21 @@ enum RepositoryError: ExplainedError, Equatable {
                 .wrongKey, "the repository needs a password", hint: "run the command on a terminal, or set \(variables)"
             )
         case .wrongPassword(let variables):
-            Failure(.wrongKey, "the repository's password is wrong", hint: "type it again, or check \(variables)")
+            Failure(.wrongKey, "wrong repository password", hint: "try again, or check \(variables)")
         case .unreadablePassword(let complaint, let variables):
             Failure(.wrongKey, "cannot get the repository's password: \(complaint)", hint: "check \(variables)")
         case .missing(let complaint):
-            Failure(.notFound, "there is no repository at that place: \(complaint)", hint: "check the path or address")
+            Failure(.notFound, "repository not found: \(complaint)", hint: "check the path or address")
         case .locked(let remedy):
             Failure(
                 .locked, "the repository is locked: another process is changing it",
-                hint: "wait for it to end; if none is running, remove the stale lock with \(remedy)")
+                hint: "wait for it to finish; if none is running, remove the stale lock with `\(remedy)`")
         case .damaged(let complaint, let remedy):
-            Failure(.failed, "the repository is damaged: \(complaint)", hint: "examine it with \(remedy)")
+            Failure(.failed, "the repository is damaged: \(complaint)", hint: "check it with `\(remedy)`")
         case .other(let program, let complaint):
             Failure(
                 .failed, "\(program) failed: \(complaint)",
-                hint: "check that \(program) can list the repository by itself")
+                hint: "check that \(program) itself can list the repository")
         }
     }
 }

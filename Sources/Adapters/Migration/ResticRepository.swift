@@ -15,7 +15,8 @@ package struct ResticRepository: ForeignRepository {
 
     package init(_ access: RepositoryAccess, in workspace: Workspace) async throws {
         var restic = try ForeignProgram(
-            "restic", at: access.program, environment: access.environment, advice: "install it: apt install restic")
+            "restic", at: access.program, environment: access.environment,
+            advice: "install it with `apt install restic`")
         if let location = access.location {
             (restic.environment["RESTIC_REPOSITORY"], restic.environment["RESTIC_REPOSITORY_FILE"]) = (location, nil)
         }

@@ -38,10 +38,11 @@ package final class Workspace: Sendable {
             try? folder.removeXattr(Array("system.posix_acl_default".utf8))
         } catch {
             throw Failure(
-                .failed, "cannot work in \(path): \(error.message)", hint: "name another folder with --scratch")
+                .failed, "cannot use \(path) for scratch space: \(error.message)",
+                hint: "choose another folder with --scratch")
         }
         do { try folder.lock() } catch {
-            throw Failure(.locked, "another migration is running in \(path)", hint: "wait for it to end")
+            throw Failure(.locked, "another migration is running in \(path)", hint: "wait for it to finish")
         }
         try await clear(keeping: [])
     }
@@ -67,7 +68,8 @@ package final class Workspace: Sendable {
         server.withLock { $0 = child }
         while !isMounted {
             guard child.exit == nil else {
-                return .failure(Failure(.failed, "\(program.name) cannot mount here: \(program.complaint(in: self))"))
+                return .failure(
+                    Failure(.failed, "\(program.name) cannot mount the snapshot: \(program.complaint(in: self))"))
             }
             try await Task.sleep(for: .milliseconds(50))
         }

@@ -24,7 +24,7 @@ extension Database {
     private static func plain(_ path: String, _ flags: Int32) throws(DatabaseError) -> (Database, OpaquePointer) {
         var pointer: OpaquePointer?
         let code = sqlite3_open_v2(path, &pointer, flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nil)
-        guard let pointer else { throw DatabaseError(.failed, "open database \(path): no memory") }
+        guard let pointer else { throw DatabaseError(.failed, "cannot open database \(path): out of memory") }
         let database = Database(handle: pointer, path: path)
         defer { withExtendedLifetime(database) {} }
         guard code == SQLITE_OK else {

@@ -9,13 +9,14 @@ extension Database {
         let format = try formatVersion()
         guard format > 0, !schema.steps.contains(where: { $0.format == format }) else { return }
         guard format > schema.format else {
-            throw DatabaseError(.foreign, "open database \(path): a \(schema.name) of the first release of quloud")
+            throw DatabaseError(.foreign, "cannot open database \(path): it is a \(schema.name) from Quloud 0.1")
         }
-        let writer = (try? first("SELECT version FROM written_by") { $0.text(0) }) ?? "of a later version"
+        let writer = (try? first("SELECT version FROM written_by") { $0.text(0) }) ?? "(a later version)"
         throw DatabaseError(
             .newerFormat,
-            "open database \(path): quloud \(writer) wrote this \(schema.name) in format \(format), and quloud "
-                + "\(ProgramVersion.text) reads formats up to \(schema.format)")
+            "cannot open database \(path): quloud \(writer) wrote this \(schema.name) in format \(format), but quloud "
+                + "\(ProgramVersion.text) only reads formats up to \(schema.format)"
+        )
     }
 
     /// Leaves a copy in the old format, then changes the database in one transaction. Whenever it is interrupted, the

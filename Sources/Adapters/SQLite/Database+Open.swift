@@ -34,7 +34,7 @@ extension Database {
         var pointer: OpaquePointer?
         let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
         let code = sqlite3_open_v2(path, &pointer, flags, nil)
-        guard let pointer else { throw DatabaseError(.failed, "open database \(path): no memory") }
+        guard let pointer else { throw DatabaseError(.failed, "cannot open database \(path): out of memory") }
         let database = Database(handle: pointer, path: path)
         // The error reads what SQLite says of the handle, which the database closes when it goes.
         defer { withExtendedLifetime(database) {} }
@@ -59,7 +59,7 @@ extension Database {
             guard errno != EEXIST else { return }
             let code = errno
             let kind: DatabaseError.Kind = [ENOSPC, EDQUOT].contains(code) ? .full : .failed
-            throw DatabaseError(kind, "create database \(path): \(String(cString: strerror(code)))")
+            throw DatabaseError(kind, "cannot create database \(path): \(String(cString: strerror(code)))")
         }
         Glibc.close(descriptor)
     }
@@ -71,7 +71,7 @@ extension Database {
         do {
             try FileDescriptor.open(Array(parent.utf8), O_RDONLY | O_DIRECTORY).sync()
         } catch {
-            throw DatabaseError(error.isFull ? .full : .failed, "open database \(path): folder: \(error)")
+            throw DatabaseError(error.isFull ? .full : .failed, "cannot sync the folder of database \(path): \(error)")
         }
     }
 
@@ -96,7 +96,7 @@ extension Database {
         let id = try first("PRAGMA application_id") { $0.integer(0) } ?? 0
         let isEmpty = try first("SELECT count(*) FROM sqlite_schema") { $0.integer(0) == 0 } ?? true
         guard id == Int64(schema.applicationID) || (id == 0 && isEmpty) else {
-            throw DatabaseError(.foreign, "open database \(path): not a \(schema.name) of quloud")
+            throw DatabaseError(.foreign, "cannot open database \(path): not a Quloud \(schema.name)")
         }
         try checkFormat(schema)
     }
@@ -106,7 +106,10 @@ extension Database {
         // goes on with a rollback journal, whose removal no sync makes durable: a power cut would undo the last commit.
         let mode = try rows("PRAGMA journal_mode = WAL") { $0.text(0) }.last ?? "none"
         guard mode == "wal" else {
-            throw DatabaseError(.failed, "open database \(path): the file system permits no write-ahead log (\(mode))")
+            throw DatabaseError(
+                .failed,
+                "cannot open database \(path): the file system does not support WAL mode (journal mode: \(mode))"
+            )
         }
         // NORMAL would lose the last commits at a power cut.
         try script(
@@ -124,7 +127,7 @@ extension Database {
         let findings = try rows("PRAGMA integrity_check(5)") { $0.text(0) }
         guard findings == ["ok"] else {
             noteDamage()
-            throw DatabaseError(.damaged, "check database \(path): \(findings.joined(separator: "; "))")
+            throw DatabaseError(.damaged, "database \(path) is damaged: \(findings.joined(separator: "; "))")
         }
     }
 }

@@ -72,7 +72,8 @@ package final class Database {
     /// Runs `body` in one transaction that takes the write lock at once; it is durable on return. Undone when `body` throws.
     package func transaction<Value>(_ body: () throws(DatabaseError) -> Value) throws(DatabaseError) -> Value {
         guard !isDegraded else {
-            throw DatabaseError(.failed, "write to database \(path): a write failed earlier; it must be opened again")
+            throw DatabaseError(
+                .failed, "cannot write to database \(path) after an earlier write failed; restart the node")
         }
         try run("BEGIN IMMEDIATE")
         do {
@@ -107,7 +108,7 @@ package final class Database {
         defer { statements.removeAll() }
         guard !isDegraded, !isDamaged else {
             throw DatabaseError(
-                isDamaged ? .damaged : .failed, "close database \(path): left as it is after an earlier error")
+                isDamaged ? .damaged : .failed, "database \(path) was not closed cleanly because of an earlier error")
         }
         _ = try first("PRAGMA wal_checkpoint(TRUNCATE)") { $0.int(0) }
     }

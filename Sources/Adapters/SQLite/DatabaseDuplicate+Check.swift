@@ -51,7 +51,7 @@ extension DatabaseDuplicate {
     }
 
     private static func damage(_ contradiction: String) -> DatabaseCopyError {
-        DatabaseCopyError(.damaged, "its pages contradict each other: \(contradiction)")
+        DatabaseCopyError(.damaged, "its pages are inconsistent: \(contradiction)")
     }
 
     private static func verdict(of pragma: String, in database: Connection) throws(DatabaseCopyError) -> Verdict {

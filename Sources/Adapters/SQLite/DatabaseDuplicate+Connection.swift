@@ -14,7 +14,7 @@ extension DatabaseDuplicate {
             var pointer: OpaquePointer?
             let name = path.map(CChar.init(bitPattern:)) + [0]
             let code = sqlite3_open_v2(name, &pointer, flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nil)
-            guard let pointer else { throw DatabaseCopyError(.failed, "no memory") }
+            guard let pointer else { throw DatabaseCopyError(.failed, "out of memory") }
             handle = pointer
             guard code == SQLITE_OK else { throw error(code) }
             sqlite3_busy_timeout(pointer, Int32(clamping: patience.components.seconds * 1000))
@@ -43,7 +43,7 @@ extension DatabaseDuplicate {
             sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file)
             guard let file, let methods = file.pointee.pMethods?.pointee, let size = methods.xFileSize,
                 let read = methods.xRead
-            else { throw DatabaseCopyError(.failed, "SQLite has not opened it") }
+            else { throw DatabaseCopyError(.failed, "SQLite could not open the file") }
             var end: Int64 = 0
             var code = size(file, &end)
             let wanted = Int(clamping: min(Int64(count), end - offset))

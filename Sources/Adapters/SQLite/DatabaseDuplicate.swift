@@ -152,7 +152,8 @@ package enum DatabaseDuplicate {
             if error.code == ENOENT { return }
             throw Self.error(error)
         }
-        throw DatabaseCopyError(.busy, "a transaction over several databases is not finished: let its program open it")
+        throw DatabaseCopyError(
+            .busy, "it has an unfinished multi-database transaction; open it with its application first")
     }
 
     private static let chunkSize = 1 << 20
@@ -224,7 +225,7 @@ package enum DatabaseDuplicate {
             let room = try? FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY).room()
         else { return }
         guard room.free > Self.room(for: size) else {
-            throw DatabaseCopyError(.full, "there is no room for a copy of \(size) bytes in \(folder)")
+            throw DatabaseCopyError(.full, "not enough space in \(folder) for a copy of \(size) bytes")
         }
     }
 }

@@ -57,10 +57,10 @@ extension DatabaseError {
         let kind = Kind(code: code, systemError: systemError)
         let reason = String(cString: sqlite3_errstr(code))
         let detail = handle.map { String(cString: sqlite3_errmsg($0)) } ?? reason
-        var text = "\(operation) in database \(path): \(detail)"
+        var text = "database \(path): \(operation) failed: \(detail)"
         if detail != reason { text += " (\(reason))" }
         switch kind {
-        case .locked: text += ": another process uses it"
+        case .locked: text += ": another process is using it"
         case .failed, .full: if systemError != 0 { text += ": \(String(cString: strerror(systemError)))" }
         case .damaged, .foreign, .newerFormat: break
         }

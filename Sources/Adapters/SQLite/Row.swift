@@ -70,6 +70,6 @@ package struct Row {
 
     package func malformed(_ column: Int32) -> DatabaseError {
         let name = sqlite3_column_name(handle, column).map { String(cString: $0) } ?? "\(column)"
-        return DatabaseError(.damaged, "read \(name) in database \(path): malformed value")
+        return DatabaseError(.damaged, "database \(path): malformed value in column \(name)")
     }
 }

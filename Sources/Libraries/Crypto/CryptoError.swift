@@ -20,7 +20,7 @@ extension CryptoError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .initialisationFailed: "cryptography: libsodium could not be initialised"
-        case .authenticationFailed: "cryptography: data is not authentic under this key"
+        case .authenticationFailed: "cryptography: authentication failed (wrong key or damaged data)"
         case .malformedKey: "cryptography: key is malformed"
         case .malformedPoint: "cryptography: point is malformed or the identity"
         case .malformedScalar: "cryptography: scalar is malformed or zero"

@@ -121,16 +121,16 @@ package enum KeyPartError: Error, Equatable, Sendable {
 extension KeyPartError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .wrongCount(let count): "a part has \(KeyPart.wordCount) words, and here are \(count)"
-        case .unknownWord(let position, let nearest) where nearest.isEmpty: "word \(position) is not in the list"
+        case .wrongCount(let count): "a recovery share has \(KeyPart.wordCount) words, not \(count)"
+        case .unknownWord(let position, let nearest) where nearest.isEmpty: "word \(position) is not in the word list"
         case .unknownWord(let position, let nearest):
-            "word \(position) is not in the list; did you mean \(nearest.joined(separator: ", "))?"
+            "word \(position) is not in the word list; did you mean \(nearest.joined(separator: ", "))?"
         case .wrongChecksum:
-            "all words exist, but the checksum does not match; probably two are swapped or one is wrong"
-        case .foreign(let number): "part \(number) was not made together with the first one"
-        case .repeated(let number): "part \(number) was given twice"
-        case .tooFew(let missing): "\(missing) more \(missing == 1 ? "part is" : "parts are") needed"
-        case .wrongSecret: "these parts do not give the words that were split"
+            "the checksum does not match; a word is probably wrong or out of order"
+        case .foreign(let number): "recovery share \(number) does not belong with the first one"
+        case .repeated(let number): "recovery share \(number) was entered twice"
+        case .tooFew(let missing): "\(missing) more recovery \(missing == 1 ? "share is" : "shares are") needed"
+        case .wrongSecret: "these recovery shares do not yield the original recovery phrase"
         }
     }
 }

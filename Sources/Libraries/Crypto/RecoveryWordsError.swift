@@ -13,11 +13,11 @@ extension RecoveryWordsError: CustomStringConvertible {
         case .wrongCount(let count, let expected):
             "expected \(expected) words, found \(count)"
         case .unknownWord(let position, let nearest) where nearest.isEmpty:
-            "word \(position) is not in the list"
+            "word \(position) is not in the word list"
         case .unknownWord(let position, let nearest):
-            "word \(position) is not in the list; did you mean \(nearest.joined(separator: ", "))?"
+            "word \(position) is not in the word list; did you mean \(nearest.joined(separator: ", "))?"
         case .wrongChecksum:
-            "all words exist, but the checksum does not match; probably two are swapped or one is wrong"
+            "the checksum does not match; a word is probably wrong or out of order"
         }
     }
 }

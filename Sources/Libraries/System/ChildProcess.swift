@@ -28,7 +28,7 @@ package final class ChildProcess: Sendable {
         package let code: Int32
 
         package var description: String {
-            "start \(program): \(strerror(code).map { String(cString: $0) } ?? "error \(code)")"
+            "cannot start \(program): \(strerror(code).map { String(cString: $0) } ?? "error \(code)")"
         }
     }
 

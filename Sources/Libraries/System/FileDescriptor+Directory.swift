@@ -20,18 +20,18 @@ extension FileDescriptor {
     /// The same with what the directory itself says of their kinds, and why there may be more of them.
     /// - Parameter progress: called for each name.
     package func listedNames(progress: () -> Void = {}) throws(Errno) -> (names: [ListedName], failure: Errno?) {
-        let copy = Int32(try retrying("read the directory") { Int(quloud_open_reading(number, ".", O_DIRECTORY)) })
+        let copy = Int32(try retrying("read the folder") { Int(quloud_open_reading(number, ".", O_DIRECTORY)) })
         guard let stream = fdopendir(copy) else {
             let code = errno
             _ = Glibc.close(copy)
-            throw Errno(code, "read the directory")
+            throw Errno(code, "read the folder")
         }
         defer { closedir(stream) }
         var names: [ListedName] = []
         while true {
             errno = 0
             guard let entry = readdir(stream) else {
-                return (names, errno == 0 ? nil : Errno(errno, "read the directory"))
+                return (names, errno == 0 ? nil : Errno(errno, "read the folder"))
             }
             progress()
             let name = Self.name(of: entry)
@@ -51,7 +51,7 @@ extension FileDescriptor {
     }
 
     package func makeDirectory(_ name: [UInt8], mode: mode_t) throws(Errno) {
-        try retrying("make the directory", name) { Int(mkdirat(number, $0, mode)) }
+        try retrying("create the folder", name) { Int(mkdirat(number, $0, mode)) }
     }
 
     package func unlink(_ name: [UInt8]) throws(Errno) {
@@ -60,7 +60,7 @@ extension FileDescriptor {
 
     /// Removes an empty directory.
     package func removeDirectory(_ name: [UInt8]) throws(Errno) {
-        try retrying("remove the directory", name) { Int(unlinkat(number, $0, AT_REMOVEDIR)) }
+        try retrying("remove the folder", name) { Int(unlinkat(number, $0, AT_REMOVEDIR)) }
     }
 
     /// Removes a directory with all that is in it, never through a link.
@@ -78,15 +78,15 @@ extension FileDescriptor {
     }
 
     package func symlink(_ name: [UInt8], target: [UInt8]) throws(Errno) {
-        let target = try cString(target, for: "make the link")
-        try retrying("make the link", name) { Int(symlinkat(target, number, $0)) }
+        let target = try cString(target, for: "create the link")
+        try retrying("create the link", name) { Int(symlinkat(target, number, $0)) }
     }
 
     /// Makes a FIFO, socket or device file; `EPERM` where that is not permitted.
     package func makeSpecial(
         _ name: [UInt8], _ kind: FileStatus.Kind, mode: mode_t, major: UInt32 = 0, minor: UInt32 = 0
     ) throws(Errno) {
-        try retrying("make the special file", name) {
+        try retrying("create the special file", name) {
             Int(quloud_make_special(number, $0, kind.bits | mode, major, minor))
         }
     }
@@ -102,7 +102,7 @@ extension FileDescriptor {
     package func link(unnamed file: FileDescriptor, as name: [UInt8]) throws(Errno) {
         defer { withExtendedLifetime(file) {} }
         let source = "/proc/self/fd/\(file.number)"
-        try retrying("name the file", name) { Int(linkat(AT_FDCWD, source, number, $0, AT_SYMLINK_FOLLOW)) }
+        try retrying("link the file", name) { Int(linkat(AT_FDCWD, source, number, $0, AT_SYMLINK_FOLLOW)) }
     }
 
     /// A second name for what `oldName` in `oldDirectory` names; `EEXIST` when it is taken.

@@ -5,14 +5,14 @@ extension FileDescriptor {
     /// Magic number of the file system that holds this file, see `statfs(2)`.
     package func fileSystemMagic() throws(Errno) -> UInt64 {
         var magic: UInt64 = 0
-        try retrying("look at the file system") { Int(quloud_file_system_magic(number, &magic)) }
+        try retrying("query the file system") { Int(quloud_file_system_magic(number, &magic)) }
         return magic
     }
 
     /// The id that the file system gives itself, see `statvfs(3)`; 0 if it has none.
     package func fileSystemID() throws(Errno) -> UInt64 {
         var status = statvfs()
-        try retrying("look at the file system") { Int(fstatvfs(number, &status)) }
+        try retrying("query the file system") { Int(fstatvfs(number, &status)) }
         return UInt64(status.f_fsid)
     }
 
@@ -26,7 +26,7 @@ extension FileDescriptor {
     /// Bytes that this user may still write, and bytes in all.
     package func room() throws(Errno) -> (free: Int64, total: Int64) {
         var status = statvfs()
-        try retrying("look at the file system") { Int(fstatvfs(number, &status)) }
+        try retrying("query the file system") { Int(fstatvfs(number, &status)) }
         func bytes(_ blocks: UInt) -> Int64 {
             let (product, overflow) = UInt64(blocks).multipliedReportingOverflow(by: UInt64(status.f_frsize))
             return overflow ? .max : Int64(clamping: product)
@@ -39,7 +39,7 @@ extension FileDescriptor {
         get throws(Errno) {
             let code = withExtendedLifetime(self) { faccessat(number, ".", W_OK | X_OK, AT_EACCESS) == 0 ? 0 : errno }
             guard code != 0 else { return true }
-            guard [EROFS, EACCES, EPERM].contains(code) else { throw Errno(code, "look at the directory") }
+            guard [EROFS, EACCES, EPERM].contains(code) else { throw Errno(code, "check the folder's permissions") }
             return false
         }
     }

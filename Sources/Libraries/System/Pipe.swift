@@ -29,7 +29,7 @@ package enum Pipe {
         let descriptor = try FileDescriptor.open(path, O_RDONLY | O_NONBLOCK)
         defer { withExtendedLifetime(descriptor) {} }
         var wanted = pollfd(fd: descriptor.number, events: Int16(POLLIN), revents: 0)
-        let ready = try retrying("wait for") { Int(poll(&wanted, 1, 30_000)) }
+        let ready = try retrying("wait for input") { Int(poll(&wanted, 1, 30_000)) }
         guard ready > 0 else { throw Errno(ETIMEDOUT, "read") }
         try retrying("prepare") { Int(fcntl(descriptor.number, F_SETFL, 0)) }
         guard try descriptor.readNext(1) == [greeting] else { throw Errno(EPROTO, "read") }

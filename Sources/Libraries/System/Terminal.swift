@@ -13,7 +13,7 @@ package enum TerminalError: Error, Sendable, Equatable, CustomStringConvertible 
     /// One line.
     package var description: String {
         switch self {
-        case .missing: "no terminal to ask on"
+        case .missing: "no terminal is available"
         case .ended: "the terminal was closed before a line was entered"
         case .failed(let code): "cannot read from the terminal: error \(code)"
         }

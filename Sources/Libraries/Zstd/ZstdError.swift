@@ -14,7 +14,7 @@ extension ZstdError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .damaged: "zstd: frame is damaged"
-        case .trailingBytes: "zstd: bytes after the frame"
+        case .trailingBytes: "zstd: unexpected data after the frame"
         case .tooLarge(let max): "zstd: content is larger than \(max) bytes"
         case .outOfMemory: "zstd: out of memory"
         }

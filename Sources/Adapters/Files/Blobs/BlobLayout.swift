@@ -67,7 +67,7 @@ struct BlobLayout: Sendable {
         // A name that an earlier process gave and could not make durable is seen from now on, and may be vouched for.
         for directory in directories { try directory.sync() }
         if changed { try root.sync() }
-        guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "draw the store's name") }
+        guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "generate the store id") }
         if known == nil { try BlobMarker.write(id, in: root, at: path) }
         let temporary = directories[256]
         for name in try temporary.names() { try temporary.unlink(name) }

@@ -22,7 +22,7 @@ final class FileBlobBatch: BlobBatch {
 
     func add(_ blob: NamedBlob) async throws(BlobStoreError) {
         guard blob.bytes.count <= FileBlobStore.blobSizeMax else {
-            throw BlobStoreError(.tooLarge, "blob \(blob.name.short) has \(blob.bytes.count) bytes")
+            throw BlobStoreError(.tooLarge, "blob \(blob.name.short) is too large (\(blob.bytes.count) bytes)")
         }
         try store.refuseIfDegraded()
         // Does not capture the batch: a lane may keep for a while what it has run.
@@ -88,7 +88,7 @@ extension FileBlobStore {
             try calls.syncFile(file)
         } catch {
             // Out of room only now, as where blocks are chosen late: the blob is lost, the device is not.
-            throw failure(error, "make a blob durable", isSync: !error.isFull)
+            throw failure(error, "sync a blob", isSync: !error.isFull)
         }
     }
 
@@ -97,7 +97,7 @@ extension FileBlobStore {
         do {
             try name(staged)
         } catch {
-            throw failure(error, "name a blob")
+            throw failure(error, "move a blob into place")
         }
         do {
             try staged.file.close()

@@ -81,7 +81,7 @@ package final class FileBlobStore: BlobStore {
     }
 
     private static func reason(_ error: Errno) -> String {
-        error.code == EMEDIUMTYPE ? "its file \"format\" is damaged, or another version wrote it" : "\(error)"
+        error.code == EMEDIUMTYPE ? "its \"format\" file is damaged or was written by another version" : "\(error)"
     }
 
     package func batch() -> any BlobBatch { FileBlobBatch(self) }
@@ -115,7 +115,7 @@ package final class FileBlobStore: BlobStore {
         } catch  where error.code == ENOENT {
             return nil
         } catch  where error.code == EFBIG {
-            throw BlobStoreError(.tooLarge, "blob \(name.short) in \(text) is too long to be one")
+            throw BlobStoreError(.tooLarge, "blob \(name.short) in \(text) exceeds the maximum blob size")
         } catch {
             try requirePresent(directory)
             throw BlobStoreError(.failed, "cannot read blob \(name.short) in \(text): \(error)")
@@ -173,7 +173,7 @@ package final class FileBlobStore: BlobStore {
                 let room = try self.layout.root.room()
                 return DiskRoom(freeBytes: room.free, totalBytes: room.total)
             } catch {
-                throw self.failure(error, "measure the room")
+                throw self.failure(error, "determine the free space")
             }
         }
     }
@@ -209,7 +209,7 @@ extension FileBlobStore {
     /// Throws when the device failed before.
     func refuseIfDegraded() throws(BlobStoreError) {
         guard let why = fault.withLock({ $0 }) else { return }
-        throw BlobStoreError(.degraded, "blob store \(text) takes no more since \(why)")
+        throw BlobStoreError(.degraded, "blob store \(text) accepts no more chunks after an earlier error: \(why)")
     }
 
     /// Throws when the store is not there any more: nothing that its directories say can be believed.
@@ -219,7 +219,7 @@ extension FileBlobStore {
 
     private var absence: BlobStoreError {
         BlobStoreError(
-            .absent, "store \(id.short) is not in \(text) any more: mount its volume, then restart the node")
+            .absent, "store \(id.short) is no longer in \(text); mount its volume, then restart the node")
     }
 
     /// - Parameter isSync: the failed call was to make something durable. What it was about to write is lost, and the
@@ -246,7 +246,7 @@ extension FileBlobStore {
         do throws(Errno) {
             try calls.syncDirectory(directory)
         } catch {
-            throw failure(error, "make a directory durable", isSync: true)
+            throw failure(error, "sync a folder", isSync: true)
         }
     }
 }

@@ -23,13 +23,13 @@ package struct StoreRefusal: Error, Sendable, Equatable, CustomStringConvertible
     }
 
     package var description: String {
-        let belonging = expected.map { "store \(name($0)) belongs there" } ?? "a store belongs there"
+        let belonging = expected.map { "expected store \(name($0))" } ?? "expected a store"
         return switch reason {
-        case .missing: "the blob directory \(path) is not there; \(belonging)"
+        case .missing: "the blob directory \(path) does not exist; \(belonging)"
         case .empty: "the blob directory \(path) is empty; \(belonging)"
-        case .unmarked: "the blob directory \(path) has no file \"format\", so it is no store; \(belonging)"
+        case .unmarked: "the blob directory \(path) has no \"format\" file, so it is not a store; \(belonging)"
         case .foreign(let found):
-            "the blob directory \(path) holds store \(name(found)) by its file \"format\"; \(belonging)"
+            "the blob directory \(path) contains store \(name(found)), according to its \"format\" file; \(belonging)"
         case .readOnly: "the blob directory \(path) is read-only"
         }
     }
@@ -48,11 +48,10 @@ extension StoreRefusal: ExplainedError {
         let anew = "move index.sqlite* and store.id out of the data directory"
         return switch reason {
         case .missing, .empty, .unmarked:
-            "mount the volume, then start the node again; to begin an empty store on purpose, \(anew)"
+            "mount the volume, then start the node again; to start with an empty store instead, \(anew)"
         case .foreign:
-            "mount the volume that belongs to this node; to serve the blobs that are there, \(anew): the node makes its "
-                + "index anew from them"
-        case .readOnly: "mount it for writing, and check that this user may write there"
+            "mount this node's volume; to serve these blobs instead, \(anew) so that the index is rebuilt from them"
+        case .readOnly: "mount it read-write, and check that this user has write permission"
         }
     }
 }

@@ -64,21 +64,21 @@ package enum KeyFile {
         guard status.user == user || status.user == 0 else {
             throw KeyFileError(
                 .insecure, "key file \(path.text) belongs to user \(status.user)",
-                hint: "check who put it there, then: chown \(user) \(path.text)")
+                hint: "find out who created it, then run `chown \(user) \(path.text)`")
         }
         guard status.permissions & 0o077 == 0 else {
             throw KeyFileError(
                 .insecure,
-                "key file \(path.text) is open to others (mode 0\(String(status.permissions, radix: 8)))",
+                "key file \(path.text) is accessible to other users (mode 0\(String(status.permissions, radix: 8)))",
                 hint: "chmod 600 \(path.text)")
         }
     }
 
     private static func failure(_ error: Errno, _ operation: String, _ path: SystemPath) -> KeyFileError {
         switch error.code {
-        case ENOENT where operation == "read": KeyFileError(.missing, "there is no key file \(path.text)")
-        case EFBIG: KeyFileError(.tooLarge, "key file \(path.text) is longer than \(sizeMax) bytes")
-        case EEXIST: KeyFileError(.exists, "there is a key file \(path.text) already")
+        case ENOENT where operation == "read": KeyFileError(.missing, "key file \(path.text) does not exist")
+        case EFBIG: KeyFileError(.tooLarge, "key file \(path.text) is larger than \(sizeMax) bytes")
+        case EEXIST: KeyFileError(.exists, "key file \(path.text) already exists")
         default: KeyFileError(.failed, "cannot \(operation) key file \(path.text): \(error)")
         }
     }
@@ -88,6 +88,6 @@ extension KeyFileError: ExplainedError {
     package var failure: Failure {
         Failure(
             kind == .missing ? .notFound : .wrongKey, description,
-            hint: hint ?? "quloud doctor checks keys and their modes")
+            hint: hint ?? "run `quloud doctor` to check the key files and their permissions")
     }
 }

@@ -67,8 +67,10 @@ struct AttributeWriter {
             missed.append("group \(attributes.group)")
             mode &= ~UInt16(S_ISGID)
         }
-        if !missed.isEmpty { notes.append("not given to \(missed.joined(separator: " and ")): \(error.message)") }
-        if mode != attributes.mode { notes.append("set-uid or set-gid bit dropped, as the owner is another") }
+        if !missed.isEmpty {
+            notes.append("ownership not set to \(missed.joined(separator: " and ")): \(error.message)")
+        }
+        if mode != attributes.mode { notes.append("setuid or setgid bit cleared, because the ownership differs") }
         return mode
     }
 
@@ -126,7 +128,7 @@ struct AttributeWriter {
                 try directory.setModified(of: name, seconds: seconds, nanoseconds: nanoseconds)
             }
         } catch {
-            notes.append("time not set: \(error.message)")
+            notes.append("modification time not set: \(error.message)")
         }
     }
 

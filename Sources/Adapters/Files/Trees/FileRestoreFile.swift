@@ -105,7 +105,7 @@ final class FileRestoreFile: RestoreFile {
     /// Blocking.
     func finishNow(size: Int64, attributes: EntryAttributes) throws(TreeError) -> [String] {
         guard !isFinished.exchange(true, ordering: .relaxed) else {
-            throw TreeError(.failed, "finish: finished before")
+            throw TreeError(.failed, "the file was already finished")
         }
         do throws(TreeError) {
             try setSize(size)

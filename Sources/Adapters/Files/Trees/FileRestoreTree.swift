@@ -63,7 +63,7 @@ package final class FileRestoreTree: RestoreTree {
                 return .found
             }
             // What stands on the way to what was asked for was not asked for.
-            guard overwrite, isReset else { throw Errno(EEXIST, "make the directory") }
+            guard overwrite, isReset else { throw Errno(EEXIST, "create the folder") }
             try directory.unlink(name)
             try begin(name, in: directory)
             return .made
@@ -184,7 +184,7 @@ package final class FileRestoreTree: RestoreTree {
             } catch  where error.isUnknownLink {
                 let file = try FileRestoreFile(path, in: folder, pool: pool)
                 return try Self.copy(originalName, in: originalDirectory, to: file) + [
-                    "a copy of \(original), as the file system made no hard link (\(error.message))"
+                    "restored as a copy of \(original), because creating a hard link failed: \(error.message)"
                 ]
             } catch {
                 throw TreeError(error)

@@ -20,7 +20,7 @@ package final class FileSourceTree: SourceTree {
         do {
             return try await calls.run { call in try RealPath.resolve(path) { try call.touch($0) } }
         } catch {
-            throw error.kind == .vanished ? TreeError(.vanished, "there is no such file or folder") : error
+            throw error.kind == .vanished ? TreeError(.vanished, "no such file or folder") : error
         }
     }
 
@@ -92,7 +92,7 @@ package final class FileSourceTree: SourceTree {
                 file.adviseSequential()
                 return FileSourceFile(file, at: path, stamp: status.stamp, calls: calls)
             } catch let error as Errno where error.code == ENOTDIR {
-                throw TreeError(.changed, "open: not a regular file any more")
+                throw TreeError(.changed, "open: no longer a regular file")
             }
         }
     }

@@ -25,7 +25,7 @@ package final class PipedTree: SourceTree {
     package func resolve(_ path: [UInt8]) -> SystemPath { path }
     package func resolvePresent(_ path: [UInt8]) -> SystemPath { path }
     package func entry(at path: SystemPath) throws(TreeError) -> SourceEntry {
-        guard path == [UInt8(ascii: "/")] + entry.name else { throw TreeError(.vanished, "nothing is there") }
+        guard path == [UInt8(ascii: "/")] + entry.name else { throw TreeError(.vanished, "no such file or folder") }
         return entry
     }
     package func names(in directory: SystemPath) -> DirectoryNames {

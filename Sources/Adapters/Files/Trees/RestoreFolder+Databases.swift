@@ -28,16 +28,16 @@ extension RestoreFolder {
         guard !found.logs.isEmpty else { return [] }
         var notes: [String] = []
         if isInUse(found.index, in: directory) {
-            notes.append("a program has the former one open, and goes on with that: end it, and start it again")
+            notes.append("a program is still using the previous database; restart that program")
         }
         try? directory.unlink(found.index)
         for (log, status) in found.logs where (try? directory.status(of: log))?.inode == status.inode {
             if status.size == 0, (try? directory.unlink(log)) != nil { continue }
             let other = log + Array(".before-restore".utf8)
             if (try? directory.rename(log, in: directory, to: other)) != nil {
-                notes.append("\(PathText.text(log)) lay beside it and is \(PathText.text(other)) now")
+                notes.append("renamed the existing \(PathText.text(log)) to \(PathText.text(other))")
             } else {
-                notes.append("remove \(PathText.text(log)) before anything opens it: SQLite would write that into it")
+                notes.append("delete \(PathText.text(log)) before opening the database, or SQLite will apply it")
             }
         }
         return notes
@@ -49,9 +49,11 @@ extension RestoreFolder {
         // Whoever has it open would go on with the log, in the same file.
         let isInUse = isInUse(found.index, in: directory)
         guard !overwrite || isInUse else { return setAside(found, in: directory) }
-        let hint = overwrite ? "end the program that has it open, and restore again" : "--overwrite sets it aside"
+        let hint =
+            overwrite
+            ? "stop the program that has the database open, then restore again" : "use --overwrite to move it aside"
         return found.logs.filter { $0.status.size > 0 }.map {
-            "\(PathText.text($0.name)) beside it has what was written since (\(hint))"
+            "\(PathText.text($0.name)) contains changes made after the backup (\(hint))"
         }
     }
 

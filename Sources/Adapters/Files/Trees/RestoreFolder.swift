@@ -65,7 +65,7 @@ final class RestoreFolder: Sendable {
 
     /// The directory that is to hold `path`, and the last name.
     func place(_ path: TreePath) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8]) {
-        guard path != .base else { throw TreeError(.exists, "create: the restore folder itself") }
+        guard path != .base else { throw TreeError(.exists, "cannot replace the target folder itself") }
         return (try directory(path.parent), Array(path.name))
     }
 

@@ -70,13 +70,13 @@ enum SourceEntries {
         do {
             names = try read()
         } catch {
-            notes.append("extended attributes left out: \(error)")
+            notes.append("extended attributes not saved: \(error)")
             return []
         }
         guard !names.isEmpty else { return [] }
         names.sort { $0.lexicographicallyPrecedes($1) }
         if names.count > Limits.xattrsPerEntryMax {
-            notes.append("\(names.count - Limits.xattrsPerEntryMax) extended attributes too many left out")
+            notes.append("too many extended attributes; \(names.count - Limits.xattrsPerEntryMax) not saved")
             names.removeLast(names.count - Limits.xattrsPerEntryMax)
         }
         var xattrs: [ExtendedAttribute] = []
@@ -85,10 +85,10 @@ enum SourceEntries {
                 if let value = try value(name) {
                     xattrs.append(ExtendedAttribute(name: name, value: value))
                 } else {
-                    notes.append("extended attribute \(PathText.text(name)) left out: gone or too long")
+                    notes.append("extended attribute \(PathText.text(name)) not saved: removed or too large")
                 }
             } catch {
-                notes.append("extended attribute \(PathText.text(name)) left out: \(error)")
+                notes.append("extended attribute \(PathText.text(name)) not saved: \(error)")
             }
         }
         return xattrs

@@ -79,14 +79,14 @@ package struct BrokerConfig: Sendable, Equatable {
     /// - Throws: `unsafeListen`, `badConfiguration`.
     package func validate() throws(BrokerError) {
         guard directory.hasPrefix("/") else {
-            throw BrokerError(.badConfiguration, "its directory must be an absolute path")
+            throw BrokerError(.badConfiguration, "its folder must be an absolute path")
         }
         let texts = [
             directory, listenHost, serverName, login?.user, login?.password, tls?.certificateFile, tls?.keyFile,
         ]
         for text in texts.compactMap(\.self)
         where text.isEmpty || text.unicodeScalars.contains(where: { $0.value < 32 }) {
-            throw BrokerError(.badConfiguration, "a setting is empty or holds control characters")
+            throw BrokerError(.badConfiguration, "a setting is empty or contains control characters")
         }
         for text in [login?.user, login?.password].compactMap(\.self) where text.contains("\"") || text.contains("\\") {
             throw BrokerError(.badConfiguration, "user and password must not contain quotes or backslashes")
@@ -94,7 +94,7 @@ package struct BrokerConfig: Sendable, Equatable {
         guard !listensOnLoopbackOnly else { return }
         guard tls != nil else {
             throw BrokerError(
-                .unsafeListen, "refuses to listen on \(listenHost) without a TLS certificate and key")
+                .unsafeListen, "refusing to listen on \(listenHost) without a TLS certificate and key")
         }
     }
 
@@ -163,10 +163,10 @@ package struct BrokerConfig: Sendable, Equatable {
 
     /// What a second machine puts into its `node.toml`, or why it cannot join.
     func joinInstructions(port: UInt16, login: Login) -> String {
-        guard members == nil else { return "# to let another machine in: quloud invite NAME" }
+        guard members == nil else { return "# to add another machine, run: quloud invite NAME" }
         guard !listensOnLoopbackOnly else {
             return """
-                # this broker listens on \(listenHost) only: other machines cannot join. Another node on this one does with
+                # this broker listens on \(listenHost) only, so other machines cannot join. To add a local node, run:
                 # quloud init --broker \(addresses(port: port)[0]) --user \(login.user) --password-file \(self.login == nil ? directory + "/broker.password" : "FILE")
                 """
         }
@@ -175,10 +175,10 @@ package struct BrokerConfig: Sendable, Equatable {
             "[fabric]",
             "broker = \(Self.quoted("tls://\(Self.bracketed(host)):\(port)"))",
             "user = \(Self.quoted(login.user))",
-            "password_file = \"broker.password\"  # the password of this broker, in a file of mode 0600",
+            "password_file = \"broker.password\"  # a file containing this broker's password, mode 0600",
         ]
         if tls?.authorityFile != nil {
-            lines.append("ca_file = \"broker-ca.pem\"  # a copy of this broker's authority certificate")
+            lines.append("ca_file = \"broker-ca.pem\"  # a copy of this broker's CA certificate")
         }
         return lines.joined(separator: "\n")
     }

@@ -24,7 +24,7 @@ extension BrokerDoctor {
             name: "CVE-2026-33222", effect: "restoring a stream under another name",
             fixedIn: [ServerVersion(2, 11, 15), ServerVersion(2, 12, 6)]),
         Hole(
-            name: "CVE-2026-33218", effect: "a stranger can crash it through its leaf node port",
+            name: "CVE-2026-33218", effect: "unauthenticated crash through the leaf node port",
             fixedIn: [ServerVersion(2, 11, 15), ServerVersion(2, 12, 6)]),
     ]
 
@@ -35,7 +35,7 @@ extension BrokerDoctor {
         guard let version = ServerVersion(in: text) else { return nil }
         let open = holes.filter { $0.affects(version) }
         return open.isEmpty
-            ? nil : "nats-server \(version) has known holes: \(open.map(\.name).joined(separator: ", "))"
+            ? nil : "nats-server \(version) has known vulnerabilities: \(open.map(\.name).joined(separator: ", "))"
     }
 
     /// What is known about a server version. Holes listed are those we know of, not all there are.
@@ -48,9 +48,9 @@ extension BrokerDoctor {
             return Finding(subject: .version, level: .good, text: "nats-server \(version)", hint: "")
         }
         let list = open.map { "\($0.name) (\($0.effect))" }.joined(separator: ", ")
-        let known = open.isEmpty ? "is older than \(recommended)" : "has known holes: \(list)"
+        let known = open.isEmpty ? "is older than \(recommended)" : "has known vulnerabilities: \(list)"
         return Finding(
             subject: .version, level: .warning, text: "nats-server \(version) \(known)",
-            hint: "use nats-server 2.14 or newer, at least where strangers can connect")
+            hint: "upgrade to nats-server 2.14 or later, especially if untrusted machines can connect")
     }
 }

@@ -45,7 +45,7 @@ package enum BrokerDoctor {
             return Finding(subject: .payload, level: .good, text: "max_payload is \(bytes) bytes", hint: "")
         }
         return Finding(
-            subject: .payload, level: .problem, text: "max_payload is \(bytes) bytes, too small for a sealed chunk",
+            subject: .payload, level: .problem, text: "max_payload is \(bytes) bytes, too small for a chunk",
             hint: "set max_payload to 1MB or more on the server")
     }
 
@@ -67,7 +67,10 @@ package enum BrokerDoctor {
             let account = try await jetStream.accountInfo()
             findings.append(
                 Finding(
-                    subject: .jetStream, level: .good, text: "JetStream is on, \(account.streams) streams", hint: ""))
+                    subject: .jetStream, level: .good,
+                    text:
+                        "JetStream is enabled, with \(account.streams) \(account.streams == 1 ? "stream" : "streams")",
+                    hint: ""))
         } catch {
             let level: Level = error.kind == .permissionDenied || error.kind == .timeout ? .warning : .problem
             findings.append(Finding(subject: .jetStream, level: level, text: error.description, hint: error.hint))
@@ -82,7 +85,8 @@ package enum BrokerDoctor {
         for stream in streams {
             do throws(NATSError) {
                 let differences = stream.differences(from: try await jetStream.ensureStream(stream).config)
-                let text = differences.isEmpty ? "as wanted" : "differs in \(differences.joined(separator: ", "))"
+                let text =
+                    differences.isEmpty ? "configured as expected" : "differs in \(differences.joined(separator: ", "))"
                 findings.append(
                     Finding(
                         subject: .permissions, level: differences.isEmpty ? .good : .warning,

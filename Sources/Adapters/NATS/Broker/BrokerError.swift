@@ -37,12 +37,12 @@ extension BrokerError: ExplainedError {
 
     private var hint: String {
         switch kind {
-        case .serverNotFound: "install nats-server (apt-get install nats-server) or set [broker] server"
+        case .serverNotFound: "install nats-server with `apt-get install nats-server`, or set [broker] server"
         case .unsafeListen:
             "set user, password_file, tls_cert_file and tls_key_file in [broker], or listen on 127.0.0.1"
         case .portTaken: "choose another port in [broker] listen"
         case .badConfiguration, .files, .cannotStart, .notReady, .stopped:
-            "look at broker.log in the broker folder of the data directory; with TLS, check [fabric] ca_file and [broker] public_host"
+            "see broker/broker.log in the data directory; with TLS, check [fabric] ca_file and [broker] public_host"
         }
     }
 }

@@ -14,8 +14,8 @@ struct BrokerFiles: Sendable {
     private var pid: String { directory + "/broker.pid" }
 
     func prepare() throws(BrokerError) {
-        guard mkdir(directory, 0o700) == 0 || errno == EEXIST else { throw Self.failure("make", directory) }
-        guard chmod(directory, 0o700) == 0 else { throw Self.failure("protect", directory) }
+        guard mkdir(directory, 0o700) == 0 || errno == EEXIST else { throw Self.failure("create", directory) }
+        guard chmod(directory, 0o700) == 0 else { throw Self.failure("set the permissions of", directory) }
     }
 
     /// The password of the loopback broker: made once, so that other local users cannot use it.

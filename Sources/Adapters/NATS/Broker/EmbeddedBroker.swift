@@ -132,7 +132,8 @@ package actor EmbeddedBroker {
             throw BrokerError(.cannotStart, error.description)
         }
         guard check.exit == .code(0) else {
-            throw BrokerError(.badConfiguration, "nats-server \(binary.version) refuses it: \(check.output)")
+            throw BrokerError(
+                .badConfiguration, "nats-server \(binary.version) rejects the configuration: \(check.output)")
         }
     }
 
@@ -140,7 +141,7 @@ package actor EmbeddedBroker {
     private func choosePort() throws(BrokerError) -> UInt16 {
         if let fixed = config.port {
             guard Self.isFree(fixed, config.listenHost) else {
-                throw BrokerError(.portTaken, "port \(fixed) on \(config.listenHost) is taken by another process")
+                throw BrokerError(.portTaken, "port \(fixed) on \(config.listenHost) is in use by another process")
             }
             return fixed
         }
@@ -186,7 +187,7 @@ package actor EmbeddedBroker {
             log(
                 Note(
                     .brokerEmptied,
-                    "the broker cannot work with its store and begins with an empty one: \(error.detail)"))
+                    "the broker failed to start; retrying with an empty store: \(error.detail)"))
             try files.removeStore()
             return try await launchOnce()
         }
@@ -216,10 +217,10 @@ package actor EmbeddedBroker {
 
     private func waitUntilReady(_ child: ChildProcess) async throws(BrokerError) {
         let deadline = ContinuousClock.now + Self.readyMax
-        var last = "no answer"
+        var last = "no response"
         while ContinuousClock.now < deadline, !stopping {
             guard child.exit == nil else {
-                throw BrokerError(.cannotStart, "nats-server ended at once: \(files.logTail())")
+                throw BrokerError(.cannotStart, "nats-server exited during startup: \(files.logTail())")
             }
             do throws(NATSError) {
                 _ = try await Self.check(settings, name)
@@ -251,7 +252,8 @@ package actor EmbeddedBroker {
             }
         }
         guard try greeting.get().serverName == name else {
-            throw NATSError(.unreachable, "connect to", address.description, detail: "another server answers there")
+            throw NATSError(
+                .unreachable, "connect to", address.description, detail: "a different server is listening there")
         }
         let connection = try await NATSConnection.connect(settings)
         return try await JetStream(connection).accountInfo()
@@ -278,10 +280,10 @@ package actor EmbeddedBroker {
             guard !stopping else { return }
             // A minute of work counts as recovered.
             attempt = ContinuousClock.now - began > .seconds(60) ? 1 : attempt + 1
-            var why = "nats-server ended with \(exit)"
+            var why = "nats-server \(exit.summary)"
             // A damaged store can let the server start, and crash it as soon as a client returns.
             if attempt >= Self.crashesMax, case .code = exit, (try? files.removeStore()) != nil {
-                log(Note(.brokerEmptied, "the broker keeps crashing and begins with an empty store: \(why)"))
+                log(Note(.brokerEmptied, "the broker keeps crashing; restarting it with an empty store: \(why)"))
             }
             while true {
                 state = .restarting(attempt: attempt, why: why)

@@ -15,7 +15,7 @@ package struct ServerBinary: Sendable, Equatable {
         guard let path = candidates.first(where: { $0.hasPrefix("/") && access($0, X_OK) == 0 }) else {
             throw BrokerError(
                 .serverNotFound,
-                configured.map { "no program at \($0)" } ?? "nats-server is not installed (apt: nats-server)")
+                configured.map { "no executable found at \($0)" } ?? "nats-server is not installed")
         }
         let output: String
         do throws(ChildProcess.SpawnError) {
@@ -24,7 +24,7 @@ package struct ServerBinary: Sendable, Equatable {
             throw BrokerError(.cannotStart, error.description)
         }
         guard let version = ServerVersion(in: output) else {
-            throw BrokerError(.cannotStart, "\(path) is no nats-server")
+            throw BrokerError(.cannotStart, "\(path) is not a nats-server program")
         }
         return ServerBinary(path: path, version: version)
     }

@@ -124,7 +124,7 @@ enum InfoProbe {
         while true {
             let left = deadline - .now
             guard left > .zero else {
-                throw NATSError(.unreachable, "connect to", address.description, detail: "no answer in time")
+                throw NATSError(.unreachable, "connect to", address.description, detail: "timed out")
             }
             var item = pollfd(fd: descriptor, events: Int16(truncatingIfNeeded: events), revents: 0)
             let count = poll(&item, 1, Int32(clamping: left.milliseconds))

@@ -10,7 +10,7 @@ final class LibraryOptions {
     init(_ settings: NATSSettings, inboxPrefix: String, closure: UnsafeMutableRawPointer?) throws(NATSError) {
         var created: OpaquePointer?
         guard natsOptions_Create(&created) == NATS_OK, let options = created else {
-            throw NATSError(.unexpected, "connect to", "broker", detail: "no memory for options")
+            throw NATSError(.unexpected, "connect to", "broker", detail: "out of memory")
         }
         handle = options
         var addresses: [BrokerAddress] = []
@@ -113,7 +113,7 @@ final class LibraryOptions {
                 natsOptions_LoadCertificatesChain(options, certificate, key), "load client certificate", certificate)
         } else if tls.certificateFile != nil || tls.keyFile != nil {
             throw NATSError(
-                .badSettings, "set", "TLS", detail: "a client certificate needs its key, and a key its certificate")
+                .badSettings, "set", "TLS", detail: "a client certificate and its key must be set together")
         }
     }
 

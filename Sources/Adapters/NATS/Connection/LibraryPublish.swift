@@ -6,7 +6,7 @@ enum LibraryPublish {
     static func check(_ subject: String, _ reply: String?, _ headers: [(String, String)]) throws(NATSError) {
         for text in [subject, reply ?? "-"] where text.isEmpty || text.utf8.contains(where: { $0 <= 32 || $0 == 127 }) {
             throw NATSError(
-                .badSettings, "publish to", "subject", detail: "empty, or holds spaces or control characters")
+                .badSettings, "publish to", "subject", detail: "empty, or contains spaces or control characters")
         }
         for (name, value) in headers {
             let nameIsPlain = !name.isEmpty && name.utf8.allSatisfy { $0 > 32 && $0 < 127 && $0 != UInt8(ascii: ":") }

@@ -166,7 +166,8 @@ final class NATSCore: @unchecked Sendable {
                 }
                 if server.tlsVerify, settings.tls?.certificateFile == nil {
                     throw NATSError(
-                        .tlsFailed, "connect to", address.description, detail: "the server wants a client certificate")
+                        .tlsFailed, "connect to", address.description,
+                        detail: "the server requires a client certificate")
                 }
                 greeted = url
                 return server

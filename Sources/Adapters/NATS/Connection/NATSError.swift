@@ -64,7 +64,7 @@ package struct NATSError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 
     package var description: String {
-        let text = "\(operation) \(subject): \(kind.message)"
+        let text = "cannot \(operation) \(subject): \(kind.message)"
         return detail.isEmpty ? text : "\(text) (\(detail))"
     }
 }
@@ -72,27 +72,27 @@ package struct NATSError: Error, Equatable, Sendable, CustomStringConvertible {
 extension NATSError.Kind {
     fileprivate var message: String {
         switch self {
-        case .badSettings: "unusable setting"
+        case .badSettings: "invalid setting"
         case .unknownHost: "unknown host"
         case .connectionRefused: "connection refused"
-        case .unreachable: "cannot be reached"
-        case .notNATS: "no NATS server there"
+        case .unreachable: "unreachable"
+        case .notNATS: "not a NATS server"
         case .tlsFailed: "TLS handshake failed"
         case .tlsRequired: "the server requires TLS"
         case .tlsNotOffered: "the server does not offer TLS"
-        case .authorizationViolation: "the server refuses these credentials"
+        case .authorizationViolation: "the server rejected the credentials"
         case .disconnected: "disconnected from the broker"
-        case .timeout: "no answer in time"
-        case .noResponders: "nobody answers there"
+        case .timeout: "timed out"
+        case .noResponders: "no responders"
         case .payloadTooLarge: "larger than the server's max_payload"
         case .permissionDenied: "permission denied"
         case .jetStreamDisabled: "JetStream is not enabled"
-        case .api(let code, let errorCode): "refused by JetStream, code \(code), error \(errorCode)"
-        case .consumerGone: "the consumer is gone"
-        case .slowConsumer: "messages dropped, reader too slow"
+        case .api(let code, let errorCode): "rejected by JetStream with code \(code), error \(errorCode)"
+        case .consumerGone: "the consumer no longer exists"
+        case .slowConsumer: "messages were dropped because the reader was too slow"
         case .closed: "connection closed"
         case .cancelled: "cancelled"
-        case .unexpected: "unexpected answer"
+        case .unexpected: "unexpected response"
         }
     }
 }
@@ -104,16 +104,16 @@ extension NATSError: ExplainedError {
     package var hint: String {
         switch kind {
         case .unknownHost: "check the host name in [fabric] broker"
-        case .connectionRefused: "is the broker running, and is the port right?"
-        case .unreachable: "check the network and the firewall between here and the broker"
-        case .notNATS: "another service answers at this port"
+        case .connectionRefused: "check that the broker is running and that the port is correct"
+        case .unreachable: "check the connection and any firewall between this machine and the broker"
+        case .notNATS: "check the port in [fabric] broker; another service is listening there"
         case .tlsFailed: "check ca_file, the host name in the certificate, and the client certificate"
         case .tlsRequired: "use a tls:// address and set ca_file"
         case .tlsNotOffered: "configure TLS on the server, or use a nats:// address"
-        case .authorizationViolation: "check user, password, token, credentials or nkey seed file"
+        case .authorizationViolation: "check the user, password, token, credentials file or nkey seed file in [fabric]"
         case .badSettings: "correct the [fabric] settings"
         case .jetStreamDisabled: "enable JetStream in the server's configuration and for this account"
-        case .permissionDenied: "let this user publish to and subscribe to the subject"
+        case .permissionDenied: "allow this user to publish and subscribe to the subject"
         case .disconnected, .timeout, .noResponders, .payloadTooLarge, .api, .consumerGone, .slowConsumer, .closed,
             .cancelled, .unexpected:
             ""

@@ -19,15 +19,17 @@ package enum NKeySeed {
 
     private static func keys(ofFile path: String) throws(NATSError) -> Ed25519.KeyPair {
         func unusable(_ why: String) -> NATSError { NATSError(.badSettings, "read nkey seed file", path, detail: why) }
-        guard let text = readText(path) else { throw unusable("cannot be read") }
+        guard let text = readText(path) else { throw unusable("the file is unreadable or empty") }
         let line = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("SU") }
         guard let line, let raw = decodeBase32(line), raw.count == 36 else {
-            throw unusable("no user seed (SU…) in it")
+            throw unusable("the file contains no user seed (SU…)")
         }
         let checksum = UInt16(raw[34]) | UInt16(raw[35]) << 8
-        guard checksum == crc16(raw[..<34]), raw[0] & 0xF8 == seedPrefix else { throw unusable("mistyped seed") }
+        guard checksum == crc16(raw[..<34]), raw[0] & 0xF8 == seedPrefix else {
+            throw unusable("the seed is mistyped or damaged")
+        }
         do { return try Ed25519.KeyPair(seed: SecretBytes(copying: raw[2..<34])) } catch {
-            throw unusable("unusable seed")
+            throw unusable("invalid seed")
         }
     }
 

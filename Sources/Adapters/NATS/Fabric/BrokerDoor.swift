@@ -89,8 +89,8 @@ package enum BrokerDoor {
                 return try await connection.request(FabricSubjects.door, payload: message, timeout: patience).payload
             } catch {
                 switch error.kind {
-                case .noResponders: throw FabricError(.nobody, "nobody opens")
-                case .timeout: throw FabricError(.timeout, "nobody answers")
+                case .noResponders: throw FabricError(.nobody, "the broker host is not accepting join requests")
+                case .timeout: throw FabricError(.timeout, "the broker host did not respond")
                 default: throw FabricError(error)
                 }
             }
@@ -130,7 +130,8 @@ package enum BrokerDoor {
                 headers: headers(of: message), timeout: patience)
             return HostMessage(answer.payload, escrow: escrow(in: answer))
         } catch {
-            throw error.kind == .noResponders ? FabricError(.nobody, "nobody runs this broker") : FabricError(error)
+            throw error.kind == .noResponders
+                ? FabricError(.nobody, "no broker host is connected to this broker") : FabricError(error)
         }
     }
 

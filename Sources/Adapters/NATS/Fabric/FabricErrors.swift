@@ -10,8 +10,9 @@ extension FabricError {
     /// Of a server that is to have none, and of one that has switched it off.
     static let withoutJetStream = FabricError(
         .unable,
-        "JetStream is not enabled on this server, or not for this account: add a `jetstream` block to its configuration. "
-            + "A server whose disk is full switches it off by itself: make room there and start it again")
+        "JetStream is not enabled on this server or for this account; add a `jetstream` block to its configuration, "
+            + "or, if a full disk made the server disable it, free up space and restart the server"
+    )
 
     private static func kind(of error: NATSError) -> FabricError.Kind {
         if error.isStoreUsedUp { return .unable }
@@ -38,27 +39,27 @@ extension FabricError {
         case .jetStreamDisabled:
             FabricError.withoutJetStream.description
         case .timeout:
-            "the broker was asked to \(error.operation) \(error.subject) and does nothing about it: its JetStream or its disk "
+            "cannot \(error.operation) \(error.subject): the broker did not respond in time; its JetStream or its disk "
                 + "is stalled"
         case .noResponders:
-            "\(error.operation) \(error.subject): no stream of the broker takes it: its JetStream is off or starting, or the "
-                + "stream's server is"
+            "cannot \(error.operation) \(error.subject): no stream on the broker accepts it; JetStream or the stream's "
+                + "server is down or still starting"
         case .api where error.saysLeaderless:
-            "\(error.operation) \(error.subject): too few servers of the cluster are there for the broker to store anything "
-                + "(\(error.detail))"
+            "cannot \(error.operation) \(error.subject): too few servers in the broker cluster are online to store "
+                + "anything (\(error.detail))"
         case .permissionDenied:
-            "\(error.operation) \(error.subject): the credentials do not allow this subject"
+            "cannot \(error.operation) \(error.subject): the credentials do not allow this subject"
                 + (error.detail.isEmpty ? "" : " (\(error.detail))")
-        case .authorizationViolation: "\(error.description): check user, password, token or key"
+        case .authorizationViolation: "\(error.description); check the user, password, token or key"
         default: error.description
         }
     }
 
     private static func storeText(of error: NATSError) -> String {
         error.detail.contains("no space left")
-            ? "the broker's disk is full: make room there (\(error.operation) \(error.subject): \(error.detail))"
-            : "the broker's store is used up: raise its max_file_store or max_memory_store, or the account's limits, or make "
-                + "room on its disk (\(error.operation) \(error.subject): \(error.detail))"
+            ? "the broker's disk is full; free up space there (\(error.operation) \(error.subject): \(error.detail))"
+            : "the broker has reached its storage limit; raise max_file_store, max_memory_store or the account's "
+                + "limits, or free up disk space (\(error.operation) \(error.subject): \(error.detail))"
     }
 }
 

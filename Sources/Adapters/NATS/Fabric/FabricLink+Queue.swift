@@ -66,7 +66,7 @@ extension FabricLink {
     func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError) {
         for delivery in deliveries {
             guard Self.isAckSubject(delivery.token) else {
-                throw FabricError(.failed, "settle a delivery: its token is not from this fabric")
+                throw FabricError(.failed, "cannot acknowledge a message: it did not come from this broker")
             }
         }
         try await forAll(deliveries) { delivery async throws(FabricError) in
@@ -93,7 +93,7 @@ extension FabricLink {
             }
         } catch {
             guard error.kind != .noResponders else {
-                throw FabricError(.failed, "settle a delivery: the queue that it came from is gone")
+                throw FabricError(.failed, "cannot acknowledge a message: its queue no longer exists")
             }
             throw FabricError(error)
         }

@@ -33,7 +33,7 @@ package final class FabricLink: Sendable {
             guard largest >= FabricSettings.payloadNeeded else {
                 throw FabricError(
                     .unsuitable,
-                    "the broker's max_payload is \(largest) bytes, Quloud needs \(FabricSettings.payloadNeeded)")
+                    "the broker's max_payload is \(largest) bytes, but Quloud needs \(FabricSettings.payloadNeeded)")
             }
             guard await !JetStream(link.connection).isOfFirstRelease else { throw .firstRelease }
             try await link.provisioning.repair(after: link.provisioning.round)
@@ -59,7 +59,7 @@ package final class FabricLink: Sendable {
         guard payload.count > payloadMax else { return }
         throw FabricError(
             .tooLarge,
-            "send to \(subject): the broker's max_payload is \(payloadMax) bytes, this needs \(payload.count)")
+            "cannot send \(payload.count) bytes to \(subject): the broker's max_payload is \(payloadMax) bytes")
     }
 
     /// Runs `operation`; if the broker has forgotten what it needs, makes that again and runs it once more.
@@ -94,7 +94,8 @@ package final class FabricLink: Sendable {
         }
         return FabricError(
             .denied,
-            "the broker does not let this node in any more: ask whoever runs it for an invitation, and take it up with quloud join"
+            "the broker no longer accepts this node's login; get a new invitation from the broker host, then run "
+                + "`quloud join`"
         )
     }
 

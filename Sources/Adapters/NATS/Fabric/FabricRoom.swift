@@ -14,7 +14,10 @@ package enum FabricRoom {
         let jetStream = JetStream(connection)
         while !Task.isCancelled {
             for member in try await clear(jetStream) {
-                log(Note(.brokerFilled, subject: member, "filled the broker for others; what it sent was deleted"))
+                log(
+                    Note(
+                        .brokerFilled, subject: member,
+                        "member \(member) was using too much of the broker's storage; deleted its buffered chunks"))
             }
             do { try await Task.sleep(for: pause) } catch { return }
         }

@@ -65,7 +65,12 @@ final class FreeingQueue: Sendable {
                 } catch {
                     guard link.connection.state.link != .closed else { return }
                     failures += 1
-                    if failures == 3 { link.log(Note(.brokerDelayed, subject: consumer.text, "\(error); trying on")) }
+                    if failures == 3 {
+                        link.log(
+                            Note(
+                                .brokerDelayed, subject: consumer.text,
+                                "cannot free uploaded chunks on the broker; retrying: \(error)"))
+                    }
                     try? await link.connection.waitUntilConnected(timeout: .seconds(20))
                     try? await Task.sleep(for: .milliseconds(min(100 << min(failures, 5), 2000)))
                 }

@@ -80,7 +80,8 @@ extension JetStreamHolderFabric {
 
     private func report(_ dropped: Int) {
         guard dropped > 0 else { return }
-        link.log(Note(.questionsDropped, "\(dropped) questions were dropped because too many waited"))
+        let requests = dropped == 1 ? "1 request" : "\(dropped) requests"
+        link.log(Note(.questionsDropped, "dropped \(requests) from peers because the queue was full"))
     }
 
     private func work(
@@ -96,7 +97,7 @@ extension JetStreamHolderFabric {
                 kind: kind, request: request, returnAddress: ReturnAddress(address), sender: sender)
             guard let bytes = await answer(question), !Task.isCancelled else { continue }
             guard bytes.count <= link.payloadMax else {
-                let text = "answer dropped: max_payload is \(link.payloadMax) bytes, it has \(bytes.count)"
+                let text = "dropped a response of \(bytes.count) bytes: the broker's max_payload is \(link.payloadMax)"
                 link.log(Note(.questionFailed, subject: message.subject, text))
                 continue
             }

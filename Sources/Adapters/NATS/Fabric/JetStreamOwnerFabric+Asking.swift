@@ -45,9 +45,9 @@ extension JetStreamOwnerFabric {
             }
         }
         if let answer = answers.first { return answer }
-        let operation = "ask node \(node.short) to \(kind.rawValue)"
-        guard isThere else { throw FabricError(.nobody, "\(operation): it is not there") }
-        throw FabricError(.timeout, "\(operation): no answer within \(timeout)")
+        let operation = "\(kind.rawValue) request to node \(node.short) failed"
+        guard isThere else { throw FabricError(.nobody, "\(operation): the node is offline") }
+        throw FabricError(.timeout, "\(operation): no response within \(timeout)")
     }
 
     package func askAll<Answer: Sendable>(

@@ -22,7 +22,7 @@ extension JetStreamOwnerFabric {
         stopFreeing(for: mailbox)
         let stored = try result.get()
         guard let stamp = stored?.header("Nats-Time-Stamp"), let time = Timestamp(stamp: stamp) else {
-            throw FabricError(.failed, "ask the broker for its time: it stored nothing, or does not say when")
+            throw FabricError(.failed, "cannot get the broker's time: it did not return a timestamped message")
         }
         return time
     }

@@ -104,7 +104,9 @@ package final class JetStreamOwnerFabric: OwnerFabric {
                 break
             }
         }
-        throw FabricError(.occupied, "publish \(chunk.short): other bytes lie there and cannot be moved")
+        throw FabricError(
+            .occupied,
+            "cannot upload chunk \(chunk.short): the broker has different data under its id, which cannot be removed")
     }
 
     /// No more at a time than the link carries in some seconds.

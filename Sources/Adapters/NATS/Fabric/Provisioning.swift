@@ -74,7 +74,7 @@ final class Provisioning: Sendable {
         } catch {
             // Somebody else looks after the streams, and using them will show whether they are there.
             if error.isDenied {
-                return tell(stream.name, "may not be inspected or made with these credentials; going on")
+                return tell(stream.name, "this login may not inspect or create stream \(stream.name); continuing")
             }
             if error.isStorageFull { return try await makeUnreserved(stream, because: error) }
             throw FabricError(error)
@@ -94,7 +94,11 @@ final class Provisioning: Sendable {
             var single = stream
             single.replicas = 1
             if settings.replicas != nil {
-                tell(stream.name, "made with one copy: the broker has not the servers for \(stream.replicas)")
+                tell(
+                    stream.name,
+                    "created stream \(stream.name) with one replica: the broker has too few servers for "
+                        + "\(stream.replicas)"
+                )
             }
             return try await jetStream.ensureStream(single)
         }
@@ -112,8 +116,9 @@ final class Provisioning: Sendable {
             if error.isDenied {
                 tell(
                     wanted.name,
-                    "has \(found.config.replicas) copies in a cluster of brokers, and these credentials may not make it "
-                        + "\(wanted.replicas)")
+                    "stream \(wanted.name) has a replica count of \(found.config.replicas), and this login may not "
+                        + "raise it to \(wanted.replicas)"
+                )
             } else {
                 raiseLater()
             }
@@ -156,10 +161,13 @@ final class Provisioning: Sendable {
         smaller.maxBytes = -1
         do throws(NATSError) {
             _ = try await made(smaller)
-            tell(stream.name, "made without a limit of its own: the broker has not \(stream.maxBytes) bytes to reserve")
+            tell(
+                stream.name,
+                "created stream \(stream.name) without a size limit: the broker cannot reserve \(stream.maxBytes) bytes"
+            )
         } catch {
             throw FabricError(
-                .unsuitable, "the broker has no room for stream \(stream.name): raise its JetStream limits (\(error))")
+                .unsuitable, "the broker has no space for stream \(stream.name); raise its JetStream limits (\(error))")
         }
     }
 
@@ -172,9 +180,9 @@ final class Provisioning: Sendable {
         let list = differences.joined(separator: ", ")
         guard FabricStreams.essential(wanted.name).isDisjoint(with: differences) else {
             throw FabricError(
-                .unsuitable, "stream \(wanted.name) on the broker was made for something else, see its \(list)")
+                .unsuitable, "stream \(wanted.name) on the broker has incompatible settings: \(list)")
         }
-        tell(wanted.name, "kept as it is on the broker, though it differs in \(list)")
+        tell(wanted.name, "using the existing stream \(wanted.name), although these settings differ: \(list)")
     }
 
     /// Makes a consumer unless it is known to exist.
@@ -189,12 +197,12 @@ final class Provisioning: Sendable {
             try await mend(consumer, found)
         } catch {
             if error.isDenied {
-                tell(consumer.stream, "its consumers may not be made with these credentials; going on")
+                tell(consumer.stream, "this login may not create consumers on stream \(consumer.stream); continuing")
             } else {
                 guard case .api = error.kind, !error.saysForgotten, !error.isStorageFull else { throw error }
                 // One with other settings is there: it serves as well.
                 _ = try await jetStream.consumerInfo(consumer.stream, consumer.name)
-                tell(consumer.text, "kept as it is on the broker, though it differs")
+                tell(consumer.text, "using the existing consumer \(consumer.text), although its settings differ")
             }
         }
         state.withLock { $0.known[consumer.text] = reconnects }
@@ -208,7 +216,10 @@ final class Provisioning: Sendable {
         else { return }
         try await jetStream.deleteConsumer(consumer.stream, consumer.name)
         _ = try await jetStream.createConsumer(consumer.stream, consumer.config)
-        log(Note(.brokerDiffers, subject: consumer.text, "was ahead of its stream on the broker; made anew"))
+        log(
+            Note(
+                .brokerDiffers, subject: consumer.text,
+                "recreated consumer \(consumer.text), which was ahead of its stream on the broker"))
     }
 
     private func isKnown(_ consumer: FabricConsumer) -> Bool {

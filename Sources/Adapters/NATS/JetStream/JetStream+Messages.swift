@@ -42,7 +42,7 @@ extension JetStream {
         }
         guard let status = reply.status, status != 404 else {
             if reply.status == 404 { return nil }
-            throw NATSError(.unexpected, "get", subject, detail: "answer without Nats-Subject")
+            throw NATSError(.unexpected, "get", subject, detail: "the response has no Nats-Subject header")
         }
         let why = reply.header("Description") ?? ""
         throw NATSError(.api(code: status, errorCode: 0), "get", subject, detail: why)

@@ -14,7 +14,7 @@ package struct JetStream: Sendable {
     /// What the account uses and may use.
     /// - Throws: `jetStreamDisabled` when the server or account has none.
     package func accountInfo() async throws(NATSError) -> JetStreamAccount {
-        try await call("INFO", "ask account of", "JetStream")
+        try await call("INFO", "query", "the JetStream account")
     }
 
     /// A server that reads its configuration anew, as it does for every invitation, has no JetStream for a moment.
@@ -64,7 +64,7 @@ package struct JetStream: Sendable {
         _ value: some Encodable, _ operation: String, _ subject: String
     ) throws(NATSError) -> [UInt8] {
         guard let data = try? JSONEncoder().encode(value) else {
-            throw NATSError(.unexpected, operation, subject, detail: "cannot be written as JSON")
+            throw NATSError(.unexpected, operation, subject, detail: "cannot encode the request as JSON")
         }
         return [UInt8](data)
     }

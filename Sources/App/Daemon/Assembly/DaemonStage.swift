@@ -64,8 +64,8 @@ final class DaemonStage: OperationRunner {
         case .waiting(let what):
             guard Wanted.fabricNeed != .always else {
                 throw Failure(
-                    .fabricUnreachable, "the node waits for its broker: \(what)",
-                    hint: "start the broker, or check [fabric] broker; the node goes on by itself as soon as it answers"
+                    .fabricUnreachable, "the node is waiting for its broker: \(what)",
+                    hint: "start the broker or check [fabric] broker; the node continues once the broker responds"
                 )
             }
             return try await turn.taking(.alone) {

@@ -84,7 +84,8 @@ package final class DatabaseChild: DatabaseCopier {
         let job = Job(database: database, isCopy: more[Self.target] != nil)
         let isResting = exhausting.withLock { $0[job].map { $0 > .now } ?? false }
         guard !isResting else {
-            throw DatabaseCopyError(.failed, "SQLite used up its time with it; it is tried again within a day")
+            throw DatabaseCopyError(
+                .failed, "SQLite exceeded its CPU time limit on this database; the node will retry within a day")
         }
         let variables = more.merging([Self.source: Hex.encode(path)]) { $1 }.map { "\($0.key)=\($0.value)" }
         do {
@@ -93,7 +94,7 @@ package final class DatabaseChild: DatabaseCopier {
             try Task.checkCancellation()
             if exit == .signal(SIGXCPU) {
                 exhausting.withLock { $0[job] = .now + .seconds(86_400) }
-                throw DatabaseCopyError(.failed, "SQLite used up its time with it")
+                throw DatabaseCopyError(.failed, "SQLite exceeded its CPU time limit on this database")
             }
             guard case .code(0) = exit else { throw Self.error(output, exit) }
         } catch let error as DatabaseCopyError {
@@ -128,6 +129,6 @@ package final class DatabaseChild: DatabaseCopier {
         for kind in DatabaseCopyError.Kind.allCases where line.hasPrefix("\(kind) ") {
             return DatabaseCopyError(kind, String(line.dropFirst("\(kind) ".count)))
         }
-        return DatabaseCopyError(.failed, "the process for SQLite \(exit.summary)")
+        return DatabaseCopyError(.failed, "the SQLite helper process \(exit.summary)")
     }
 }

@@ -37,8 +37,8 @@ package struct DiskNode: Sendable {
             }
         } catch {
             throw Failure(
-                .failed, "cannot give \(directory.path) to the node's user: \(error)",
-                hint: "mount the disk writable; on FAT or NTFS, with -o uid=\(geteuid()),umask=077")
+                .failed, "cannot change the owner of \(directory.path) to the node's user: \(error)",
+                hint: "mount the disk read-write; for FAT or NTFS, add `-o uid=\(geteuid()),umask=077`")
         }
     }
 
@@ -91,8 +91,8 @@ package struct DiskNode: Sendable {
     private func lock(for command: String) throws -> DirectoryLock {
         guard isThere else {
             throw Failure(
-                .notFound, "there is nothing in \(directory.path) that quloud export made",
-                hint: "name the folder that it was given")
+                .notFound, "no export found in \(directory.path)",
+                hint: "specify the folder that was passed to `quloud export`")
         }
         do throws(DirectoryLockError) {
             return try DirectoryLock(Array(directory.path.utf8))
@@ -100,8 +100,10 @@ package struct DiskNode: Sendable {
             guard case .failed(let reason) = error else { throw error }
             throw Failure(
                 .failed, reason,
-                hint: "the node must be able to write there: mount the disk writable and outside /home, "
-                    + "then run sudo quloud \(command) again")
+                hint:
+                    "the node needs write access: mount the disk read-write and outside /home, then run "
+                    + "`sudo quloud \(command)` again"
+            )
         }
     }
 

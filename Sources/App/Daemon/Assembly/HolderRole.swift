@@ -125,8 +125,8 @@ struct HolderRole: Sendable {
             some.allSatisfy({ (try? HoldingTerms.open($0.sealedTerms[...], by: keys, key: $0.key)) == nil })
         else { return }
         throw Failure(
-            .wrongKey, "\(directory.index) was made with another node key than \(directory.nodeKey)",
-            hint: "put back the key or the index that belongs to the other")
+            .wrongKey, "\(directory.index) was created with a different node key than \(directory.nodeKey)",
+            hint: "restore the matching node key or index")
     }
 }
 

@@ -55,7 +55,9 @@ struct HubRole: Sendable {
     func run(found: @escaping @Sendable (SecretBytes) -> Void = { _ in }) async {
         // An invitation that was open before is still.
         do { try await service.reload() } catch {
-            logger.tell(.rosterFailed, "cannot tell the broker who its members are", [.error: .string("\(error)")])
+            logger.tell(
+                .rosterFailed, "cannot load the member list into the broker",
+                [.error: .string(Failure(explaining: error).message)])
         }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await hear(found) }
@@ -86,7 +88,7 @@ struct HubRole: Sendable {
             if try await owner?.note(list) == true { try await owner?.saveForRecovery() }
         } catch {
             logger.tell(
-                .workFailed, "the custody log does not tell of a member yet",
+                .workFailed, "cannot record a membership change in the custody log yet",
                 [.work: .string("custody log"), .error: .string(Failure(explaining: error).message)])
         }
     }
@@ -113,23 +115,33 @@ struct HubRole: Sendable {
                         return try await answer(message, from: member, found)
                     } catch let error as MessageError where member == nil {
                         // Strangers can send as much of it as they like.
-                        logger.tell(.guestGarbled, "a guest was not understood", [.reason: .string(error.rawValue)])
+                        logger.tell(
+                            .guestGarbled, "ignored a malformed message from a joining node",
+                            [.reason: .string(error.rawValue)])
                         return nil
                     } catch {
-                        logger.tell(
-                            member == nil ? .guestRefused : .memberUnheard,
-                            member == nil ? "a guest was not let in" : "a member was not heard",
-                            [.reason: .string("\(error)")])
+                        report(error, from: member)
                         return nil
                     }
                 }
             } catch {
                 if !Task.isCancelled {
-                    logger.tell(.guestsUnheard, "cannot hear guests", [.error: .string("\(error)")])
+                    logger.tell(
+                        .guestsUnheard, "cannot listen for join and member requests", [.error: .string("\(error)")])
                 }
             }
             try? await Task.sleep(for: .seconds(1))
         }
+    }
+
+    private func report(_ error: any Error, from member: NodeID?) {
+        guard let member else {
+            return logger.tell(.guestRefused, "refused a request to join", [.reason: .string("\(error)")])
+        }
+        let name = service.friends.name(of: member) ?? member.short
+        logger.tell(
+            .memberUnheard, "cannot answer a request from member \(name)",
+            [.reason: .string(Failure(explaining: error).message)])
     }
 
     /// The broker's certificate is always good for more than a year.
@@ -140,7 +152,8 @@ struct HubRole: Sendable {
                 try await service.reload()
             } catch {
                 logger.tell(
-                    .certificateFailed, "cannot renew the broker's certificate", [.error: .string("\(error)")])
+                    .certificateFailed, "cannot renew the broker's certificate",
+                    [.error: .string(Failure(explaining: error).message)])
             }
         }
     }

@@ -166,14 +166,15 @@ struct NodeAssembly: Sendable {
     private var noOwner: Failure {
         guard !directory.isRecovering else {
             return Failure(
-                .notFound, "the recovery of the owner in \(directory.path) was not completed",
-                hint: "run quloud recover with the 24 words again")
+                .notFound, "the recovery in \(directory.path) did not finish",
+                hint: "run `quloud recover` again with your recovery phrase")
         }
         return Failure(
             .notFound, "this node has no owner role",
             hint: configuration.owner.enabled
-                ? "\(directory.ownerKey) is missing: run quloud recover with the 24 words"
-                : "set [owner] enabled = true, and bring an owner here with quloud recover")
+                ? "\(directory.ownerKey) is missing: move any catalog.sqlite* out of the data directory, then run "
+                    + "`quloud recover` with your recovery phrase"
+                : "set [owner] enabled = true, then run `quloud recover` with your recovery phrase")
     }
 }
 

@@ -18,7 +18,7 @@ struct NodeDaemon: Sendable {
         let twin = await withTaskGroup(of: PresenceClaim?.self) { group -> PresenceClaim? in
             if let holder = assembly.holder, await !begin(holder, in: &group) { return await group.next() ?? nil }
             logger.tell(
-                .nodeStarted, "node started",
+                .nodeStarted, "node started\(roles)",
                 [
                     .nodeID: .string(assembly.node.description), .owner: .bool(assembly.owner != nil),
                     .holder: .bool(assembly.holder != nil), .dataDirectory: .string(assembly.directory.path),
@@ -46,6 +46,15 @@ struct NodeDaemon: Sendable {
         if let twin { throw Self.runsTwice(twin) }
     }
 
+    private var roles: String {
+        switch (assembly.owner != nil, assembly.holder != nil) {
+        case (true, true): " as owner and holder"
+        case (true, false): " as owner"
+        case (false, true): " as holder"
+        case (false, false): ""
+        }
+    }
+
     /// Each runs until cancelled.
     private var backgroundWork: [@Sendable () async -> Void] {
         var work: [@Sendable () async -> Void] = []
@@ -68,7 +77,9 @@ struct NodeDaemon: Sendable {
 
     private func followBroker() {
         do { try reload() } catch {
-            logger.tell(.configurationRefused, "cannot follow the broker", [.error: .string("\(error)")])
+            logger.tell(
+                .configurationRefused, "cannot reload the configuration to switch to the broker's new address",
+                [.error: .string(Failure(explaining: error).message)])
         }
     }
 
@@ -94,9 +105,8 @@ struct NodeDaemon: Sendable {
 
     private static func runsTwice(_ other: PresenceClaim) -> Failure {
         Failure(
-            .locked, "another process works as node \(other.node.short), with a copy of its node.key",
+            .locked, "another process is running as node \(other.node.short), with a copy of its node.key",
             hint:
-                "run a node in one place only: stop the other one, or make a new node here with quloud init in another "
-                + "--data-dir")
+                "stop the other process, or create a new node here with `quloud init` and a different --data-dir")
     }
 }

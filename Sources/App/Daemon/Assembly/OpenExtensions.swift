@@ -46,9 +46,9 @@ struct OpenExtensions: Sendable {
         } catch {
             let hint =
                 error.kind == .damaged
-                ? "move it away: what holders have comes back by itself, what only it had is lost"
-                : "see to that, and restart the node"
-            return (nil, .failure(Failure(.failed, "the event logs cannot be used: \(error)", hint: hint)))
+                ? "move \(directory.logs) aside; uploaded events come back from the holders, but the others are lost"
+                : "fix the problem, then restart the node"
+            return (nil, .failure(Failure(.failed, "cannot open the event logs: \(error)", hint: hint)))
         }
     }
 }

@@ -78,8 +78,8 @@ struct OwnerRole: Sendable {
         _ catalog: SQLiteOwnerCatalog, belongsTo keys: OwnerKeys, _ directory: DataDirectory
     ) async throws {
         let foreign = Failure(
-            .wrongKey, "\(directory.catalog) was made with another owner key than \(directory.ownerKey)",
-            hint: "put back the key or the catalog that belongs to the other")
+            .wrongKey, "\(directory.catalog) was created with a different owner key than \(directory.ownerKey)",
+            hint: "restore the matching owner key or catalog")
         if let head = try await catalog.head() {
             guard let known = try? CatalogHead.verified(head.bytes), known.key == keys.headKey else { throw foreign }
         }

@@ -4,10 +4,11 @@ import QuloudSystem
 
 /// A backup set of one database.
 package struct DatabaseSet: Encodable, Sendable {
-    /// Absolute.
+    /// The database's absolute path.
     package let path: RawText
-    /// The set's name.
+    /// The name of the backup set.
     package let set: String
+    /// When the set is backed up, such as "every 15m".
     package let schedule: String
 
     package init(path: RawText, set: String, schedule: String) {
@@ -26,19 +27,23 @@ extension QuloudNode {
         try await explained {
             let path = database.path
             guard let text = path.exactText else {
-                throw Failure(.usage, "\(path) is not UTF-8", hint: "back up its folder: databases in it are found")
+                throw Failure(
+                    .usage, "the path \(path) is not valid UTF-8",
+                    hint: "back up its folder instead; databases in it are detected automatically")
             }
             let start: [UInt8]
             do throws(Errno) {
                 let file = try FileDescriptor.open(path.bytes, O_RDONLY | O_NONBLOCK)
                 start = try file.read(at: 0, count: DatabaseFormat.headerCount)
             } catch {
-                throw Failure(.notFound, "\(path): \(error)", hint: "name a database that the node may read")
+                throw Failure(
+                    .notFound, "cannot read \(path): \(error.message)",
+                    hint: "specify a database that the node can read")
             }
             guard DatabaseFormat.isDatabase(start) else {
                 throw Failure(
-                    .usage, "\(path) is no SQLite database, or an encrypted one",
-                    hint: "have others dumped by a command: see \"before\" in node.example.toml")
+                    .usage, "\(path) is not an SQLite database, or is encrypted",
+                    hint: "back up other databases with a dump command; see \"before\" in node.example.toml")
             }
             try ConfigurationEdit.add(
                 [

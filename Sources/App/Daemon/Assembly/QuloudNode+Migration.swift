@@ -58,7 +58,7 @@ extension MigrationSource {
         var access = RepositoryAccess(environment: environment)
         (access.location, access.program, access.isShared) = (location, program, isShared)
         access.askPassword = {
-            let typed = try? await OwnerKeyFile.pool.run { try Terminal.askSecret("Password of the repository: ") }
+            let typed = try? await OwnerKeyFile.pool.run { try Terminal.askSecret("repository password: ") }
             return typed.map { String(decoding: $0, as: UTF8.self) }
         }
         switch kind {
@@ -87,7 +87,7 @@ extension MigrationSource {
             as TOMLError
         {
             throw Failure(
-                .usage, "\(file):\(error.line): not valid TOML: \(error.message)", hint: "name the old node.toml")
+                .usage, "\(file):\(error.line): not valid TOML: \(error.message)", hint: "specify the old node.toml")
         }
         guard case .string(let named)? = entries.first(where: { $0.path == "node.data_dir" })?.value else {
             return paths.defaultDataDirectory

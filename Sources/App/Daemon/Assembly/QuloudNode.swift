@@ -38,10 +38,14 @@ package enum QuloudNode {
         try await explained {
             let friends = try MemberFile(DataDirectory(path: configuration.node.dataDirectory)).read().list.members
             guard friends.isEmpty || configuration.fabric.broker != .embedded else {
+                let names = friends.map(\.name).sorted().joined(separator: ", ")
                 throw Failure(
                     .usage,
-                    "this node runs the broker for \(friends.map(\.name).sorted().joined(separator: ", ")): joining another would cut them off",
-                    hint: "invite the other machine instead, or let them go first: quloud friends remove NAME")
+                    "cannot join another network: this node runs the broker for \(names)",
+                    hint:
+                        "invite the other machine instead, or first remove each member with "
+                        + "`quloud friends remove NAME`"
+                )
             }
             let joining = Joining(address: address, code: code)
             let directory = DataDirectory(path: configuration.node.dataDirectory)
@@ -67,9 +71,10 @@ package enum QuloudNode {
             let directory = DataDirectory(path: configuration.node.dataDirectory)
             guard RosterFile(directory).isThere else {
                 throw Failure(
-                    .notFound, "this node did not join anybody by an invitation",
+                    .notFound, "this node did not join a network by invitation",
                     hint:
-                        "where its broker is somebody else's, write broker = \"embedded\" below [fabric] in \(configurationFile)"
+                        "to stop using an external broker, set broker = \"embedded\" under [fabric] in "
+                        + "\(configurationFile)"
                 )
             }
             try ConfigurationEdit.set(Joining.none, in: configurationFile)
@@ -86,8 +91,8 @@ package enum QuloudNode {
             try directory.requireNode()
             guard directory.hasOwner, !directory.isRecovering else {
                 throw Failure(
-                    .notFound, "there is no owner in \(directory.path)",
-                    hint: "quloud recover brings one back from its 24 words")
+                    .notFound, "no owner found in \(directory.path)",
+                    hint: "run `quloud recover` to recover one from its recovery phrase")
             }
             try await RootKeys(directory).settle { _ in }
             let key = OwnerKeyFile(path: directory.ownerKey)
@@ -129,7 +134,8 @@ package enum QuloudNode {
             try KeyFile.write(Array(text.utf8), to: path.bytes)
         } catch {
             throw Failure(
-                .failed, error.kind == .exists ? "\(path) exists already" : "\(error)", hint: "name another file")
+                .failed, error.kind == .exists ? "\(path) already exists" : "\(error)", hint: "choose another file name"
+            )
         }
     }
 
@@ -146,8 +152,8 @@ package enum QuloudNode {
             try directory.requireNode()
             guard ControlClient(path: directory.controlSocket) == nil else {
                 throw Failure(
-                    .locked, "the node is running, and has the old keys",
-                    hint: "stop it first, for example with systemctl stop quloud, and start it again afterwards")
+                    .locked, "cannot replace the recovery phrase while the node is running",
+                    hint: "stop it first, for example with `systemctl stop quloud`, and start it again afterwards")
             }
             // Opens what it will need, before anybody writes down words.
             _ = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration))
@@ -207,13 +213,13 @@ package enum QuloudNode {
                     guard let old = before, hasServed.current == nil else { throw error }
                     let reason = Failure(explaining: error).message
                     logger.tell(
-                        .configurationRefused, "the new configuration does not work, the old one stays",
+                        .configurationRefused, "cannot start with the new configuration; reverting to the previous one",
                         [.error: .string(reason)])
                     (reload, before) = (Reload(configuration: old, load: load), nil)
                     continue
                 }
                 guard asked.current == nil, let next = reload.next.current else { return }
-                logger.tell(.configurationApplied, "going on with the new configuration")
+                logger.tell(.configurationApplied, "configuration reloaded")
                 (reload, before) = (Reload(configuration: next, load: load), reload.configuration)
             }
         }

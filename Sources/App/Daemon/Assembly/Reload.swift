@@ -14,8 +14,8 @@ struct Reload: Sendable {
         let new = try load()
         guard new.node.dataDirectory == configuration.node.dataDirectory else {
             throw Failure(
-                .usage, "the node cannot change its data_dir while it runs",
-                hint: "stop it, move the folder, and start it again")
+                .usage, "cannot change data_dir while the node is running",
+                hint: "stop the node, move the folder, then start it again")
         }
         next.fulfil(.success(new))
     }

@@ -86,8 +86,8 @@ struct Surroundings: Sendable {
         let ends = Certificates.ends(pem: try SmallFile.read(file.path, sizeMax: 4 << 20))
         guard let end = file.isAuthority ? ends.max() : ends.min() else {
             throw Failure(
-                .failed, "\(file.path) holds no certificate",
-                hint: "write it in PEM, which begins with -----BEGIN CERTIFICATE-----")
+                .failed, "\(file.path) contains no certificate",
+                hint: "use PEM format, which begins with -----BEGIN CERTIFICATE-----")
         }
         return Timestamp(seconds: end)
     }

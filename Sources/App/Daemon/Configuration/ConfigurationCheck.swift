@@ -13,13 +13,14 @@ enum ConfigurationCheck {
     static func setName(_ text: String) -> String? { SnapshotNotes.complaint(aboutName: text) }
 
     static func schedule(_ text: String) -> String? {
-        text.isEmpty || Schedule(text) != nil ? nil : "is no schedule; write for example \(Schedule.example)"
+        text.isEmpty || Schedule(text) != nil ? nil : "is not a schedule; use a value such as \(Schedule.example)"
     }
 
     static func pieces(_ text: String) -> String? {
         guard !text.isEmpty, text != "none", PieceCounts(text) == nil else { return nil }
         return
-            "is not valid; write for example \"4 of 8\": at most \(PieceCounts.totalMax) in all, of which 1 to \(PieceCounts.spareMax) may be lost"
+            "is not valid; use a value such as \"4 of 8\", with at most \(PieceCounts.totalMax) pieces, of which 1 to "
+            + "\(PieceCounts.spareMax) are spare"
     }
 
     /// Of a `[[notify]]`, which people type.
@@ -28,18 +29,20 @@ enum ConfigurationCheck {
     static func tellable(_ text: String) -> String? {
         guard TellRule(on: [text], after: .zero, remind: .zero) == nil else { return nil }
         let nearest = Suggestion.nearest(to: text, among: TellRule.words)
-        return "is nothing that can be told" + (nearest.map { "; did you mean \"\($0)\"?" } ?? "")
+        return "is not a severity, finding or event that can be reported"
+            + (nearest.map { "; did you mean \"\($0)\"?" } ?? "")
     }
 
     static func mailAddress(_ text: String) -> String? {
         let isPlain = text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0.value != 0x7F }
-        return isPlain && !text.hasPrefix("-") ? nil : "is no mail address"
+        return isPlain && !text.hasPrefix("-") ? nil : "is not an email address"
     }
 
     static func webTarget(_ text: String) -> String? {
         text.isEmpty || text.hasPrefix("/") || isWebAddress(text)
             ? nil
-            : "is neither an address, such as \"https://hooks.example/quloud\", nor the absolute path of a file that holds one"
+            : "is neither a URL, such as \"https://hooks.example/quloud\", nor the absolute path of a file that "
+                + "contains one"
     }
 
     static func isWebAddress(_ text: String) -> Bool {
@@ -54,25 +57,25 @@ enum ConfigurationCheck {
 
     static func hostName(_ text: String) -> String? {
         HostAndPort("\(text):1", allowingPortZero: false) == nil
-            ? "is no name of a machine; write for example \"nas.example\"" : nil
+            ? "is not a host name; use a value such as \"nas.example\"" : nil
     }
 
     static func listenAddress(_ text: String) -> String? {
         HostAndPort(text, allowingPortZero: true) == nil
-            ? "is not an address and port; write for example \"127.0.0.1:0\"" : nil
+            ? "is not an address and port; use a value such as \"127.0.0.1:0\"" : nil
     }
 
     /// What is wrong with the address of a broker.
     static func brokerURL(_ text: String) -> String? {
         let scheme = ["nats://", "tls://"].first { text.hasPrefix($0) }
         guard let scheme else {
-            return "is neither \"embedded\" nor an address; write for example \"nats://nas.example:4222\""
+            return "is neither \"embedded\" nor a URL; use a value such as \"nats://nas.example:4222\""
         }
         let rest = text.dropFirst(scheme.count)
         let hostOnly = rest.last == "/" ? rest.dropLast() : rest
         let withPort = HostAndPort.endsInPort(hostOnly) ? String(hostOnly) : "\(hostOnly):4222"
         guard HostAndPort(withPort, allowingPortZero: false) != nil else {
-            return "is not the address of a broker; write for example \"\(scheme)nas.example:4222\""
+            return "is not a valid broker URL; use a value such as \"\(scheme)nas.example:4222\""
         }
         return nil
     }

@@ -54,7 +54,7 @@ enum ConfigurationEdit {
         do {
             try AtomicFile.write(Array(text.utf8), to: Array(file.utf8), permissions: 0o644, replacing: true)
         } catch {
-            throw Failure(.failed, "cannot write \(file): \(error)", hint: "check the disk and who owns the file")
+            throw Failure(.failed, "cannot write \(file): \(error)", hint: "check the disk and the file's ownership")
         }
     }
 

@@ -5,68 +5,95 @@ extension ConfigurationKey {
     /// The keys of a `[[backup]]`.
     package static let backupKeys: [ConfigurationKey] = [
         .text(
-            backup, "name", \.backup.name, "What to call the set: quloud backup NAME, quloud restore NAME@latest.",
+            backup, "name", \.backup.name,
+            "The set's name, as in `quloud backup NAME` and `quloud restore NAME@latest`.",
             check: ConfigurationCheck.setName),
         .paths(backup, "paths", \.backup.paths, "The folders and files to back up."),
         .text(
             backup, "schedule", \.backup.schedule,
             """
-            When the running node backs it up by itself: \(Schedule.example), or the five fields of crontab. What was missed is made \
-            up for once. Empty: only when you ask.
-            """, check: ConfigurationCheck.schedule),
+            When the running node backs up the set: \(Schedule.example), or the five fields of a crontab line. After \
+            missed runs, the node runs one backup to catch up. If empty, the set is only backed up manually.
+            """,
+            check: ConfigurationCheck.schedule),
         .list(
-            backup, "excludes", \.backup.excludes, "What to leave out, besides [owner] excludes. The same patterns.",
+            backup, "excludes", \.backup.excludes,
+            "Patterns to exclude in addition to [owner] excludes, in the same syntax.",
             check: ConfigurationCheck.pattern),
-        .path(backup, "exclude_file", \.backup.excludeFile, "A file with more patterns, one in each line."),
+        .path(backup, "exclude_file", \.backup.excludeFile, "A file with more exclude patterns, one per line."),
         .flag(
             backup, "exclude_caches", \.backup.excludeCaches,
-            "Whether to leave out what lies in folders with a CACHEDIR.TAG."),
+            "Whether to exclude the contents of folders that contain a CACHEDIR.TAG file."),
         .bytes(
             backup, "exclude_larger_than", \.backup.excludeLargerThan, in: 0...1 << 60,
-            "Leaves out files that are larger. 0: none."),
-        .flag(backup, "one_file_system", \.backup.oneFileSystem, "Whether to skip what is mounted inside a folder."),
+            "Exclude files larger than this. 0 means no limit."),
+        .flag(
+            backup, "one_file_system", \.backup.oneFileSystem,
+            "Whether to skip other file systems mounted inside a backed-up folder."),
         .flag(
             backup, "databases", \.backup.databases,
             """
-            Whether SQLite databases are copied between two of their writers' transactions, so that they open after a restore. They may be in \
-            use. false: read like any file.
-            """),
-        .list(backup, "tags", \.backup.tags, "Words that its snapshots carry.", check: ConfigurationCheck.setName),
+            Whether to copy SQLite databases between transactions, so that the backup is consistent even if they are \
+            in use. If false, they are read like any other file.
+            """
+        ),
+        .list(backup, "tags", \.backup.tags, "Tags to add to the set's snapshots.", check: ConfigurationCheck.setName),
         .text(
-            backup, "vault", \.backup.vault, "Which keys seal it: see quloud help key.", check: ConfigurationCheck.label
+            backup, "vault", \.backup.vault, "The vault whose keys encrypt the set; see `quloud help key`.",
+            check: ConfigurationCheck.label
         ),
         .number(
             backup, "quorum", \.backup.quorum, in: 0...8,
-            "How many distinct holders keep each chunk of it, where that is to be more than [owner] quorum says: up to 8."
+            "The set's replication factor, up to 8. It applies only if it is higher than [owner] quorum."
         ),
         .text(
             backup, "pieces", \.backup.pieces,
-            "The same as [owner] pieces, for this set; \"none\" for copies. Empty: as that says.",
+            """
+            Erasure coding for this set, as in [owner] pieces, or "none" for full copies. If empty, [owner] pieces \
+            applies.
+            """,
             check: ConfigurationCheck.pieces),
         .text(
             backup, "before", \.backup.before,
             """
-            A shell command that runs before each backup, such as one that dumps a database. If it fails, nothing is backed up. It \
-            knows QULOUD_SET.
-            """),
+            A shell command to run before each backup, for example to dump a database. If it fails, nothing is backed \
+            up. QULOUD_SET contains the set's name.
+            """
+        ),
         .text(
             backup, "after", \.backup.after,
-            "One that runs after each, also after a failure. QULOUD_RESULT is \"protected\", \"partly\" or \"failed\"."),
+            """
+            A shell command to run after each backup, even a failed one. It gets QULOUD_SET, QULOUD_SNAPSHOT and \
+            QULOUD_RESULT, which is "protected", "partly" or "failed".
+            """
+        ),
         .duration(
             backup, "command_timeout", \.backup.commandTimeout, in: .seconds(1)...(.seconds(7 * 86_400)),
-            "How long each of these commands may take: 1s to 7d."),
-        .rates(backup, "up", \.backup.up, "How fast its backups may send, besides what [limits] up allows. The same."),
+            "The timeout for each of the before and after commands: 1s to 7d."),
+        .rates(
+            backup, "up", \.backup.up,
+            "An upload rate limit for this set, in addition to [limits] up and in the same format."),
         keep(
             "last", \.backup.keep.last,
-            "Which snapshots stay when a backup is done; with nothing said, all. The last so many."),
-        keep("hourly", \.backup.keep.hourly, "The newest of each of the last so many hours that have one."),
-        keep("daily", \.backup.keep.daily, "The same for days."),
-        keep("weekly", \.backup.keep.weekly, "The same for weeks."),
-        keep("monthly", \.backup.keep.monthly, "The same for months."),
-        keep("yearly", \.backup.keep.yearly, "The same for years."),
+            """
+            Keep the newest N snapshots. The keep.* keys form the retention policy, which is applied after each \
+            backup. Without any of them, all snapshots are kept.
+            """
+        ),
+        keep(
+            "hourly", \.backup.keep.hourly, "Keep the newest snapshot of each of the last N hours that have one."),
+        keep("daily", \.backup.keep.daily, "Keep the newest snapshot of each of the last N days that have one."),
+        keep(
+            "weekly", \.backup.keep.weekly, "Keep the newest snapshot of each of the last N weeks that have one."),
+        keep(
+            "monthly", \.backup.keep.monthly,
+            "Keep the newest snapshot of each of the last N months that have one."),
+        keep(
+            "yearly", \.backup.keep.yearly, "Keep the newest snapshot of each of the last N years that have one."),
         keepWithin,
         .list(
-            backup, "keep.tags", \.backup.keep.tags, "All with one of these tags.", check: ConfigurationCheck.setName),
+            backup, "keep.tags", \.backup.keep.tags, "Keep all snapshots that have one of these tags.",
+            check: ConfigurationCheck.setName),
     ]
 
     /// What the example file shows instead of the defaults.
@@ -80,9 +107,10 @@ extension ConfigurationKey {
     /// Text rather than a duration, because the spelling matters: "6m" is minutes here and months in restic and borg.
     private static let keepWithin = Self(
         section: backup, name: "keep.within", kind: .text(check: complaint(aboutKeepingWithin:)),
-        documentation: """
-            All that are at most this much older than the newest: "90min", "48h", "14d", "8w", "6mo" or "1y". A month \
-            has 30 days. "6m" could mean minutes or months, so a policy with it forgets nothing.
+        documentation:
+            """
+            Keep all snapshots made within this time of the newest one, such as "90min", "48h", "14d", "8w", "6mo" or \
+            "1y". A month is 30 days. "6m" could mean minutes or months, so a policy that uses it forgets nothing.
             """
     ) {
         let text = DurationText.text($0.backup.keep.within)
@@ -95,8 +123,8 @@ extension ConfigurationKey {
     }
 
     private static func complaint(aboutKeepingWithin text: String) -> String? {
-        guard let within = DurationText.parse(text) else { return "is not a duration; write for example \"30d\"" }
-        return within <= .seconds(100 * 366 * 86_400) ? nil : "is out of range; allowed are 0s to 36600d"
+        guard let within = DurationText.parse(text) else { return "is not a duration; use a value such as \"30d\"" }
+        return within <= .seconds(100 * 366 * 86_400) ? nil : "is out of range; use 0s to 36600d"
     }
 
     private static func keep(_ name: String, _ path: SettingPath<Int>, _ documentation: String) -> Self {

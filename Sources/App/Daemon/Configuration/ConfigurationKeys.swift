@@ -14,32 +14,40 @@ extension ConfigurationKey {
 
     /// The sections in the order of the example file, each with what it is about.
     package static let sections: [(name: String, documentation: String)] = [
-        ("node", "Settings for the node as a whole."),
-        ("fabric", "How the node reaches the others: through a broker (NATS with JetStream) that all of them use."),
-        ("broker", "The node's own broker. Used only with [fabric] broker = \"embedded\"."),
-        ("holder", "What the node keeps for others."),
-        ("owner", "How this machine's own folders are backed up."),
-        ("audit", "How this node makes holders prove that they still have every byte."),
-        ("heal", "What happens when replicas are lost."),
-        ("drill", "How the node proves that files can be restored."),
-        ("limits", "How much of this machine and its link the node may use."),
-        ("page", "The node in a browser: quloud page shows the address."),
-        ("log", "What the node writes to standard error, and what becomes of event logs: see quloud help log."),
+        ("node", "General settings."),
+        ("fabric", "The connection to the network. All nodes use one broker, a NATS server with JetStream."),
+        ("broker", "The embedded broker. Used only if [fabric] broker is \"embedded\"."),
+        ("holder", "The holder role: storing encrypted chunks for peers."),
+        ("owner", "The owner role: backing up this machine's folders."),
+        ("audit", "Audits, in which holders prove that they still store every byte."),
+        ("heal", "Repair: replacing lost copies."),
+        ("drill", "Drills, which test that files can be restored."),
+        ("limits", "Limits on bandwidth, CPU, disk use and background work."),
+        ("page", "The web UI. `quloud page` prints its address."),
+        (
+            "log",
+            "The daemon log on standard error (level, format), and event logs (the other keys; see `quloud help log`)."
+        ),
     ]
 
     private static let nodeKeys: [ConfigurationKey] = [
         .path(
             "node", "data_dir", \.node.dataDirectory,
-            "Where the node keeps keys, databases and stored blobs. /var/lib/quloud when run as root."),
+            """
+            The data directory, which holds keys, databases and stored blobs. For root, the default is /var/lib/quloud.
+            """
+        ),
         .text(
             "node", "label", \.node.label,
             """
-            What this node could fail together with, such as a site or a power circuit. Owners spread the replicas of a \
-            chunk over different labels, and use holders with their own label last. At most 64 characters; empty: none.
-            """, check: ConfigurationCheck.label),
+            The node's failure domain, such as a site or a power circuit. Owners spread the copies of a chunk over \
+            different labels, and choose holders with their own label last. At most 64 characters; empty means no \
+            label.
+            """,
+            check: ConfigurationCheck.label),
         .text(
             "node", "region", \.node.region,
-            "Roughly where this node is, for the owners who store data on it to read. At most 64 characters.",
+            "The node's approximate location, shown to owners that store data on it. At most 64 characters.",
             check: ConfigurationCheck.label),
     ]
 
@@ -47,91 +55,104 @@ extension ConfigurationKey {
         .broker(
             "fabric", "broker", \.fabric.broker,
             """
-            "embedded": the node runs its own broker. Otherwise the broker's address, such as "nats://nas.example:4222" \
-            or "tls://nas.example:4222", or a list of the addresses of one cluster.
-            """),
-        .text("fabric", "user", \.fabric.user, "The name to log in with, together with password_file."),
-        .path("fabric", "password_file", \.fabric.passwordFile, "A file that holds the password. Mode 0600."),
-        .path("fabric", "token_file", \.fabric.tokenFile, "A file that holds a token to log in with. Mode 0600."),
+            The broker's URL, such as "nats://nas.example:4222" or "tls://nas.example:4222", or a list of the URLs of \
+            one cluster. With "embedded", the node runs its own broker.
+            """
+        ),
+        .text("fabric", "user", \.fabric.user, "The user name for logging in to the broker. Requires password_file."),
+        .path("fabric", "password_file", \.fabric.passwordFile, "A file containing that user's password. Mode 0600."),
+        .path("fabric", "token_file", \.fabric.tokenFile, "A file containing a login token. Mode 0600."),
         .path("fabric", "credentials_file", \.fabric.credentialsFile, "A NATS credentials file (.creds). Mode 0600."),
-        .path("fabric", "nkey_seed_file", \.fabric.nkeySeedFile, "A file that holds an nkey seed. Mode 0600."),
+        .path("fabric", "nkey_seed_file", \.fabric.nkeySeedFile, "A file containing an nkey seed. Mode 0600."),
         .path(
             "fabric", "ca_file", \.fabric.caFile,
-            "Certificates (PEM) that may sign the broker's. Empty: those that the system trusts."),
+            "CA certificates (PEM) for verifying the broker's certificate. If empty, the system's CAs are used."),
         .text(
             "fabric", "tls_name", \.fabric.tlsName,
-            "The name in the broker's certificate. Empty: the one of its address. \"quloud join\" sets it."),
+            "The name to expect in the broker's certificate. If empty, the URL's host name. Set by `quloud join`."),
         .path(
             "fabric", "tls_cert_file", \.fabric.tlsCertificateFile,
-            "This node's certificate (PEM), if the broker asks for one."),
-        .path("fabric", "tls_key_file", \.fabric.tlsKeyFile, "The private key (PEM) of tls_cert_file. Mode 0600."),
+            "This node's client certificate (PEM), if the broker requires one."),
+        .path("fabric", "tls_key_file", \.fabric.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
         .duration(
             "fabric", "connect_timeout", \.fabric.connectTimeout, in: .seconds(1)...(.seconds(120)),
-            "How long one attempt to connect may take: 1s to 2m."),
+            "The timeout for each connection attempt: 1s to 2m."),
         .duration(
             "fabric", "patience", \.fabric.patience, in: .seconds(10)...(.seconds(86_400)),
-            "How long an operation waits for a broker that is away or cannot work: 10s to 24h."),
+            "How long an operation waits for an unreachable or failing broker: 10s to 24h."),
         .number(
             "fabric", "stream_replicas", \.fabric.streamReplicas, in: 0...5,
-            "How many servers of a cluster of brokers keep what is under way: 1 to 5. 0: three where there are as many."
+            """
+            How many servers of a broker cluster store each message in transit: 1 to 5. 0 means three, if the cluster \
+            has that many.
+            """
         ),
     ]
 
     private static let brokerKeys: [ConfigurationKey] = [
         .path(
             "broker", "server", \.broker.server,
-            "The nats-server program. Empty: found on the PATH and in the usual places."),
+            "The path to nats-server. If empty, the node searches PATH and the usual locations."),
         .text(
             "broker", "listen", \.broker.listen,
             """
-            The address to listen on. Port 0: any free port, remembered in data_dir. "0.0.0.0:4222" lets other machines in, \
-            each with a key of its own: see quloud help invite.
-            """, check: ConfigurationCheck.listenAddress),
+            The address to listen on. Port 0 picks a free port and remembers it in data_dir. Use "0.0.0.0:4222" to let \
+            other machines join, each with its own login; see `quloud help invite`.
+            """,
+            check: ConfigurationCheck.listenAddress),
         .text(
             "broker", "public_host", \.broker.publicHost,
             """
-            The name or address under which other machines reach the broker, for invitations. With tls_cert_file the certificate \
-            has to name it. Empty: this machine's own.
-            """),
+            The host name or address that invitations give to other machines. If you set tls_cert_file, the \
+            certificate must include it. If empty, this machine's local address or host name.
+            """
+        ),
         .bytes(
             "broker", "memory_max", \.broker.memoryMax, in: 32 << 20...1 << 40,
             """
-            How much memory the broker may use: 32 MiB to 1 TiB. Sealed chunks take at most three quarters of it; the server \
-            works in what is left, or in 64 MiB where that is less.
-            """),
+            The broker's memory limit: 32 MiB to 1 TiB. Chunks in transit use up to three quarters of it. The server \
+            gets the rest, but at least 64 MiB.
+            """
+        ),
         .bytes(
             "broker", "store_max", \.broker.storeMax, in: 32 << 20...1 << 50,
-            "How much disk the broker's streams may use: 32 MiB to 1024 TiB."),
+            "The disk space limit for the broker's streams: 32 MiB to 1024 TiB."),
         .choice(
             "broker", "data_in", \.broker.dataIn,
             """
-            Where sealed chunks wait until enough holders have them: "memory" or "file". Both are safe: owners send \
-            again what a broker forgets. "file" suits a broker whose owners go offline.
-            """),
+            Where the broker buffers chunks until enough holders have stored them: "memory" or "file". Both are safe, \
+            because owners resend anything that the broker loses. Use "file" if owners often go offline.
+            """
+        ),
         .text(
             "broker", "user", \.broker.user,
-            "A name with which whoever knows the password may do everything at the broker."),
-        .path("broker", "password_file", \.broker.passwordFile, "A file that holds that password. Mode 0600."),
+            "The name of a broker user with full access. Requires password_file."),
+        .path("broker", "password_file", \.broker.passwordFile, "A file containing that user's password. Mode 0600."),
         .path(
             "broker", "tls_cert_file", \.broker.tlsCertificateFile,
-            "The broker's certificate (PEM), if it is to be another than the node makes."),
-        .path("broker", "tls_key_file", \.broker.tlsKeyFile, "The private key (PEM) of tls_cert_file. Mode 0600."),
+            "Your own certificate (PEM) for the broker. If empty, the node creates one when other machines can connect."
+        ),
+        .path("broker", "tls_key_file", \.broker.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
     ]
 
     private static let holderKeys: [ConfigurationKey] = [
-        .flag("holder", "enabled", \.holder.enabled, "Whether the node keeps sealed chunks for others."),
+        .flag("holder", "enabled", \.holder.enabled, "Whether the node stores encrypted chunks for peers."),
         .bytes(
             "holder", "capacity", \.holder.capacity, in: 0...1 << 60,
-            "How many bytes to keep for others at most: 0 to 1048576 TiB."),
+            "The maximum space for peers' chunks: 0 to 1048576 TiB."),
         .bytes(
             "holder", "reserve_free", \.holder.reserveFree, in: 0...1 << 50,
-            "The node declines new chunks when its disk would have less free space than this: 0 to 1024 TiB."),
+            "The node refuses new chunks that would leave less than this much free disk space: 0 to 1024 TiB."),
         .bytes(
             "holder", "grant", \.holder.grant, in: 0...1 << 60,
-            "How much of that each friend may fill; \"quloud grant\" says otherwise for single ones. 0: whatever is there."
+            """
+            The default quota for each member. `quloud grant` sets individual quotas. 0 means no limit other than \
+            capacity.
+            """
         ),
         .path(
-            "holder", "blob_dir", \.holder.blobDirectory, "Where the node keeps stored blobs. Empty: blobs in data_dir."
+            "holder", "blob_dir", \.holder.blobDirectory,
+            "The folder for stored blobs. If empty, the folder \"blobs\" in data_dir."
         ),
         .duration(
             "holder", "trash", \.holder.trash, in: .seconds(0)...(.seconds(365 * 86_400)),
@@ -139,196 +160,241 @@ extension ConfigurationKey {
         .text(
             "holder", "when_missed", \.holder.whenMissed,
             """
-            A command that a shell runs when nothing is heard of a friend who wants to be missed: it finds the name in \
-            QULOUD_FRIEND, and the days in QULOUD_SILENT_DAYS. Empty: "quloud status" says it.
-            """),
+            A shell command to run when a peer has been offline for longer than its [owner] missed_after. \
+            QULOUD_FRIEND contains the peer's name, and QULOUD_SILENT_DAYS the number of days. `quloud status` reports \
+            the peer even without a command.
+            """
+        ),
         .flag(
             "holder", "witness", \.holder.witness,
             """
-            Whether the node signs what it saw last of the histories of others, so that nobody can rewrite one unseen. Takes next to \
-            nothing.
-            """),
+            Whether the node acts as a witness: it cosigns the latest state of its peers' custody logs, so that a \
+            rewritten history is detected. This uses almost no resources.
+            """
+        ),
         .flag(
             "holder", "trustee", \.holder.trustee,
             """
-            Whether the node keeps parts of keys for friends, and gives them to the people whom they named. One friend's part opens nothing \
-            if more are needed: see "quloud help vault".
-            """),
+            Whether the node acts as a trustee: it stores parts of its peers' vault keys and discloses them to the \
+            readers that those peers name. If a key needs several parts, one alone reveals nothing. See \
+            `quloud help vault`.
+            """
+        ),
         .duration(
             "holder", "scrub_within", \.holder.scrubWithin, in: .seconds(3600)...(.seconds(3650 * 86_400)),
-            "The node reads back and checks every stored blob once within this time: 1h to 3650d."),
+            "The node reads back and verifies every stored blob once in this period: 1h to 3650d."),
         .bytes(
             "holder", "audit_rate", \.holder.auditRate, in: 0...1 << 40,
             """
-            How much a second the node reads at most to prove to friends what it keeps for them: "20 MiB" leaves a slow disk to others. What it \
-            keeps is proved all the same, later. 0: as much as it can.
-            """),
+            The maximum disk read rate for answering audits, per second, such as "20 MiB". A limit frees a slow disk \
+            for other work; audits take longer, but still cover everything. 0 means unlimited.
+            """
+        ),
         .flag(
             "holder", "allow_unsafe_filesystem", \.holder.allowUnsafeFilesystem,
             """
-            Whether to store on a file system that may lose what it was told to keep (NFS, SMB, tmpfs, overlay). \
-            Receipts may then be false.
-            """),
+            Whether to allow a file system that may lose synced data (NFS, SMB, tmpfs, overlay). The node could then \
+            acknowledge chunks that it has not safely stored.
+            """
+        ),
     ]
 
     private static let ownerKeys: [ConfigurationKey] = [
-        .flag("owner", "enabled", \.owner.enabled, "Whether this machine backs up folders of its own."),
+        .flag("owner", "enabled", \.owner.enabled, "Whether the node backs up this machine's folders."),
         .path(
             "owner", "passphrase_file", \.owner.passphraseFile,
             """
-            A file that holds the passphrase of owner.key, if "quloud key passphrase" set one. Mode 0600. Empty: the systemd \
-            credential quloud.passphrase, or whoever starts the node is asked.
-            """),
-        .number("owner", "quorum", \.owner.quorum, in: 1...8, "How many distinct holders keep each chunk: 1 to 8."),
+            A file containing the passphrase for owner.key, if you set one with `quloud key passphrase`. Mode 0600. If \
+            empty, the node uses the systemd credential quloud.passphrase or prompts on the terminal.
+            """
+        ),
+        .number(
+            "owner", "quorum", \.owner.quorum, in: 1...8,
+            "The replication factor: how many different holders store each chunk, 1 to 8."),
         .text(
             "owner", "pieces", \.owner.pieces,
             """
-            "4 of 8" cuts what is backed up from now on into pieces for 8 holders, any 4 of which bring it back: that takes twice its size \
-            instead of three times, and more holders may be lost. "quloud plan" compares. "1 of 3" makes three copies that are all different, so \
-            that no holder can answer with what another one keeps. Empty: copies, as many as quorum says.
-            """, check: ConfigurationCheck.pieces),
+            Erasure coding for new data. "4 of 8" splits each chunk into pieces for 8 holders, any 4 of which can \
+            rebuild it. That uses twice the data's size, and survives more lost holders than three full copies do. \
+            `quloud plan` compares the options. "1 of 3" stores three copies that all differ, so that a holder cannot \
+            pass audits with another holder's copy. If empty, the node stores full copies; see quorum.
+            """,
+            check: ConfigurationCheck.pieces),
         .duration(
             "owner", "lease", \.owner.lease, in: .seconds(86_400)...(.seconds(3650 * 86_400)),
-            "For how long holders promise to keep a chunk; renewed while it is needed: 1d to 3650d."),
+            """
+            How long holders promise to store a chunk: 1d to 3650d. The node renews the lease as long as it needs the \
+            chunk.
+            """
+        ),
         .duration(
             "owner", "guard", \.owner.guardFor, in: .zero...(.seconds(365 * 86_400)),
             """
-            How long holders refuse to delete a chunk after it was stored or renewed, whoever asks. Somebody who takes over \
-            this machine cannot erase its backups sooner; what you prune takes room for that long: 0s to 365d.
-            """),
+            The deletion lock: how long holders refuse to delete a chunk after it was stored or renewed, 0s to 365d. \
+            An attacker who controls this machine cannot erase its backups any sooner, but pruned data also uses space \
+            for that long.
+            """
+        ),
         .duration(
             "owner", "missed_after", \.owner.missedAfter, in: .zero...(.seconds(366 * 86_400)),
             """
-            Friends' nodes raise an alarm when they hear nothing of this one for so long: it may be broken, with nobody \
-            there to notice. 0s to 366d; 0s for never.
-            """),
+            Peers raise an alarm if this node is offline for this long, in case it has failed unnoticed: 0s to 366d. \
+            0s disables the alarm.
+            """
+        ),
         .choice(
             "owner", "chunking", \.owner.chunking,
             """
-            How large files are cut: "content" finds what moved within a file, "fixed" suits disk images and databases.
-            """),
+            How large files are split into chunks: "content" still deduplicates data that moves within a file; "fixed" \
+            suits disk images and databases.
+            """
+        ),
         .number(
             "owner", "compression_level", \.owner.compressionLevel, in: 0...19,
-            "The zstd level: 1 to 19, or 0 for none."
+            "The zstd compression level: 1 to 19, or 0 for no compression."
         ),
         .bytes(
             "owner", "memory_max", \.owner.memoryMax, in: 8 << 20...64 << 30,
-            "How many bytes a backup or a restore may have in flight: 8 MiB to 64 GiB."),
+            "The maximum amount of data in flight during a backup or restore: 8 MiB to 64 GiB."),
         .list(
             "owner", "excludes", \.owner.excludes,
             """
-            Patterns of what is never backed up, such as ["*.tmp", "node_modules/", "/build"]: those of a .gitignore in each \
-            folder that is backed up. "/x" and "a/b" start there, "**" crosses folders, "!" brings back, the last one that \
-            matches decides. One that begins with "/" may be an absolute path as well.
+            Patterns to exclude from every backup, such as ["*.tmp", "node_modules/", "/build"]. They work like a \
+            .gitignore in each backed-up folder: "/x" and "a/b" are anchored there, "**" matches across folders, "!" \
+            re-includes, and the last match wins. A pattern that starts with "/" can also be an absolute path.
             """,
             check: ConfigurationCheck.pattern),
-        .flag("owner", "one_file_system", \.owner.oneFileSystem, "Whether to skip what is mounted inside a folder."),
+        .flag(
+            "owner", "one_file_system", \.owner.oneFileSystem,
+            "Whether to skip other file systems mounted inside a backed-up folder."),
         .duration(
             "owner", "read_timeout", \.owner.readTimeout, in: .seconds(1)...(.seconds(86_400)),
             """
-            How long a backup waits for a file system that does not respond, such as a dead network mount, before it \
-            reports the path and goes on: 1s to 24h. Allow for disks that have to spin up.
-            """),
+            How long a backup waits for an unresponsive file system, such as a dead network mount, before it reports \
+            the path and continues: 1s to 24h. Allow time for disks to spin up.
+            """
+        ),
         .flag(
             "owner", "read_only", \.owner.readOnly,
             """
-            Whether this machine only looks at what another one with the same words backs up, and restores from it. Two that back \
-            up with the same words disturb each other.
-            """),
+            Whether this node only browses and restores the backups of another machine with the same recovery phrase. \
+            Two machines that both back up with one phrase fork the history.
+            """
+        ),
     ]
 
     private static let auditKeys: [ConfigurationKey] = [
-        .flag("audit", "automatic", \.audit.automatic, "Whether the running node challenges holders by itself."),
+        .flag("audit", "automatic", \.audit.automatic, "Whether the running node audits holders automatically."),
         .duration(
             "audit", "cover_within", \.audit.coverWithin, in: .seconds(3600)...(.seconds(365 * 86_400)),
-            "Every replica is challenged at least once within this time: 1h to 365d."),
+            "Every copy is audited at least once in this period: 1h to 365d."),
         .number(
             "audit", "sample_per_day", \.audit.samplePerDay, in: 0...1_000_000,
             """
-            How many replicas, drawn at random, to challenge every day besides: 0 to 1000000. 460 find a loss of 1 % with a \
-            chance of 99 %.
-            """),
+            How many additional, randomly chosen copies to audit each day: 0 to 1000000. A sample of 460 detects a 1 % \
+            loss with 99 % probability.
+            """
+        ),
         .duration(
             "audit", "retry_after", \.audit.retryAfter, in: .seconds(1)...(.seconds(7 * 86_400)),
-            "How long to wait before a holder that did not answer is asked again: 1s to 7d."),
+            "How long to wait before retrying an unresponsive holder: 1s to 7d."),
         .duration(
             "audit", "grace", \.audit.grace, in: .seconds(1)...(.seconds(365 * 86_400)),
-            "A holder that is silent for longer counts as lost: 1s to 365d, not less than retry_after."),
+            "A holder that is unresponsive for longer than this is declared lost: 1s to 365d, and at least retry_after."
+        ),
         .bytes(
             "audit", "batch_bytes", \.audit.batchBytes, in: 1 << 20...16 << 30,
-            "How much one challenge makes a holder read at most: 1 MiB to 16 GiB."),
-        .flag("heal", "automatic", \.heal.automatic, "Whether the running node replaces lost replicas by itself."),
+            "The maximum amount of data that a holder reads for one audit request: 1 MiB to 16 GiB."),
+        .flag("heal", "automatic", \.heal.automatic, "Whether the running node replaces lost copies automatically."),
         .duration(
             "drill", "within", \.drill.within, in: .zero...(.seconds(3650 * 86_400)),
             """
-            The running node restores some files of every backup set, compares them and throws them away, once within this time: up to \
-            3650d. 0s: never.
-            """),
+            The running node test-restores and compares some files of every backup set at least once in this period: \
+            up to 3650d. The restored files are discarded. 0s disables drills.
+            """
+        ),
     ]
 
     private static let limitKeys: [ConfigurationKey] = [
         .rates(
             "limits", "up", \.limits.up,
             """
-            How fast the node may send, for this owner and for others: \(RateRule.example). Of several in a list the first \
-            whose hours it is counts. Empty: as fast as it goes. The node's own broker is not held back.
-            """),
-        .rates("limits", "down", \.limits.down, "How fast it may take in. The same."),
+            The upload rate limit, for this node's data and its peers' data, such as \(RateRule.example). In a list, \
+            the first entry that matches the time of day applies. Empty means unlimited. The embedded broker's traffic \
+            is not limited.
+            """
+        ),
+        .rates("limits", "down", \.limits.down, "The download rate limit, in the same format as up."),
         .number(
             "limits", "nice", \.limits.nice, in: 0...19,
-            "How far the node lets other programs go first at the processor: 0 to 19."),
-        .choice("limits", "disk", \.limits.disk, "Whose turn it is at the disk: \"normal\", \"low\" or \"idle\"."),
+            "The node's CPU priority, as a nice value: 0 (normal) to 19 (lowest)."),
+        .choice("limits", "disk", \.limits.disk, "The node's disk I/O priority: \"normal\", \"low\" or \"idle\"."),
         .text(
             "limits", "only_if", \.limits.onlyIf,
             """
-            A command that a shell runs every minute. While it fails, the node begins no backup, audit, drill or healing by \
-            itself. For a laptop: "on_ac_power". Empty: always.
-            """),
+            A shell command that the node runs every minute, such as "on_ac_power" on a laptop. While it fails, the \
+            node starts no automatic backup, audit, drill or repair. Empty means no condition.
+            """
+        ),
     ]
 
     private static let pageKeys: [ConfigurationKey] = [
-        .flag("page", "enabled", \.page.enabled, "Whether the running node serves it."),
+        .flag("page", "enabled", \.page.enabled, "Whether the running node serves the web UI."),
         .text(
             "page", "listen", \.page.listen,
             """
-            The address to listen on. When another program has the port, the node takes another one. An address that other machines \
-            can reach needs tls_cert_file, and shows nothing to whoever was not let in.
-            """, check: ConfigurationCheck.listenAddress),
+            The address to listen on. If a loopback port is in use, the node picks another one. An address that other \
+            machines can reach requires tls_cert_file, and shows nothing until you sign in.
+            """,
+            check: ConfigurationCheck.listenAddress),
         .list(
             "page", "hosts", \.page.hosts,
             """
-            Names by which browsers may reach the page besides localhost, such as ["nas.example"]: those in its certificate, or of a \
-            proxy before it.
-            """, check: ConfigurationCheck.hostName),
-        .path("page", "tls_cert_file", \.page.tlsCertificateFile, "The page's certificate (PEM). Empty: plain HTTP."),
-        .path("page", "tls_key_file", \.page.tlsKeyFile, "The private key (PEM) of tls_cert_file. Mode 0600."),
+            The host names, besides localhost, at which browsers may open the web UI, such as ["nas.example"]. List \
+            the names in its certificate, or that of a reverse proxy.
+            """,
+            check: ConfigurationCheck.hostName),
+        .path(
+            "page", "tls_cert_file", \.page.tlsCertificateFile,
+            "The web UI's certificate (PEM). If empty, it uses plain HTTP."),
+        .path("page", "tls_key_file", \.page.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
         .path(
             "page", "token_file", \.page.tokenFile,
             """
-            A file that holds a token, of 32 characters at least, with which programs may always ask: "Authorization: Bearer …". \
-            Whoever has it may do everything that the page can. Mode 0600.
-            """),
+            A file containing a permanent API token of at least 32 characters, which programs send as "Authorization: \
+            Bearer …". The token gives full access to the web UI. Mode 0600.
+            """
+        ),
     ]
 
     private static let logKeys: [ConfigurationKey] = [
-        .choice("log", "level", \.log.level, "The least important lines to write: debug, info, warning or error."),
+        .choice(
+            "log", "level", \.log.level, "The minimum level to log: \"debug\", \"info\", \"warning\" or \"error\"."),
         .choice(
             "log", "format", \.log.format,
-            "How lines look: \"text\", \"json\", or \"auto\" for text on a terminal and under systemd, json otherwise."),
+            """
+            The log format: "text", "json" or "auto". "auto" means text on a terminal and under systemd, and JSON \
+            otherwise.
+            """
+        ),
         .number(
             "log", "batch_events", \.log.rules.events, in: 1...100_000,
-            "Events of \"quloud log append\" go to holders once there are so many of them: 1 to 100000."),
+            "Upload the events from `quloud log append` once this many are waiting: 1 to 100000."),
         .bytes(
             "log", "batch_bytes", \.log.rules.bytes, in: 32 << 10...LogRules.bytesMax,
-            "Or once they have so many bytes: 32 KiB to 640 KiB."),
+            "Upload waiting events once they reach this size: 32 KiB to 640 KiB."),
         .duration(
             "log", "batch_after", \.log.rules.after, in: .seconds(10)...(.seconds(86_400)),
-            "Or once the first of them has waited for so long: 10s to 1d. Until then they are lost with this machine."),
+            """
+            Upload waiting events once the oldest has waited this long: 10s to 1d. Until then, they exist only on this \
+            machine.
+            """
+        ),
         .duration(
             "log", "keep_for", \.log.rules.keepFor, in: .zero...(.seconds(3650 * 86_400)),
-            "For how long this machine keeps events that holders have, so that queries are quick: 0s to 3650d."),
+            "How long to cache uploaded events locally, for fast queries: 0s to 3650d."),
         .bytes(
             "log", "keep_max", \.log.rules.keepMax, in: 0...1 << 50,
-            "How much room they may take here, compressed: 0 to 1024 TiB. The oldest go first."),
+            "The maximum compressed size of that cache: 0 to 1024 TiB. The oldest events are evicted first."),
     ]
 }

@@ -42,16 +42,18 @@ package struct ConfigurationList: Sendable {
             new: Configuration.Backup(), example: ConfigurationKey.backupExample,
             tables: ["keep": "keep = { daily = 7, monthly = 12 }"],
             """
-            A backup set: what is backed up together, under a name, by a schedule. Remove the "#" from the lines below, or write as many \
-            sets as you like. The first three and a rule for what to keep are enough.
-            """),
+            A backup set: paths that are backed up together, with a name and a schedule. Uncomment the lines below, \
+            and add as many sets as you need. Most sets need only name, paths, schedule and a retention policy (keep).
+            """
+        ),
         ConfigurationList(
             ConfigurationKey.notify, ConfigurationKey.notifyKeys, all: \.notifies, one: \.notify,
             new: Configuration.Notify(), example: ConfigurationKey.notifyExample,
             """
-            Somebody who is told when something is wrong, and when it is over. Write as many as you like, each with one of command, mail, \
-            webhook, ntfy, gotify and ping. "quloud notify test" tries them.
-            """),
+            A notification channel, which reports when a problem begins and ends. Add as many as you need, each with \
+            one of command, mail, webhook, ntfy, gotify or ping. Test them with `quloud notify test`.
+            """
+        ),
     ]
 
     static func named(_ section: String) -> ConfigurationList? { all.first { $0.section == section } }

@@ -41,6 +41,6 @@ extension ConfigurationError: ExplainedError {
     package var failure: Failure {
         Failure(
             .usage, problems.map(\.description),
-            hint: "node.example.toml describes every key; quloud doctor checks the rest")
+            hint: "see node.example.toml for all keys; run `quloud doctor` to check the rest of the setup")
     }
 }

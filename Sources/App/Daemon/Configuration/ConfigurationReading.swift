@@ -19,10 +19,10 @@ extension ConfigurationKey {
         case (.number, _): throw ValueProblem("\(toml.text) is not a whole number")
         case (.list, .array), (.paths, .array), (.broker, .array), (.rates, .array): return try checked(list(toml))
         case (.rates, .string(let text)): return try checked(text.isEmpty ? [] : [text])
-        case (.rates, _): throw ValueProblem("\(toml.text) is no rate; write for example \(RateRule.example)")
+        case (.rates, _): throw ValueProblem("\(toml.text) is not a rate; use a value such as \(RateRule.example)")
         case (.paths, .string(let text)): return try checked([text])
         case (.paths, _): throw ValueProblem("\(toml.text) is neither a path nor a list of paths")
-        case (.list, _): throw ValueProblem("\(toml.text) is not a list; write for example [\"*.tmp\", \"*.iso\"]")
+        case (.list, _): throw ValueProblem("\(toml.text) is not a list; use a value such as [\"*.tmp\", \"*.iso\"]")
         case (_, .string(let text)): return try value(of: text)
         case (.bytes, _): throw notSize(toml.text)
         case (.duration, _): throw notDuration(toml.text)
@@ -51,7 +51,7 @@ extension ConfigurationKey {
             guard let duration = DurationText.parse(text) else { throw notDuration(quoted(text)) }
             guard range.contains(duration) else {
                 let bounds = (DurationText.text(range.lowerBound), DurationText.text(range.upperBound))
-                throw ValueProblem("\(quoted(text)) is out of range; allowed are \(bounds.0) to \(bounds.1)")
+                throw ValueProblem("\(quoted(text)) is out of range; use \(bounds.0) to \(bounds.1)")
             }
             return .duration(duration)
         case .choice(let names):
@@ -68,7 +68,7 @@ extension ConfigurationKey {
     private func checkedPath(_ text: String) throws(ValueProblem) -> String {
         if text.contains("\0") { throw ValueProblem("\(quoted(text)) contains a NUL character") }
         if text.hasPrefix("~"), text != "~", !text.hasPrefix("~/") {
-            throw ValueProblem("\(quoted(text)) starts with \"~\", which stands for the home folder only as \"~/\"")
+            throw ValueProblem("\(quoted(text)) starts with \"~\", but only \"~/\" expands to the home folder")
         }
         return text
     }
@@ -76,10 +76,10 @@ extension ConfigurationKey {
     private func checked(_ number: Int) throws(ValueProblem) -> ConfigurationValue {
         switch kind {
         case .number(let range) where !range.contains(number):
-            throw ValueProblem("\(number) is out of range; allowed are \(range.lowerBound) to \(range.upperBound)")
+            throw ValueProblem("\(number) is out of range; use \(range.lowerBound) to \(range.upperBound)")
         case .bytes(let range) where !range.contains(number):
             let bounds = (ByteSize.text(range.lowerBound), ByteSize.text(range.upperBound))
-            throw ValueProblem("\(ByteSize.text(number)) is out of range; allowed are \(bounds.0) to \(bounds.1)")
+            throw ValueProblem("\(ByteSize.text(number)) is out of range; use \(bounds.0) to \(bounds.1)")
         default:
             return .number(number)
         }
@@ -94,18 +94,18 @@ extension ConfigurationKey {
         }
         if case .rates = kind {
             if let wrong = list.first(where: { RateRule([$0]) == nil }) {
-                throw ValueProblem("\(quoted(wrong)) is no rate; write for example \(RateRule.example)")
+                throw ValueProblem("\(quoted(wrong)) is not a rate; use a value such as \(RateRule.example)")
             }
             return .list(list)
         }
         if case .paths = kind { return .list(try list.map(checkedPath)) }
         guard list != ["embedded"] else { return .list(list) }
-        if list.isEmpty { throw ValueProblem("names no broker; write \"embedded\" or an address") }
-        if list.contains("embedded") { throw ValueProblem("\"embedded\" cannot stand beside other addresses") }
+        if list.isEmpty { throw ValueProblem("must not be empty; use \"embedded\" or a URL") }
+        if list.contains("embedded") { throw ValueProblem("\"embedded\" cannot be combined with URLs") }
         for url in list {
             // The part before the @ may hold a password, so the address is not repeated.
             if url.contains("@") {
-                throw ValueProblem("an address must not hold a user or a password; use user and password_file")
+                throw ValueProblem("the URL must not contain a user name or password; use user and password_file")
             }
             if let complaint = ConfigurationCheck.brokerURL(url) { throw ValueProblem("\(quoted(url)) \(complaint)") }
         }
@@ -125,11 +125,11 @@ extension ConfigurationKey {
     }
 
     private func notSize(_ text: String) -> ValueProblem {
-        ValueProblem("\(text) is not a size; write for example \"20 GiB\"")
+        ValueProblem("\(text) is not a size; use a value such as \"20 GiB\"")
     }
 
     private func notDuration(_ text: String) -> ValueProblem {
-        ValueProblem("\(text) is not a duration; write for example \"30d\"")
+        ValueProblem("\(text) is not a duration; use a value such as \"30d\"")
     }
 }
 

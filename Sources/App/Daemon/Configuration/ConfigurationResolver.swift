@@ -75,7 +75,7 @@ private struct ConfigurationResolver {
         } catch {
             let place = error.column > 0 ? " (column \(error.column))" : ""
             let advice =
-                error.message.contains("redefine") ? "; it is there already, further up: write its keys below it" : ""
+                error.message.contains("redefine") ? "; it is already defined above, so edit it there" : ""
             report(.file(path: file.name, line: error.line), "not valid TOML: \(error.message)\(place)\(advice)")
             return
         }
@@ -124,7 +124,7 @@ private struct ConfigurationResolver {
         let origin = ConfigurationProblem.Origin.file(path: file.name, line: entry.line)
         if let list = ConfigurationList.named(entry.path) {
             if case .array = entry.value { return true }
-            report(origin, "\(list.section): write [[\(list.section)]], in double brackets, for each \(list.section)")
+            report(origin, "\(list.section): start each entry with [[\(list.section)]], in double brackets")
             return true
         }
         let found = ConfigurationList.all.first {
@@ -144,7 +144,9 @@ private struct ConfigurationResolver {
                 try key.value(of: entry.value)
             }
         } else if let example = list.tables[rest] {
-            if entry.value != .table { report(origin, "[[\(list.section)]] \(rest): write for example \(example)") }
+            if entry.value != .table {
+                report(origin, "[[\(list.section)]] \(rest): must be a table, such as \(example)")
+            }
         } else {
             let nearest = Suggestion.nearest(to: rest, among: list.keys.map(\.name))
             report(
@@ -224,7 +226,7 @@ private struct ConfigurationResolver {
         let isSection = ConfigurationKey.sections.contains { $0.name == parts[0] }
         guard parts.count == 2 else {
             if isSection {
-                return entry.value == .table ? nil : "[\(parts[0])] is a section; write it on a line of its own"
+                return entry.value == .table ? nil : "[\(parts[0])] is a section; put its header on a separate line"
             }
             return entry.value == .table ? unknownSection(parts[0]) : unknownKey(parts[0])
         }

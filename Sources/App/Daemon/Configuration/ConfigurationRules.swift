@@ -12,7 +12,7 @@ enum ConfigurationRules {
     private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {
         let complaints = pair("page", "tls_cert_file", page.tlsCertificateFile, "tls_key_file", page.tlsKeyFile)
         guard page.enabled, page.isOpenToOthers, page.tlsCertificateFile.isEmpty else { return complaints }
-        let message = "other machines can reach \(page.listen), so tls_cert_file and tls_key_file have to be set"
+        let message = "other machines can reach \(page.listen), so tls_cert_file and tls_key_file are required"
         return complaints + [("page.listen", "[page] listen: \(message)")]
     }
 
@@ -28,7 +28,7 @@ enum ConfigurationRules {
             }
             if set.paths.isEmpty { complain("\(quoted(set.name)): needs paths") }
             if set.tags.count > SnapshotNotes.tagsMax { complain("\(quoted(set.name)): has more than 16 tags") }
-            if !configuration.owner.enabled { complain("\(quoted(set.name)): [owner] enabled has to be true") }
+            if !configuration.owner.enabled { complain("\(quoted(set.name)): requires [owner] enabled = true") }
         }
         return complaints
     }
@@ -38,17 +38,18 @@ enum ConfigurationRules {
         return notifies.enumerated().flatMap { index, notify in
             var messages: [String] = []
             switch notify.ways.count {
-            case 0: messages.append("needs one of command, mail, webhook, ntfy, gotify and ping")
+            case 0: messages.append("needs one of command, mail, webhook, ntfy, gotify or ping")
             case 1:
                 if !names.insert(notify.title).inserted {
-                    messages.append("\(quoted(notify.title)): another one is called so; give each a name")
+                    messages.append("\(quoted(notify.title)): another channel has this name; give each a unique name")
                 }
                 if !notify.gotify.isEmpty, notify.secretFile.isEmpty {
-                    messages.append("\(quoted(notify.title)): Gotify wants a token: name a file with it as secret_file")
+                    messages.append(
+                        "\(quoted(notify.title)): Gotify requires a token; set secret_file to a file containing it")
                 }
             default:
                 let ways = notify.ways.map(\.name).joined(separator: " and ")
-                messages.append("\(ways) are different ways; write a [[notify]] for each")
+                messages.append("\(ways) cannot be combined; use a separate [[notify]] for each")
             }
             return messages.map { ("notify[\(index)]", "[[notify]] \($0)") }
         }
@@ -63,7 +64,7 @@ enum ConfigurationRules {
         ].filter { !$0.1.isEmpty }.map(\.0)
         if logins.count > 1, let last = logins.last {
             let names = logins.joined(separator: " and ")
-            complaints.append(("fabric.\(last)", "[fabric] \(names) are different ways to log in; keep one"))
+            complaints.append(("fabric.\(last)", "[fabric] \(names) are different login methods; set only one"))
         }
         return complaints
     }
@@ -86,7 +87,7 @@ enum ConfigurationRules {
         }
         // A node with an embedded broker and no role is a hub for others.
         if !configuration.owner.enabled, !configuration.holder.enabled, configuration.fabric.broker != .embedded {
-            let message = "the node is neither owner nor holder, and the broker is elsewhere; enable one role"
+            let message = "the node is not an owner, a holder or a broker host; enable at least one role"
             complaints.append(("holder.enabled", "[holder] enabled: \(message)"))
         }
         return complaints
@@ -97,6 +98,6 @@ enum ConfigurationRules {
     ) -> [(key: String, message: String)] {
         guard firstValue.isEmpty != secondValue.isEmpty else { return [] }
         let (present, absent) = firstValue.isEmpty ? (second, first) : (first, second)
-        return [("\(section).\(present)", "[\(section)] \(present): \(absent) has to be set as well")]
+        return [("\(section).\(present)", "[\(section)] \(present): \(absent) must also be set")]
     }
 }

@@ -4,11 +4,13 @@ import QuloudSystem
 /// today follows better defaults later.
 package enum ConfigurationTemplate {
     /// How to read and change it.
-    package static let introduction = """
-        Configuration of a Quloud node, in TOML. A line that starts with "#name =" shows a key with its default; remove \
-        the "#" to change it. Sizes: "512 MiB", "20 GiB", or plain bytes. Durations: "90s", "15m", "12h", "30d". \
-        Paths: "~/" is the home folder; relative paths start at the folder of this file. Environment variables such as \
-        QULOUD_OWNER_QUORUM win over this file. Secrets never stand here, only the paths of the files that hold them.
+    package static let introduction =
+        """
+        The configuration of a Quloud node, in TOML. A line that starts with "#name =" shows a key and its default; \
+        remove the "#" to change it. Sizes are written as "512 MiB", "20 GiB" or a number of bytes, and durations as \
+        "90s", "15m", "12h" or "30d". In paths, "~/" is the home folder, and relative paths start at this file's \
+        folder. Environment variables such as QULOUD_OWNER_QUORUM override this file. Do not put secrets here, only \
+        the paths of the files that contain them.
         """
 
     /// - Parameter overriding: Values to write, by `ConfigurationKey.path`.

@@ -28,24 +28,24 @@ package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertibl
         case .system(let code): "cannot read \(path): \(Self.text(of: code))"
         case .notRegular: "cannot read \(path): not a regular file"
         case .tooLarge(let sizeMax): "cannot read \(path): larger than \(ByteSize.text(sizeMax))"
-        case .foreignOwner: "refusing \(path): it belongs to another user"
-        case .notOfRoot: "refusing \(path), which was found here: others than root can change it"
-        case .openToOthers(let mode): "refusing \(path): others can access it (mode \(Self.octal(mode)))"
-        case .empty: "refusing \(path): it is empty"
+        case .foreignOwner: "refusing to use \(path): it belongs to another user"
+        case .notOfRoot: "refusing to use \(path) as root: other users can modify it"
+        case .openToOthers(let mode): "refusing to use \(path): other users can access it (mode \(Self.octal(mode)))"
+        case .empty: "cannot use \(path): it is empty"
         }
     }
 
     /// What to do about it.
     package var hint: String {
         switch reason {
-        case .system(ENOENT), .system(ENOTDIR): "check the path: nothing is there"
-        case .system(EACCES), .system(EPERM): "give this user the right to read it, or run quloud as one that has it"
+        case .system(ENOENT), .system(ENOTDIR): "check the path"
+        case .system(EACCES), .system(EPERM): "give this user read permission, or run quloud as a user that has it"
         case .system: "check the path and the disk"
-        case .notRegular, .tooLarge: "name the file that was meant"
-        case .openToOthers: "run: chmod 600 \(path)"
-        case .foreignOwner: "the file of a secret has to belong to the user that runs quloud, or to root"
-        case .notOfRoot: "work in another folder, or name it if you trust it: --config \(path)"
-        case .empty: "write into it what it is for, or name another file"
+        case .notRegular, .tooLarge: "check that this is the right file"
+        case .openToOthers: "chmod 600 \(path)"
+        case .foreignOwner: "change the file's owner to root or to the user that runs quloud"
+        case .notOfRoot: "run the command from another folder, or pass `--config \(path)` if you trust the file"
+        case .empty: "put the secret in the file, or specify another file"
         }
     }
 

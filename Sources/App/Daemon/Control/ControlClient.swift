@@ -41,8 +41,8 @@ struct ControlClient: OperationRunner {
     }
 
     static let lost = Failure(
-        .failed, "the daemon ended before it answered",
-        hint: "look at its log, start it again and repeat the command")
+        .failed, "the daemon stopped before it responded",
+        hint: "check the daemon log, start the daemon if it is not running, then run the command again")
 
     private static func converse<Report: Codable & Sendable & Equatable>(
         _ request: [UInt8], over socket: Int32, emit: Emit
@@ -56,8 +56,8 @@ struct ControlClient: OperationRunner {
             }
             guard let answer = try? JSONDecoder().decode(OperationAnswer<Report>.self, from: Data(line)) else {
                 throw Failure(
-                    .failed, "the running node answered something else than it was asked",
-                    hint: "restart it, so that node and command are of the same version")
+                    .failed, "the daemon sent an unexpected response",
+                    hint: "restart the daemon, so that it runs the same version as this command")
             }
             switch answer {
             case .event(let event): emit(event)

@@ -83,7 +83,7 @@ final class ControlServer: Sendable {
                 OperationAnswer<Nothing>.failed(
                     Failure(
                         .failed, "the running daemon does not understand this command",
-                        hint: "the daemon and the command are of different versions: restart the daemon")))
+                        hint: "restart the daemon, so that it runs the same version as this command")))
         }
         await withTaskCancellationHandler {
             await perform(envelope.operation, for: connection)

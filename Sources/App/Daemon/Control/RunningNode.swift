@@ -7,8 +7,8 @@ struct RunningNode: OperationRunner {
     let socket: String
 
     static let nobody = Failure(
-        .failed, "no node is running here",
-        hint: "quloud node runs it in the foreground, systemctl start quloud as a service")
+        .failed, "the daemon is not running",
+        hint: "start it with `systemctl start quloud`, or in the foreground with `quloud node`")
 
     var isThere: Bool {
         guard let client = ControlClient(path: socket) else { return false }

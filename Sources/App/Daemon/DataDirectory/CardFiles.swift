@@ -15,10 +15,10 @@ extension CardFiles {
             try AtomicFile.write(bytes, to: file.bytes, permissions: 0o600, replacing: false)
         } catch {
             throw error.code == EEXIST
-                ? Failure(.failed, "\(file.text) is there already", hint: "name a file that is not there yet")
+                ? Failure(.failed, "\(file.text) already exists", hint: "choose another file name")
                 : Failure(
                     .failed, "cannot write \(file.text): \(error.message)",
-                    hint: "check the folder, its permissions and the room on its disk")
+                    hint: "check that the folder exists, is writable and has free space")
         }
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudFiles
+import QuloudPresentation
 import QuloudSystem
 
 /// A file that tells that a database was closed well. It is taken away before the database is opened, so that after a crash
@@ -13,7 +14,7 @@ struct ClosedMark: Sendable {
             return try AtomicFile.remove(Array(path.utf8))
         } catch {
             throw Failure(
-                .failed, "cannot remove \(path): \(error)", hint: "check the disk and the permissions of its folder")
+                .failed, "cannot remove \(path): \(error)", hint: "check the disk and the folder's permissions")
         }
     }
 
@@ -34,8 +35,8 @@ struct ClosedMark: Sendable {
         let time = SystemTime()
         let start = time.uptime
         try await check()
-        let seconds = (time.uptime - start).inSeconds
-        let text = "checked after a stop that was not clean, in \(Int(seconds * 1000)) ms: sound"
+        let took = HumanText.duration(time.uptime - start)
+        let text = "checked the database in \(took) after an unclean shutdown; no errors found"
         log(Note(.databaseChecked, subject: database, text))
     }
 }

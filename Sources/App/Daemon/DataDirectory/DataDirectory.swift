@@ -75,9 +75,9 @@ package struct DataDirectory: Sendable {
             if isThere, status.st_mode & S_IFMT == S_IFDIR { continue }
             throw Failure(
                 .failed,
-                "cannot make directory \(made): "
-                    + (isThere ? "something else is there" : String(cString: strerror(code))),
-                hint: "choose another [node] data_dir, or make it and give it to this user")
+                "cannot create folder \(made): "
+                    + (isThere ? "a file with that name exists" : String(cString: strerror(code))),
+                hint: "choose another [node] data_dir, or create the folder and make this user its owner")
         }
     }
 
@@ -96,25 +96,25 @@ package struct DataDirectory: Sendable {
     func requireNode() throws(Failure) {
         guard !isSettingUp else {
             throw Failure(
-                .notFound, "quloud init did not finish the node in \(path)", hint: "run quloud init again")
+                .notFound, "the setup of the node in \(path) did not finish", hint: "run `quloud init` again")
         }
         guard !hasNode else { return }
         guard faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 || errno != EACCES else {
             throw Failure(
-                .failed, "this user may not look into \(path)",
-                hint: "run quloud as root, or as the user that the node runs as")
+                .failed, "cannot access \(path): permission denied",
+                hint: "run quloud as root or as the node's user")
         }
         throw Failure(
-            .notFound, "there is no node in \(path)",
-            hint: "quloud init makes one; quloud recover brings an owner back from its 24 words")
+            .notFound, "no node found in \(path)",
+            hint: "run `quloud init` to create one, or `quloud recover` to recover one from its recovery phrase")
     }
 
     /// The node could not use what root leaves in its folder.
     func requireUser() throws(Failure) {
         guard ProcessUser.isRoot, let user = ProcessUser.owner(of: path), user != 0 else { return }
         throw Failure(
-            .failed, "\(path) belongs to another user than root, and no node runs there",
-            hint: "start the node first, for example with systemctl start quloud")
+            .failed, "cannot use \(path) as root: it belongs to another user, and the daemon is not running",
+            hint: "start the daemon first, for example with `systemctl start quloud`")
     }
 
     /// An index on a file system without working locks or durable writes loses data.
@@ -124,9 +124,9 @@ package struct DataDirectory: Sendable {
             guard let kind = try? FileSystemKind.detect(at: Array(directory.utf8)), let reason = kind.unsafeForIndex
             else { continue }
             throw Failure(
-                .failed, "\(directory) is on \(kind): \(reason)",
+                .failed, "\(directory) is on an unsafe file system (\(kind)): \(reason)",
                 hint:
-                    "put data_dir on a local disk, or set [holder] allow_unsafe_filesystem = true if you accept the risk"
+                    "move it to a local disk, or set [holder] allow_unsafe_filesystem = true to accept the risk"
             )
         }
     }
@@ -151,14 +151,17 @@ package enum SecretFile: String, CaseIterable, Sendable {
     package func secret(of text: [UInt8], path: String) throws(Failure) -> SecretBytes {
         let lines = String(decoding: text, as: UTF8.self).split(separator: "\n")
         guard lines.first.map(String.init) == rawValue else {
+            let kind = self == .fabric ? "broker" : "\(self)"
             throw Failure(
-                .wrongKey, "\(path) is not a \(rawValue) file", hint: "put back the key file that belongs there")
+                .wrongKey, "\(path) is not a Quloud \(kind) key file", hint: "restore the correct key file")
         }
         guard lines.count == 2, let key = Bytes32(hex: String(lines[1])) else {
             throw Failure(
                 .wrongKey, "\(path) is damaged: its key cannot be read",
                 hint: self == .owner
-                    ? "move it away and run quloud recover with the 24 words" : "put it back from a backup")
+                    ? "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
+                        + "recovery phrase"
+                    : "restore it from a backup")
         }
         return SecretBytes(copying: key)
     }

@@ -27,7 +27,7 @@ struct DepartureMark: Sendable {
             }
         } catch {
             throw Failure(
-                .failed, "cannot write \(path): \(error)", hint: "check the disk and the permissions of its folder")
+                .failed, "cannot write \(path): \(error)", hint: "check the disk and the folder's permissions")
         }
     }
 }

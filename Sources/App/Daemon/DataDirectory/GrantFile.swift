@@ -20,7 +20,9 @@ struct GrantFile: Sendable {
                 size >= 0,
                 words.count == 2 || Int64(words[2]) != nil
             else {
-                throw Failure(.failed, "\(path) is damaged", hint: "remove it and grant again: quloud grant NAME SIZE")
+                throw Failure(
+                    .failed, "\(path) is damaged",
+                    hint: "delete it, then set each quota again with `quloud grant NAME SIZE`")
             }
             let end = words.dropFirst(2).first.flatMap { Int64($0) }
             grants[node] = Grant(bytes: size, returnBy: end.map(Timestamp.init(milliseconds:)))
@@ -36,7 +38,7 @@ struct GrantFile: Sendable {
             try AtomicFile.write(Array(lines.joined().utf8), to: Array(path.utf8), permissions: 0o600, replacing: true)
         } catch {
             throw Failure(
-                .failed, "cannot write \(path): \(error)", hint: "check the disk and the permissions of its folder")
+                .failed, "cannot write \(path): \(error)", hint: "check the disk and the folder's permissions")
         }
     }
 }

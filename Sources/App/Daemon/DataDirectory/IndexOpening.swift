@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudFiles
 import QuloudHolder
+import QuloudPresentation
 import QuloudSQLite
 import QuloudSystem
 
@@ -44,9 +45,8 @@ package struct IndexOpening: Sendable {
             let isWhole = try await index.storeID() != nil && !directory.isRebuilding
             return Opened(index: index, mayLackRows: !wasClosed || !isWhole)
         } catch ChunkIndexError.damaged(let what) {
-            log(
-                Note(.indexDamaged, subject: directory.index, "damaged, moved aside, made anew from the blobs: \(what)")
-            )
+            let text = "the index is damaged; moving it aside and rebuilding it from the blobs: \(what)"
+            log(Note(.indexDamaged, subject: directory.index, text))
             try startAnew()
             return Opened(index: try await openIndex(directory.index), mayLackRows: true)
         }
@@ -79,7 +79,7 @@ package struct IndexOpening: Sendable {
         } catch {
             throw Failure(
                 .failed, "cannot move \(directory.index) aside: \(error)",
-                hint: "check the disk and the permissions of its folder")
+                hint: "check the disk and the folder's permissions")
         }
     }
 
@@ -88,23 +88,27 @@ package struct IndexOpening: Sendable {
     @discardableResult
     package func complete(_ opened: Opened, in context: HolderContext) async throws -> Adoption {
         guard opened.mayLackRows else { return Adoption() }
-        let what = directory.isRebuilding ? "made anew from the blobs" : "compared with the blobs"
+        let isRebuilding = directory.isRebuilding
+        let doing = isRebuilding ? "rebuilding the index from the blobs" : "checking the index against the blobs"
+        let done = isRebuilding ? "rebuilt the index from the blobs" : "checked the index against the blobs"
         let time = context.time
         let start = time.uptime
         let meter = ProgressMeter(Adoption(), time: time, every: .seconds(10)) { [directory, log] sum in
             guard sum != Adoption() else { return }
-            log(Note(.indexRebuilding, subject: directory.index, "\(what): \(sum.adopted) chunks so far"))
+            let chunks = HumanText.count(sum.adopted, "chunk")
+            log(Note(.indexRebuilding, subject: directory.index, "\(doing): \(chunks) added so far"))
         }
         let found = try await RebuildIndex(context).run { sum in meter.update { $0 = sum } }
         _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
         guard found != Adoption() else { return found }
+        let took = HumanText.duration(time.uptime - start)
+        let (chunks, damaged) = (
+            HumanText.count(found.adopted, "chunk"), HumanText.count(found.quarantined, "damaged blob")
+        )
         log(
             Note(
                 found.quarantined + found.unreadable > 0 ? .indexGaps : .indexRebuilt, subject: directory.index,
-                """
-                \(what) in \(Int((time.uptime - start).inSeconds * 1000)) ms: \(found.adopted) chunks brought in, \
-                \(found.quarantined) damaged blobs in quarantine, \(found.unreadable) unreadable
-                """))
+                "\(done) in \(took): \(chunks) added, \(damaged) quarantined, \(found.unreadable) unreadable"))
         return found
     }
 }

@@ -49,7 +49,7 @@ struct MemberFile: Sendable {
     func read() throws -> HubService.Book {
         guard let bytes = try AtomicFile.read(Array(path.utf8), sizeMax: 4 << 20) else { return .init() }
         let damaged = Failure(
-            .failed, "\(path) is damaged", hint: "put it back from a copy, or remove it and invite your friends again")
+            .failed, "\(path) is damaged", hint: "restore it from a backup, or delete it and invite the members again")
         guard let content = try? JSONDecoder().decode(Content.self, from: Data(bytes)) else { throw damaged }
         let members = try content.members.map { friend in
             guard let node = NodeID(hex: friend.node), let login = Bytes32(hex: friend.login) else { throw damaged }

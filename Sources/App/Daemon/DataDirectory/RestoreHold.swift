@@ -38,7 +38,7 @@ struct RestoreHold: Sendable {
         guard let bytes = try AtomicFile.read(Array(path.utf8), sizeMax: 1 << 20) else { return nil }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
         guard let snapshot = lines.first.flatMap({ UInt64($0) }) else {
-            throw Failure(.failed, "\(path) is damaged", hint: "remove it once your files are restored")
+            throw Failure(.failed, "\(path) is damaged", hint: "delete it once your files are restored")
         }
         return (snapshot, Array(lines.dropFirst()))
     }

@@ -45,12 +45,12 @@ package struct StoreOpening: Sendable {
             let text = String(decoding: bytes, as: UTF8.self)
             guard text.last == "\n", let id = StoreID(hex: String(text.dropLast())) else {
                 throw Failure(
-                    .failed, "\(path) is damaged", hint: "remove it: the node writes it again from its index")
+                    .failed, "\(path) is damaged", hint: "delete it; the node recreates it from its index")
             }
             return id
         } catch let error as Errno {
             throw Failure(
-                .failed, "cannot read \(path): \(error)", hint: "check the disk and the permissions of its folder")
+                .failed, "cannot read \(path): \(error)", hint: "check the disk and the folder's permissions")
         }
     }
 
@@ -60,7 +60,7 @@ package struct StoreOpening: Sendable {
             try AtomicFile.write(Array("\(id)\n".utf8), to: Array(path.utf8), permissions: 0o600)
         } catch {
             throw Failure(
-                .failed, "cannot write \(path): \(error)", hint: "check the disk and the permissions of its folder")
+                .failed, "cannot write \(path): \(error)", hint: "check the disk and the folder's permissions")
         }
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudFiles
+import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 
@@ -34,7 +35,10 @@ struct BrokerWait: Sendable {
         }
         guard toldAt != nil else { return }
         await stage.opens()
-        logger.tell(.brokerAnswered, "the broker answers", [.seconds: .number((time.uptime - start).inSeconds)])
+        let waited = time.uptime - start
+        logger.tell(
+            .brokerAnswered, "connected to the broker after waiting \(HumanText.duration(waited))",
+            [.seconds: .number(waited.inSeconds)])
     }
 
     /// Starts again when somebody else's broker had answered, and went away before all roles were connected.

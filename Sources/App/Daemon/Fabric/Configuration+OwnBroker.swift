@@ -9,7 +9,7 @@ extension Configuration.Fabric {
         guard let text = try? SmallFile.read(files + "/broker.port", sizeMax: 64),
             let port = UInt16(String(decoding: text, as: UTF8.self).prefix { $0.isNumber })
         else {
-            throw Failure(.notFound, "the broker of the node here does not run", hint: "start the node: quloud node")
+            throw Failure(.notFound, "the embedded broker is not running", hint: "start the daemon with `quloud node`")
         }
         broker = .urls(try NATSProvider.ownBroker(configuration, directory: directory, port: port))
         user = own.user.isEmpty ? "quloud" : own.user

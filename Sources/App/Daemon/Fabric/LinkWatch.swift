@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudPresentation
 
 /// What became of the link to a broker.
 enum LinkChange: Sendable, Equatable {
@@ -21,14 +22,11 @@ struct LinkWatch: Sendable {
             case .lost(let reason):
                 guard lostAt == nil else { continue }
                 lostAt = time.uptime
-                log(Note(.brokerLost, "the link to the broker is lost: \(reason)"))
+                log(Note(.brokerLost, "lost the connection to the broker: \(reason)"))
             case .back:
                 guard let since = lostAt else { continue }
                 lostAt = nil
-                log(
-                    Note(
-                        .brokerBack,
-                        "the link to the broker is back, after \((time.uptime - since).components.seconds) s"))
+                log(Note(.brokerBack, "reconnected to the broker after \(HumanText.duration(time.uptime - since))"))
             }
         }
         // The connection was closed; the daemon goes on until it is told to stop.

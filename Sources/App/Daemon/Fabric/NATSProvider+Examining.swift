@@ -24,7 +24,7 @@ extension NATSProvider {
                     let settings = EmbeddedBroker.savedSettings(try brokerConfig(configuration, directory: directory)),
                     isRunning
                 else {
-                    return [found, Finding(.good, "broker", "it runs while quloud node does")]
+                    return [found, Finding(.good, "broker", "not running; it starts with `quloud node`")]
                 }
                 return [found] + (await examine(settings))
             }

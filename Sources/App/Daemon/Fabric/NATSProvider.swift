@@ -105,7 +105,9 @@ struct NATSProvider: Sendable {
             try await prepare()
         } catch {
             guard error.isOfBroker else { throw error }
-            log(Note(.brokerEmptied, "the broker does not serve its streams and begins with an empty store: \(error)"))
+            log(
+                Note(.brokerEmptied, "the broker cannot serve its streams; restarting it with an empty store: \(error)")
+            )
             try await broker.startWithEmptyStore()
             try await prepare()
         }
@@ -201,7 +203,8 @@ struct NATSProvider: Sendable {
         config.serverPath = given(broker.server)
         guard let colon = broker.listen.lastIndex(of: ":") else {
             throw Failure(
-                .usage, "[broker] listen: \(broker.listen) is not host:port", hint: "write for example 127.0.0.1:4222")
+                .usage, "[broker] listen: \(broker.listen) is not host:port", hint: "use a value such as 127.0.0.1:4222"
+            )
         }
         config.listenHost = String(broker.listen[..<colon]).trimmed(of: ["[", "]"])
         config.port = UInt16(broker.listen[broker.listen.index(after: colon)...]).flatMap { $0 == 0 ? nil : $0 }

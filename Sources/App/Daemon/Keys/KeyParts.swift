@@ -39,10 +39,10 @@ package enum KeyParts {
 
         private static func hint(_ error: KeyPartError) -> String {
             switch error {
-            case .foreign: "look for parts with the same second word: they were made together"
-            case .repeated: "give another part"
-            case .wrongSecret: "try other parts; one of these was changed"
-            case .wrongCount, .unknownWord, .wrongChecksum, .tooFew: "compare the words with the paper, one by one"
+            case .foreign: "use recovery shares that have the same second word; those belong together"
+            case .repeated: "enter a different recovery share"
+            case .wrongSecret: "try other recovery shares; one of these has been altered"
+            case .wrongCount, .unknownWord, .wrongChecksum, .tooFew: "check each word against your paper copy"
             }
         }
     }

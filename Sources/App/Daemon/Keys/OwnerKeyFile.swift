@@ -94,7 +94,10 @@ package struct LockedOwnerKey: Sendable {
         else {
             throw Failure(
                 .wrongKey, "\(path) is damaged: its key cannot be read",
-                hint: "move it away and run quloud recover with the 24 words")
+                hint:
+                    "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
+                    + "recovery phrase"
+            )
         }
         (headKey, self.parameters, self.salt, self.sealed) = (HeadKey(key), parameters, salt, sealed)
     }

@@ -29,16 +29,17 @@ struct PassphraseSource: Sendable {
         if let file {
             guard let opened = try key.opened(with: Self.read(file)) else {
                 throw Failure(
-                    .wrongKey, "the passphrase in \(file) does not open \(path)", hint: "put the right one into it")
+                    .wrongKey, "the passphrase in \(file) does not unlock \(path)",
+                    hint: "put the correct passphrase in that file")
             }
             return opened
         }
         for _ in 0..<3 {
-            if let opened = try key.opened(with: Self.ask("passphrase of \(path): ")) { return opened }
+            if let opened = try key.opened(with: Self.ask("passphrase for \(path): ")) { return opened }
         }
         throw Failure(
-            .wrongKey, "this is not the passphrase of \(path)",
-            hint: "without it, quloud recover makes the key anew from the 24 words")
+            .wrongKey, "wrong passphrase for \(path)",
+            hint: "if you have lost it, run `quloud recover` to recreate the key from your recovery phrase")
     }
 
     /// Without the line break at its end.
@@ -54,11 +55,11 @@ struct PassphraseSource: Sendable {
         let given = try file.map(read) ?? askNew("new passphrase: ")
         guard given.count >= 8, !given.withUnsafeBytes({ $0.contains { $0 < 0x20 } }) else {
             throw Failure(
-                .usage, "a passphrase is one line of 8 bytes or more",
-                hint: "four or five words that nobody can guess are best")
+                .usage, "the passphrase must be a single line of at least 8 bytes",
+                hint: "use four or five random words")
         }
-        guard try file != nil || askNew("once more: ").constantTimeEquals(given) else {
-            throw Failure(.failed, "they differ: nothing was changed", hint: "run it again")
+        guard try file != nil || askNew("repeat the passphrase: ").constantTimeEquals(given) else {
+            throw Failure(.failed, "the passphrases do not match; nothing was changed", hint: "run the command again")
         }
         return given
     }
@@ -69,7 +70,7 @@ struct PassphraseSource: Sendable {
             return SecretBytes(wiping: &typed)
         } catch {
             throw Failure(
-                .failed, "cannot ask for the new passphrase: \(error)", hint: "give it with --new-file FILE")
+                .failed, "cannot prompt for the new passphrase: \(error)", hint: "pass it with `--new-file FILE`")
         }
     }
 
@@ -79,8 +80,8 @@ struct PassphraseSource: Sendable {
             try locked.opened(with: Self.read(file)) == nil
         else { return }
         throw Failure(
-            .partly, "\(file) holds another passphrase than that of \(key.path): the node will not start",
-            hint: "put the new passphrase into \(file)")
+            .partly, "the passphrase in \(file) does not unlock \(key.path), so the node will not start",
+            hint: "put the new passphrase in \(file)")
     }
 
     static func ask(_ question: String) throws -> SecretBytes {
@@ -89,9 +90,11 @@ struct PassphraseSource: Sendable {
             return SecretBytes(wiping: &typed)
         } catch {
             throw Failure(
-                .wrongKey, "owner.key is locked with a passphrase: \(error)",
-                hint: "name a file with it in [owner] passphrase_file, or give the service a credential: "
-                    + "LoadCredential=\(credential):FILE")
+                .wrongKey, "cannot prompt for the passphrase for owner.key: \(error)",
+                hint:
+                    "set [owner] passphrase_file, or give the service a systemd credential: "
+                    + "LoadCredential=\(credential):FILE"
+            )
         }
     }
 }

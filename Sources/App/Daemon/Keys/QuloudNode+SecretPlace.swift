@@ -9,10 +9,10 @@ extension QuloudNode {
         let slash = UInt8(ascii: "/")
         let folder = RawText(bytes: Array(path.bytes[..<(path.bytes.lastIndex(of: slash) ?? 0)]) + [slash])
         guard !FileAccess.exists(path.text) else {
-            throw Failure(.failed, "\(path) exists already", hint: "name another file")
+            throw Failure(.failed, "\(path) already exists", hint: "choose another file name")
         }
         guard FileAccess.permits(W_OK, folder.text) else {
-            throw Failure(.failed, "no file can be written into \(folder)", hint: "name another folder")
+            throw Failure(.failed, "cannot create files in \(folder)", hint: "choose another folder")
         }
     }
 }

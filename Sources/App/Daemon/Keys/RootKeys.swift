@@ -38,13 +38,14 @@ struct RootKeys: Sendable {
         guard let record = try await catalog.head(), let head = try? CatalogHead.verified(record.bytes) else { return }
         if try head.key == next.headKey() {
             try moveIntoPlace()
-            log(Note(.wordsChanged, subject: directory.ownerKey, "the new recovery words are in force"))
+            log(Note(.wordsChanged, subject: directory.ownerKey, "the new recovery phrase is now in effect"))
         } else {
             _ = try AtomicFile.remove(Array(directory.nextOwnerKey.utf8))
             log(
                 Note(
                     .wordsKept, subject: directory.ownerKey,
-                    "the change of the recovery words was interrupted: the old words stay valid, the new ones are void")
+                    "the change of recovery phrase was interrupted; only the old phrase is valid"
+                )
             )
         }
     }
@@ -56,7 +57,7 @@ struct RootKeys: Sendable {
         let old = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration))
         return try await NodeAssembly.with(configuration, for: .command(needsFabric: true), logger: logger) {
             assembly in
-            guard let owner = assembly.owner else { throw Failure(.notFound, "there is no owner in \(directory.path)") }
+            guard let owner = assembly.owner else { throw Failure(.notFound, "no owner found in \(directory.path)") }
             try next.write(root, lock: old.lock)
             let keys = try OwnerKeys(root: root)
             do {
@@ -82,7 +83,9 @@ struct RootKeys: Sendable {
                 recorder: nil
             )?.handOutEscrow()
         } catch {
-            logger.tell(.guestsUnheard, "cannot hear members", [.error: .string(Failure(explaining: error).message)])
+            logger.tell(
+                .guestsUnheard, "cannot give members the re-encrypted broker key yet",
+                [.error: .string(Failure(explaining: error).message)])
         }
     }
 

@@ -30,7 +30,8 @@ package enum TypedWords {
         do {
             return try RecoveryWords.decode(words)
         } catch {
-            throw Failure(.wrongKey, "recovery words: \(error)", hint: "compare the words with your note, one by one")
+            throw Failure(
+                .wrongKey, "invalid recovery phrase: \(error)", hint: "check each word against your paper copy")
         }
     }
 

@@ -7,8 +7,9 @@ import QuloudServices
 
 /// Logins and permissions for a broker that no node runs.
 package struct MemberExport: Codable, Sendable, Equatable {
-    /// Entries of `users` in a server's configuration.
+    /// The entries for the `users` list in the nats-server configuration.
     package let users: String
+    /// The file with this node's login, for `[fabric] nkey_seed_file`.
     package let loginFile: String
 }
 

@@ -56,10 +56,11 @@ struct Membership: Sendable {
             return true
         } catch let error as FabricError {
             guard mayReturn, await provider.returns(after: error) == .admitted else { return false }
-            logger.tell(.brokerLetsIn, "the broker lets this node in")
+            logger.tell(.brokerLetsIn, "the broker accepts this node's login again")
             return await ask(mayReturn: false)
         } catch {
-            logger.tell(.rosterFailed, "cannot note who is in the fabric", [.error: .string("\(error)")])
+            logger.tell(
+                .rosterFailed, "cannot update the member list", [.error: .string(Failure(explaining: error).message)])
             return false
         }
     }
@@ -73,9 +74,9 @@ struct Membership: Sendable {
         try file.write(told, of: known.fabricKey)
         friends.learn(roster)
         guard let old = known.roster, !Set(roster.addresses).isSubset(of: old.addresses) else { return }
+        let addresses = roster.addresses.joined(separator: ", ")
         logger.tell(
-            .brokerMoved, "the broker has another address",
-            [.address: .string(roster.addresses.joined(separator: ", "))])
+            .brokerMoved, "the broker's address has changed; it is now at \(addresses)", [.address: .string(addresses)])
         moved()
     }
 }

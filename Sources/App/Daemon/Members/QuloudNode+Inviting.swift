@@ -11,12 +11,13 @@ extension QuloudNode {
         do throws(DiscoveryError) {
             found = try await InvitationSearch.find(number: Int(number), within: .seconds(5))
         } catch {
-            throw Failure(.usage, error.description, hint: "quloud join ADDRESS CODE")
+            throw Failure(
+                .usage, "cannot search the local network: \(error.description)", hint: "quloud join ADDRESS CODE")
         }
         let hosts = found.compactMap { HostAndPort($0, allowingPortZero: false) }
         guard hosts.isEmpty else { return hosts }
         throw Failure(
-            .notFound, "nobody on this network has an open invitation \(number)",
-            hint: "is the number right? Where the friend is in another network, give the address, too")
+            .notFound, "no open invitation with number \(number) found on the local network",
+            hint: "check the number; if the broker host is not on your local network, run `quloud join ADDRESS CODE`")
     }
 }

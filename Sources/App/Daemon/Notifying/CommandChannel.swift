@@ -26,10 +26,10 @@ struct CommandChannel: MessageChannel {
         let report = try await ShellCommands().run(
             command, variables: variables, input: Array(input.utf8), timeout: timeMax)
         guard report.hasFailed else { return }
-        let how = report.isTimedOut ? "took too long" : report.status.map { "ended with status \($0)" } ?? "was stopped"
+        let how = report.isTimedOut ? "timed out" : report.status.map { "exited with status \($0)" } ?? "was killed"
         let last = report.output.split(separator: "\n").last.map { ": \($0)" } ?? ""
         let failure = Failure(
-            .failed, "the command \(how)\(last)", hint: "run it by hand, as the user that the node runs as")
+            .failed, "the command \(how)\(last)", hint: "test it manually as the node's user")
         // The shell exits with 126 or 127 when it cannot start the program.
         guard let status = report.status, status != 126, status != 127 else { throw failure }
         throw MessageRefused(failure)

@@ -17,7 +17,7 @@ struct MailChannel: MessageChannel {
             try await CommandChannel.run(Self.command, reading: mail(for: message))
         } catch let failure as Failure where failure.message.contains("status 127") {
             throw Failure(
-                .failed, "this machine has no sendmail", hint: "install one, for example: apt-get install msmtp-mta")
+                .failed, "sendmail is not installed", hint: "install it, for example with `apt-get install msmtp-mta`")
         }
     }
 

@@ -81,14 +81,14 @@ struct WebChannel: MessageChannel {
         let answer: WebAnswer
         do { answer = try await client.post(request) } catch {
             throw Failure(
-                .failed, "the server was not reached: \(error)", hint: "is the address right, and the server on?")
+                .failed, "cannot reach the server: \(error)", hint: "check the URL, and that the server is running")
         }
         guard !(200..<300).contains(answer.status) else { return try Self.requireCounted(answer) }
         let said = answer.text.split(separator: "\n").first.map { ": \(SafeText.line(String($0.prefix(200))))" } ?? ""
         let failure = Failure(
-            .failed, "the server refused the message, with status \(answer.status)\(said)",
+            .failed, "the server rejected the message with status \(answer.status)\(said)",
             hint: (300..<400).contains(answer.status)
-                ? "it has moved: write its new address" : "are address and secret_file right?")
+                ? "configure the URL that it redirects to" : "check the URL and secret_file")
         if answer.status < 400 || Self.generalFailures.contains(answer.status) { throw failure }
         throw MessageRefused(failure)
     }
@@ -97,13 +97,13 @@ struct WebChannel: MessageChannel {
     private static func requireCounted(_ answer: WebAnswer) throws(Failure) {
         if answer.text.hasPrefix("OK (not found)") {
             throw Failure(
-                .failed, "the server ignored the ping: it has no check at this address",
+                .failed, "the server ignored the ping: it has no check at this URL",
                 hint: "copy the ping URL from the check's page again")
         }
         if answer.text.hasPrefix("OK (rate limited)") {
             throw Failure(
                 .failed, "the server ignored the ping: the check is pinged too often",
-                hint: "raise `every`, and give each node a check of its own")
+                hint: "increase `every`, and use a separate check for each node")
         }
     }
 
@@ -111,7 +111,9 @@ struct WebChannel: MessageChannel {
         guard target.hasPrefix("/") else { return target }
         let address = try line(of: target)
         guard ConfigurationCheck.isWebAddress(address) else {
-            throw Failure(.usage, "\(target) holds no address", hint: "write one line, which begins with https://")
+            throw Failure(
+                .usage, "\(target) does not contain a URL",
+                hint: "put the URL on its first line, starting with https://")
         }
         return address
     }
@@ -122,7 +124,7 @@ struct WebChannel: MessageChannel {
         let text = String(decoding: try SmallFile.readSecret(file, sizeMax: 4096), as: UTF8.self)
         let line = text.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
         guard !line.isEmpty else {
-            throw Failure(.usage, "\(file) is empty", hint: "write the secret into its first line")
+            throw Failure(.usage, "\(file) is empty", hint: "put the secret on its first line")
         }
         return line
     }

@@ -13,11 +13,11 @@ enum ListeningSocket {
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var found: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(place.host, String(place.port), &hints, &found) == 0, let found else {
-            throw Errno(EADDRNOTAVAIL, "find \(place.host)")
+            throw Errno(EADDRNOTAVAIL, "resolve \(place.host)")
         }
         defer { freeaddrinfo(found) }
         let number = socket(found.pointee.ai_family, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-        guard number >= 0 else { throw Errno(errno, "make a socket") }
+        guard number >= 0 else { throw Errno(errno, "create a socket") }
         let descriptor = FileDescriptor(number)
         defer { withExtendedLifetime(descriptor) {} }
         // Connections that ended a moment ago must not keep a node from coming back.
@@ -35,7 +35,7 @@ enum ListeningSocket {
         let result = withUnsafeMutablePointer(to: &address) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { getsockname(socket, $0, &size) }
         }
-        guard result == 0 else { throw Errno(errno, "name the socket") }
+        guard result == 0 else { throw Errno(errno, "get the socket's address") }
         // Both kinds of addresses have it at the same place.
         return withUnsafeBytes(of: &address) { UInt16($0[2]) << 8 | UInt16($0[3]) }
     }

@@ -44,7 +44,9 @@ final class PageHost: Sendable {
             socket = (path, try ListeningSocket.local(at: path))
         } catch {
             socket = nil
-            logger.tell(.pageFailed, "the page has no socket", [.address: .string(path), .error: .string("\(error)")])
+            logger.tell(
+                .pageFailed, "cannot create the web UI's socket \(path)",
+                [.address: .string(path), .error: .string("\(error)")])
         }
     }
 
@@ -71,12 +73,12 @@ final class PageHost: Sendable {
                 try server.listen(
                     on: place.listening, at: PageService.Door(rule, isClosed: configuration.isOpenToOthers),
                     certificate: try certificate())
-                logger.tell(.pageServed, "the page is served", [.address: .string(place.address)])
+                logger.tell(.pageServed, "serving the web UI at \(place.address)", [.address: .string(place.address)])
             }
         } catch {
             let failure = Failure(explaining: error)
             let text = [failure.message, failure.hint].compactMap(\.self).joined(separator: ": ")
-            logger.tell(.pageFailed, "the page is not served", [.error: .string(text)])
+            logger.tell(.pageFailed, "cannot start the web UI", [.error: .string(text)])
         }
     }
 
@@ -103,11 +105,12 @@ final class PageHost: Sendable {
                 let place = try? open(other, configuration)
             {
                 logger.tell(
-                    .pageMoved, "the port of the page is taken, another one does", [.address: .string(place.address)])
+                    .pageMoved, "port \(wanted.port) is in use; the web UI uses \(place.address) instead",
+                    [.address: .string(place.address)])
                 return place
             }
             logger.tell(
-                .pageFailed, "the page cannot be reached",
+                .pageFailed, "the web UI cannot listen on \(configuration.listen)",
                 [.address: .string(configuration.listen), .error: .string(error.message)])
             return nil
         }
@@ -155,8 +158,8 @@ final class PageHost: Sendable {
             .trimmed(of: ["\n", "\r", " "])
         guard token.utf8.count >= 32 else {
             throw Failure(
-                .usage, "the token in \(configuration.tokenFile) is too short to be a secret",
-                hint: "write a new one: openssl rand -hex 32 > \(configuration.tokenFile)")
+                .usage, "the token in \(configuration.tokenFile) is shorter than 32 characters",
+                hint: "generate a new one with `openssl rand -hex 32 > \(configuration.tokenFile)`")
         }
         return SHA256.hash(Array(token.utf8))
     }

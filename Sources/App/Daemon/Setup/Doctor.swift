@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 
@@ -25,14 +26,18 @@ struct Doctor: Sendable {
     private var configurationFinding: Finding {
         guard let file else {
             return Finding(
-                .note, "configuration", "no file was found; defaults are used", hint: "quloud init writes one")
+                .note, "configuration", "no configuration file found; using the defaults",
+                hint: "run `quloud init` to create one")
         }
         return Finding(.good, "configuration", file)
     }
 
     private var keys: [Finding] {
         guard directory.hasNode else {
-            return [Finding(.attention, "keys", "there is no node in \(directory.path)", hint: "quloud init makes one")]
+            return [
+                Finding(
+                    .attention, "keys", "no node found in \(directory.path)", hint: "run `quloud init` to create one")
+            ]
         }
         var findings = [finding(of: directory.nodeKey, as: .node)]
         if configuration.owner.enabled {
@@ -41,7 +46,10 @@ struct Doctor: Sendable {
                     ? ownerKey
                     : Finding(
                         .attention, "keys", "\(directory.ownerKey) is missing",
-                        hint: "quloud recover brings it back from the 24 words"))
+                        hint:
+                            "move any catalog.sqlite* out of the data directory, then run `quloud recover` with your "
+                            + "recovery phrase"
+                    ))
         }
         return findings
     }
@@ -55,11 +63,11 @@ struct Doctor: Sendable {
                 do throws(TreeError) {
                     _ = try await tree.entry(at: try await tree.resolve(Array(path.utf8)))
                 } catch {
-                    let fault = error.kind == .vanished ? "is not there" : "cannot be read: \(error)"
+                    let fault = error.kind == .vanished ? "does not exist" : "cannot be read: \(error)"
                     findings.append(
                         Finding(
-                            .attention, "backups", "\(path) of backup set \(set.name) \(fault)",
-                            hint: "is it mounted, and typed as it is called? Paths stand in its [[backup]]"))
+                            .attention, "backups", "\(path) in backup set \(set.name) \(fault)",
+                            hint: "check that it is mounted, and spelled correctly in the set's [[backup]] section"))
                 }
             }
         }
@@ -72,18 +80,18 @@ struct Doctor: Sendable {
         let passphrase = PassphraseSource(configuration)
         guard passphrase.file == nil else {
             do { try passphrase.check(file) } catch { return Finding("keys", Failure(explaining: error)) }
-            return Finding(.good, "keys", "\(directory.ownerKey) is locked with a passphrase")
+            return Finding(.good, "keys", "\(directory.ownerKey) is protected by a passphrase")
         }
         return Finding(
-            .note, "keys", "\(directory.ownerKey) is locked with a passphrase, which is asked for when the node starts",
-            hint: "for a node that starts by itself: [owner] passphrase_file, or the systemd credential "
+            .note, "keys", "\(directory.ownerKey) is protected by a passphrase; the node prompts for it at startup",
+            hint: "to start unattended, set [owner] passphrase_file or the systemd credential "
                 + PassphraseSource.credential)
     }
 
     private func finding(of path: String, as kind: SecretFile) -> Finding {
         do {
             _ = try kind.read(path)
-            return Finding(.good, "keys", "\(path) is readable by this user alone")
+            return Finding(.good, "keys", "\(path) is readable only by its owner")
         } catch {
             return Finding("keys", Failure(explaining: error))
         }
@@ -105,9 +113,9 @@ struct Doctor: Sendable {
         let blobs = directory.blobs(configuration.holder)
         do {
             guard let id = try StoreOpening(directory: directory, blobs: blobs).inspect() else {
-                return [Finding(.good, "store", "none yet; the node makes one in \(blobs) when it first starts")]
+                return [Finding(.good, "store", "none yet; the node creates one in \(blobs) when it first starts")]
             }
-            return [Finding(.good, "store", "\(blobs) holds store \(id.short), as it should")]
+            return [Finding(.good, "store", "\(blobs) contains the expected store (\(id.short))")]
         } catch {
             return [Finding("store", Failure(explaining: error))]
         }
@@ -115,26 +123,27 @@ struct Doctor: Sendable {
 
     private func fileSystem(of path: String) -> Finding {
         guard let kind = try? FileSystemKind.detect(at: Array(path.utf8)) else {
-            return Finding(.note, "disk", "\(path): the kind of file system is unknown")
+            return Finding(.note, "disk", "\(path): cannot determine the file system type")
         }
         guard let reason = kind.unsafeForIndex else { return Finding(.good, "disk", "\(path) is on \(kind)") }
         let severity: Finding.Severity = configuration.holder.allowUnsafeFilesystem ? .note : .attention
         return Finding(
-            severity, "disk", "\(path) is on \(kind): \(reason)", hint: "put data_dir on a local disk")
+            severity, "disk", "\(path) is on an unsafe file system (\(kind)): \(reason)",
+            hint: "move it to a local disk")
     }
 
     private func room(at path: String) -> Finding {
         var status = statvfs()
         guard statvfs(path, &status) == 0 else {
-            return Finding(.note, "disk", "\(path): its free space is unknown")
+            return Finding(.note, "disk", "\(path): cannot determine the free space")
         }
         let free = Int(clamping: UInt64(status.f_bavail) * UInt64(status.f_frsize))
         let reserve = configuration.holder.reserveFree
-        let text = "\(path): \(free >> 20) MiB free"
+        let text = "\(path): \(HumanText.bytes(free)) free"
         guard configuration.holder.enabled, free < reserve else { return Finding(.good, "disk", text) }
         return Finding(
-            .note, "disk", text + ", less than [holder] reserve_free: no new chunks are taken",
-            hint: "make room, or lower reserve_free")
+            .note, "disk", text + ", less than [holder] reserve_free; the node accepts no new chunks",
+            hint: "free up space, or lower reserve_free")
     }
 
     private var isRunning: Bool { access(directory.controlSocket, F_OK) == 0 }
@@ -147,7 +156,7 @@ struct Doctor: Sendable {
         return [
             Finding(
                 .note, "user",
-                "the node belongs to user \(name), and this looks at it as root, who may read everything",
+                "the node belongs to user \(name); checking it as root can miss permission problems",
                 hint: "sudo -u \(name) quloud doctor")
         ]
     }
@@ -157,8 +166,8 @@ struct Doctor: Sendable {
         guard SystemTime().now < Timestamp(seconds: 1_735_689_600) else { return [] }
         return [
             Finding(
-                .attention, "clock", "the clock is before 2025",
-                hint: "set the clock, for example with timedatectl set-ntp true")
+                .attention, "clock", "the clock is set to a date before 2025",
+                hint: "set the clock, for example with `timedatectl set-ntp true`")
         ]
     }
 }

@@ -49,7 +49,7 @@ extension NodeSetup {
                 }
             } catch let found as HostRecovery.FabricKeyFound {
                 try SecretFile.fabric.write(found.secret, to: directory.fabricKey, replacing: true)
-                let text = "a friend brought the key of the broker; restarting the broker with it"
+                let text = "a member returned the broker's key; restarting the broker with it"
                 emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
             }
         }
@@ -65,7 +65,8 @@ extension NodeSetup {
             (report.settings, sets) = try back.run(settings, merges: isNewMachine)
         } else if !estate.isComplete {
             let text =
-                "they may be in a part of the custody log that no holder gave back; recover again when more are online"
+                "not recovered; they may be in a part of the custody log that no holder returned, so run "
+                + "`quloud recover` again when more holders are online"
             emit(OperationEvent(Note(.recoveryGap, subject: "settings", text)))
         }
         guard isNewMachine else { return }
@@ -87,9 +88,10 @@ extension NodeSetup {
         else { return error }
         let address = url.drop { $0 != "/" }.drop { $0 == "/" }
         return Failure(
-            .fabricUnreachable, "the broker at \(address) admits only machines that were invited",
+            .fabricUnreachable, "the broker at \(address) accepts only invited machines",
             hint:
-                "ask the friend who runs it for a code (quloud invite NAME --replace), then run \"quloud join \(address) CODE "
-                + "--recover\"")
+                "get an invite code from the broker host (`quloud invite NAME --replace`), then run "
+                + "`quloud join \(address) CODE --recover`"
+        )
     }
 }

@@ -46,7 +46,8 @@ struct NodeSetup: Sendable {
             unlink(directory.setupMark)
             throw error is Errno
                 ? Failure(
-                    .failed, "cannot write in \(directory.path): \(error)", hint: "check the disk and its permissions")
+                    .failed, "cannot write to \(directory.path): \(error)",
+                    hint: "check the disk and the folder's permissions")
                 : error
         }
     }
@@ -58,22 +59,24 @@ struct NodeSetup: Sendable {
         if unfinished == nil {
             guard !directory.hasNode else {
                 throw Failure(
-                    .failed, "there is a node in \(directory.path) already",
-                    hint: "keys are never replaced: choose another --data-dir, or use the node that is there")
+                    .failed, "a node already exists in \(directory.path)",
+                    hint: "use the existing node, or choose another --data-dir; keys are never overwritten")
             }
             guard !directory.hasOwner, !directory.hasCatalog else {
                 throw Failure(
-                    .failed, "there is an owner in \(directory.path) already, and its node.key is missing",
+                    .failed, "an owner already exists in \(directory.path), but node.key is missing",
                     hint:
-                        "put node.key back from a copy, or bring the owner back from its words into another --data-dir "
-                        + "with quloud recover")
+                        "restore node.key from a backup, or run `quloud recover` with another --data-dir")
             }
         }
         let hasConfiguration = access(file, F_OK) == 0 && unfinished != file
         guard force || !hasConfiguration else {
             throw Failure(
-                .failed, "there is a configuration at \(file) already",
-                hint: "--force replaces it, --config FILE writes another")
+                .failed, "a configuration file already exists at \(file)",
+                hint:
+                    "move it aside, choose another file with `--config FILE`, or overwrite it with "
+                    + "`quloud init --force`"
+            )
         }
         return (unfinished != nil, hasConfiguration)
     }
@@ -88,7 +91,7 @@ struct NodeSetup: Sendable {
             if [ENOTDIR, ENAMETOOLONG].contains(error.code) { return nil }
             throw Failure(
                 .failed, "cannot read \(directory.setupMark): \(error)",
-                hint: "check who owns the folder, or choose another --data-dir")
+                hint: "check the folder's ownership, or choose another --data-dir")
         }
     }
 
@@ -148,7 +151,7 @@ struct NodeSetup: Sendable {
                         OperationEvent(
                             Note(
                                 .keyUnlocked, subject: directory.ownerKey,
-                                "is not locked any more: quloud key passphrase locks it")))
+                                "no longer protected by a passphrase; run `quloud key passphrase` to set one")))
                 }
                 try aside.complete()
             }
@@ -193,9 +196,15 @@ struct NodeSetup: Sendable {
 
     /// The owner that is here has these words, or it is left alone.
     private func require(_ root: SecretBytes, of key: OwnerKeyFile) throws {
-        guard access(key.path, F_OK) == 0, try key.headKey() == OwnerKeys(root: root).headKey else {
+        guard access(key.path, F_OK) == 0 else {
             throw Failure(
-                .failed, "there is another owner in \(directory.path) already", hint: "recover into another --data-dir")
+                .failed, "\(directory.path) contains a catalog, but not its owner key",
+                hint: "move catalog.sqlite* out of the data directory, or recover into another --data-dir")
+        }
+        guard try key.headKey() == OwnerKeys(root: root).headKey else {
+            throw Failure(
+                .failed, "\(directory.path) already contains an owner with a different recovery phrase",
+                hint: "recover into another --data-dir")
         }
     }
 
@@ -215,7 +224,7 @@ struct NodeSetup: Sendable {
         } catch {
             let reason = (error as? Failure)?.message ?? "\(error)"
             throw Failure(
-                .failed, "cannot write \(file): \(reason)", hint: "name another place with --config FILE")
+                .failed, "cannot write \(file): \(reason)", hint: "choose another location with `--config FILE`")
         }
     }
 }

@@ -28,7 +28,8 @@ struct OwnerBeside: Sendable {
         for file in Self.identity where access("\(running.path)/\(file)", F_OK) == 0 {
             guard link("\(running.path)/\(file)", "\(directory.path)/\(file)") == 0 else {
                 throw Failure(
-                    .failed, "cannot work in \(running.path): \(Errno(errno, "link"))", hint: "check the disk")
+                    .failed, "cannot create working files in \(running.path): \(Errno(errno, "link"))",
+                    hint: "check the disk")
             }
         }
         try await OwnerKeyFile.pool.run { [running] in try Database.copy(running.catalog, to: directory.catalog) }
