@@ -38,12 +38,12 @@ struct DatabaseName: Sendable {
             if paths.count == 1 { return meant }
             guard paths.isEmpty else {
                 throw Failure(
-                    .usage, "\(typed) stands for \(paths.count) databases",
-                    hint: "type more of the path, such as \(PathText.text(paths[0]))")
+                    .usage, "\(typed) matches \(paths.count) databases",
+                    hint: "give more of the path, such as \(PathText.text(paths[0]))")
             }
         }
         throw Failure(
-            .notFound, "no snapshot has a database \(typed)",
-            hint: "quloud database list shows them; quloud find looks for files of any kind")
+            .notFound, "no snapshot contains a database named \(typed)",
+            hint: "run `quloud database list` to see the databases, or `quloud find` to search for other files")
     }
 }

@@ -59,13 +59,13 @@ package struct DatabaseReturn: Sendable {
 
 extension DatabaseReturnError: ExplainedError {
     package var failure: Failure {
-        let earlier = "try an earlier version: quloud database versions lists them"
+        let earlier = "try an earlier version; `quloud database versions` lists them"
         return switch self {
         case .incomplete:
             Failure(
-                .loss, "not all of it came back",
-                hint: "the warnings say why; start all holders, then run quloud audit and quloud heal")
-        case .isAnother: Failure(.loss, "what came back is not what was saved: its SHA-256 is another", hint: earlier)
+                .loss, "the database could not be restored completely",
+                hint: "see the warnings for the cause; start all holders, then run `quloud audit` and `quloud heal`")
+        case .isAnother: Failure(.loss, "the restored database does not match the SHA-256 of the backup", hint: earlier)
         case .unsound(let reason): Failure(.loss, reason, hint: earlier)
         }
     }

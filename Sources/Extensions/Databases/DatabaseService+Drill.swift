@@ -7,7 +7,7 @@ extension DatabaseService {
     /// Restores each as after the loss of this machine, into a folder that is gone afterwards. One that fails stops no other.
     func drill(_ versions: [DatabaseVersion], observer: @escaping Observer) async throws -> [DatabaseDrillReport] {
         guard let copier = context.databases else {
-            throw Failure(.failed, "this program cannot try databases", hint: "use quloud")
+            throw Failure(.failed, "this build cannot run database drills", hint: "use the standard quloud program")
         }
         var reports: [DatabaseDrillReport] = []
         for version in versions {
@@ -49,9 +49,10 @@ extension DatabaseService {
 
     private func tell(_ reports: [DatabaseDrillReport]) {
         let failed = reports.count { $0.problem != nil }
+        let total = Wording.count(reports.count, "database")
+        let text = failed == 0 ? "drill passed: restored and opened \(total)" : "drill failed for \(failed) of \(total)"
         owner.logger.tell(
-            .drillFinished,
-            failed == 0 ? "databases came back in a drill, and open" : "not all databases came back in a drill",
+            .drillFinished, text,
             [
                 .files: .integer(reports.count - failed), .failed: .integer(failed),
                 .seconds: .number(reports.reduce(0) { $0 + $1.seconds }),

@@ -19,7 +19,9 @@ package struct EventLogExtension: NodeExtension {
         guard case .success(let logs) = logs else { return [] }
         let context = owner.context
         let lastSent = Mutex<Duration?>(nil)
-        let sending = PeriodicTask("sending of event logs", every: .seconds(5)) { observer in
+        let sending = PeriodicTask(
+            "sending of event logs", title: "the upload of event logs", every: .seconds(5)
+        ) { observer in
             let heads = try await context.catalog.head()?.sequence ?? 0
             if let last = lastSent.withLock({ $0 }), context.time.uptime - last < logs.rules.pause(after: heads) {
                 return
@@ -51,8 +53,9 @@ package struct EventLogExtension: NodeExtension {
             let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
             let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
             guard !stuck.isEmpty else { return nil }
+            let names = stuck.map(\.name.text).joined(separator: ", ")
             return
-                "events of \(stuck.map(\.name.text).joined(separator: ", ")) are overdue, and only this machine has them"
+                "events in \(names) are overdue for upload and exist only on this machine"
         }
     }
 }

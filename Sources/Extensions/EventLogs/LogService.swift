@@ -13,8 +13,8 @@ package struct LogService: Sendable {
     func requiredLogs() throws(Failure) -> EventLogs {
         guard let logs = try owner.extensions.required(EventLogExtension.self).logs else {
             throw Failure(
-                .notFound, "this node keeps no event logs", hint: "start it with the owner role: [owner] enabled = true"
-            )
+                .notFound, "this node has no event logs, because they need the owner role",
+                hint: "set `[owner] enabled = true` and start the node")
         }
         return try logs.get()
     }
@@ -39,7 +39,11 @@ package struct LogService: Sendable {
         defer { logs.sender.leave(1) }
         // Beside a backup, however long that takes.
         let batches = try await owner.changingHistory(observer) { try await keeper.run(only: names) }
-        if batches > 0 { owner.logger.tell(.logsKept, "event logs went to holders", [.batches: .integer(batches)]) }
+        if batches > 0 {
+            owner.logger.tell(
+                .logsKept, "uploaded \(Wording.count(batches, "batch", "batches")) of events",
+                [.batches: .integer(batches)])
+        }
         return batches
     }
 

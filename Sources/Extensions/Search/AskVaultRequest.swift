@@ -19,7 +19,7 @@ package struct AskVaultRequest: Operation {
         let found: [Passage]
         do {
             guard try await !index.contents().isEmpty else {
-                throw Failure(.notFound, "no text of vault \(vault) is indexed", hint: "quloud vault index \(vault)")
+                throw Failure(.notFound, "vault \(vault) has no indexed text", hint: "quloud vault index \(vault)")
             }
             found = try await index.passages(about: TextParts.words(of: question), limit: passages)
             try await index.close()

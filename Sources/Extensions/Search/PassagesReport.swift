@@ -8,6 +8,6 @@ package struct PassagesReport: Codable, Sendable, Equatable {
         package var text: String
     }
     package var question: String
-    /// The best first.
+    /// Matching passages, best first.
     package var passages: [Found]
 }

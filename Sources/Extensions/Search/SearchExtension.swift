@@ -6,7 +6,7 @@ package struct SearchExtension: NodeExtension {
 
     /// Opens the index of a vault's texts, or makes it.
     package var openTexts: @Sendable (_ vault: String) async throws -> any TextIndex = { _ in
-        throw Failure(.failed, "there is no place for an index here")
+        throw Failure(.failed, "this node cannot store a search index")
     }
 
     package init() {}

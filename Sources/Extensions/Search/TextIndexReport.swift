@@ -4,8 +4,9 @@ import QuloudServices
 
 package struct TextIndexReport: Codable, Sendable, Equatable {
     package var vault: String
-    /// That are in it now, and that were read for it.
+    /// Files that are in the index now.
     package var files = 0
+    /// Files that this run had to read.
     package var read = 0
     package var removed = 0
 

@@ -34,7 +34,9 @@ package struct SharingExtension: NodeExtension {
     package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] {
         let context = owner.context
         let lastRound = Mutex<(head: UInt64, at: Duration)?>(nil)
-        let tending = PeriodicTask("looking after trustees", after: .seconds(45), every: .seconds(15)) { _ in
+        let tending = PeriodicTask(
+            "looking after trustees", title: "the update of trustees", after: .seconds(45), every: .seconds(15)
+        ) { _ in
             guard try await !context.catalog.trustedVaults().isEmpty else { return }
             let delays = try await context.catalog.entitlements().map(\.entitlement.delay).filter { $0 > .zero }
             let pause = min(.seconds(600), (delays.min() ?? .seconds(600)) / 4)

@@ -70,7 +70,7 @@ package final class HolderContext: Sendable {
     /// The same, but negative when the store uses more than it may, and `nil` when it takes nothing for another reason.
     func balance() async throws -> Int64? {
         guard await index.takesChanges else {
-            noting(watch.gaveUp("the index takes no more changes since one failed"))
+            noting(watch.gaveUp("the index is read-only after a failed write"))
             return nil
         }
         let used = try await index.usage().storedBytes

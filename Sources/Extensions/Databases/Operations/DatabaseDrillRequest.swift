@@ -29,7 +29,9 @@ package struct DatabaseDrillRequest: Operation {
         }
         if databases.isEmpty { versions = try await DatabaseService(owner).databases() }
         guard !versions.isEmpty else {
-            throw Failure(.notFound, "no snapshot has a database", hint: "a backup finds SQLite databases by itself")
+            throw Failure(
+                .notFound, "no snapshot contains a database",
+                hint: "back up a folder that contains one; SQLite databases are detected automatically")
         }
         return versions
     }
@@ -41,6 +43,6 @@ package struct DatabaseDrillReport: Codable, Sendable, Equatable {
     package var takenAt: Int64
     package var bytes: Int64
     package var seconds: Double
-    /// Why it did not come back; nil when it did.
+    /// Why the drill failed; nil if it passed.
     package var problem: String?
 }

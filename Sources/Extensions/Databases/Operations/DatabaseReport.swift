@@ -2,17 +2,17 @@ import QuloudCore
 import QuloudServices
 
 package struct DatabaseReport: Codable, Sendable, Equatable {
-    /// Where it lies on its machine.
+    /// The database's original path.
     package var path: RawText
-    /// The backup set of the newest snapshot that has it; empty for none.
+    /// The backup set of the newest snapshot that contains it; empty if there is no set.
     package var set: String
     package var snapshot: String
     package var takenAt: Int64
     package var bytes: Int64
-    /// Of the copy.
+    /// The SHA-256 of the saved copy.
     package var sha256: String
-    /// When it was last restored for a trial; nil for never.
+    /// When it was last drilled; nil if never.
     package var drilledAt: Int64?
-    /// Why it did not come back then; nil when it did.
+    /// Why the last drill failed; nil if it passed.
     package var problem: String?
 }

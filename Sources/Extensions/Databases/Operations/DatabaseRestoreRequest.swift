@@ -54,14 +54,14 @@ package struct DatabaseRestoreRequest: Operation {
         let end = before.map { Timestamp(milliseconds: $0) }
         guard let database else {
             let all = try await DatabaseService(owner).databases(before: end)
-            guard !all.isEmpty else { throw Failure(.notFound, "no snapshot has a database") }
+            guard !all.isEmpty else { throw Failure(.notFound, "no snapshot contains a database") }
             return all
         }
         let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: directory))
         guard let last = versions.last(where: { version in end.map { version.snapshot.createdAt < $0 } ?? true }) else {
             throw Failure(
-                .notFound, "\(database) was not backed up by then",
-                hint: "quloud database versions \(database) lists them")
+                .notFound, "\(database) has no backup from before that time",
+                hint: "run `quloud database versions \(database)` to list its versions")
         }
         return [last]
     }
@@ -78,7 +78,7 @@ package struct DatabaseRestoreRequest: Operation {
         } catch {
             throw Failure(
                 .failed, "cannot restore to \(PathText.text(place)): \(error.description)",
-                hint: "name a file in a folder that you can write to")
+                hint: "choose a path in a folder that you can write to")
         }
         let (notes, took) = try await owner.timed {
             try await owner.board.showing(.restore, version.snapshot.notes.set, to: OperationEvent.observer(emit)) {
@@ -102,7 +102,7 @@ package struct DatabaseRestoreReport: Codable, Sendable, Equatable {
     package var bytes: Int64
     package var sha256: String
     package var seconds = 0.0
-    /// Why it is not there; nil when it is.
+    /// Why the restore failed; nil if it succeeded.
     package var problem: String?
 }
 

@@ -12,7 +12,8 @@ package struct EventFault: Error, Sendable, Equatable {
 extension EventFault: ExplainedError {
     package var failure: Failure {
         Failure(
-            .usage, "this is no event: \(reason), at byte \(offset + 1)",
-            hint: "an event is a JSON object on one line, such as {\"level\":\"warning\",\"text\":\"disk is hot\"}")
+            .usage, "invalid event: \(reason) at byte \(offset + 1)",
+            hint: "write each event as a JSON object on one line, such as {\"level\":\"warning\",\"text\":\"disk "
+                + "is hot\"}")
     }
 }

@@ -183,17 +183,17 @@ extension EventProofError: ExplainedError {
         switch self {
         case .malformed(let line):
             Failure(
-                .usage, "this is no proof of an event: line \(line) cannot be read",
-                hint: "quloud log prove NAME NUMBER writes one")
-        case .event: wrong("the event is not what stood in the log")
-        case .entry: wrong("it names no batch with this event")
-        case .log: wrong("the history that was signed does not have this batch")
-        case .signature: wrong("nobody signed this history")
-        case .owner(let owner): wrong("it is of another owner, whose key is \(owner)")
+                .usage, "invalid event proof: cannot parse line \(line)",
+                hint: "create a proof with `quloud log prove NAME NUMBER`")
+        case .event: wrong("the event differs from the one in the log")
+        case .entry: wrong("it does not refer to a batch that contains this event")
+        case .log: wrong("the signed custody log does not contain this batch")
+        case .signature: wrong("the checkpoint has no valid signature from the log's owner")
+        case .owner(let owner): wrong("it was signed by a different owner, whose key is \(owner)")
         }
     }
 
     private func wrong(_ what: String) -> Failure {
-        Failure(.failed, "the proof does not hold: \(what)", hint: "ask for a new one, and do not rely on this event")
+        Failure(.failed, "the proof is invalid: \(what)", hint: "do not rely on this event; ask for a new proof")
     }
 }

@@ -11,10 +11,10 @@ struct EventScanner {
     init(_ text: [UInt8]) { self.text = text }
 
     mutating func run() throws(EventFault) {
-        guard next == UInt8(ascii: "{") else { throw fault("it does not begin with {") }
+        guard next == UInt8(ascii: "{") else { throw fault("expected \"{\"") }
         try value(depth: 0)
         skipSpace()
-        guard position == text.count else { throw fault("something follows the object") }
+        guard position == text.count else { throw fault("unexpected text after the object") }
     }
 
     private var next: UInt8? { position < text.count ? text[position] : nil }
@@ -32,7 +32,7 @@ struct EventScanner {
     }
 
     private mutating func value(depth: Int) throws(EventFault) {
-        guard depth < Self.depthMax else { throw fault("it is nested too deeply") }
+        guard depth < Self.depthMax else { throw fault("too many levels of nesting") }
         switch next ?? 0 {
         case UInt8(ascii: "{"): try members(depth: depth)
         case UInt8(ascii: "["): try elements(depth: depth)
@@ -41,7 +41,7 @@ struct EventScanner {
         case UInt8(ascii: "f"): try word("false")
         case UInt8(ascii: "n"): try word("null")
         case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): try number()
-        default: throw fault("a value is missing")
+        default: throw fault("expected a value")
         }
     }
 
@@ -54,17 +54,17 @@ struct EventScanner {
         let outer = name
         repeat {
             skipSpace()
-            guard next == UInt8(ascii: "\"") else { throw fault("a field needs a name in quotes") }
+            guard next == UInt8(ascii: "\"") else { throw fault("expected a field name in quotes") }
             let key = try string()
             name = fields.addName(key, below: outer)
             skipSpace()
-            guard take(UInt8(ascii: ":")) else { throw fault("after the name of a field \":\" is missing") }
+            guard take(UInt8(ascii: ":")) else { throw fault("expected \":\" after the field name") }
             skipSpace()
             try value(depth: depth + 1)
             name = outer
             skipSpace()
         } while take(UInt8(ascii: ","))
-        guard take(UInt8(ascii: "}")) else { throw fault("\",\" or \"}\" is missing") }
+        guard take(UInt8(ascii: "}")) else { throw fault("expected \",\" or \"}\"") }
     }
 
     private mutating func elements(depth: Int) throws(EventFault) {
@@ -76,12 +76,12 @@ struct EventScanner {
             try value(depth: depth + 1)
             skipSpace()
         } while take(UInt8(ascii: ","))
-        guard take(UInt8(ascii: "]")) else { throw fault("\",\" or \"]\" is missing") }
+        guard take(UInt8(ascii: "]")) else { throw fault("expected \",\" or \"]\"") }
     }
 
     private mutating func word(_ word: StaticString) throws(EventFault) {
         let isThere = word.withUTF8Buffer { text[position...].starts(with: $0) }
-        guard isThere else { throw fault("a value is missing") }
+        guard isThere else { throw fault("expected a value") }
         note(text[position..<position + word.utf8CodeUnitCount])
         position += word.utf8CodeUnitCount
     }
@@ -89,7 +89,7 @@ struct EventScanner {
     private mutating func digits() throws(EventFault) {
         let start = position
         while let byte = next, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) { position += 1 }
-        guard position > start else { throw fault("a digit is missing") }
+        guard position > start else { throw fault("expected a digit") }
     }
 
     private mutating func number() throws(EventFault) {
@@ -120,16 +120,16 @@ struct EventScanner {
                 position += 1
                 plain += try escaped()
                 start = position
-            case ..<0x20: throw fault("a control character stands in quotes")
+            case ..<0x20: throw fault("unescaped control character in a string")
             default: position += 1
             }
         }
-        throw fault("quotes are not closed")
+        throw fault("unterminated string")
     }
 
     /// What stands behind a backslash.
     private mutating func escaped() throws(EventFault) -> [UInt8] {
-        guard let byte = next else { throw fault("quotes are not closed") }
+        guard let byte = next else { throw fault("unterminated string") }
         position += 1
         switch byte {
         case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return [byte]
@@ -154,7 +154,7 @@ struct EventScanner {
             return Array(String(Unicode.Scalar(unit) ?? "\u{FFFD}").utf8)
         default:
             position -= 1
-            throw fault("nothing is written with \"\\\" and this character")
+            throw fault("invalid escape sequence")
         }
     }
 
@@ -162,7 +162,7 @@ struct EventScanner {
         var unit: UInt32 = 0
         for _ in 0..<4 {
             guard let byte = next, let digit = Character(Unicode.Scalar(byte)).hexDigitValue else {
-                throw fault("\\u needs four hexadecimal digits")
+                throw fault("expected four hexadecimal digits after \\u")
             }
             unit = unit << 4 | UInt32(digit)
             position += 1

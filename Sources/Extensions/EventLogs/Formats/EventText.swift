@@ -16,7 +16,9 @@ package struct EventText: Sendable, Equatable {
         while bytes.last == 0x20 || bytes.last == 0x09 { bytes.removeLast() }
         bytes.removeFirst(bytes.prefix { $0 == 0x20 || $0 == 0x09 }.count)
         guard bytes.count <= Self.countMax else { throw .tooLong }
-        guard String(validating: bytes, as: UTF8.self) != nil else { throw EventFault(at: 0, "it is not UTF-8") }
+        guard String(validating: bytes, as: UTF8.self) != nil else {
+            throw EventFault(at: 0, "invalid UTF-8 in the text that starts")
+        }
         var scanner = EventScanner(bytes)
         try scanner.run()
         self.bytes = bytes
@@ -38,7 +40,8 @@ package struct EventText: Sendable, Equatable {
 }
 
 extension EventFault {
-    package static let tooLong = EventFault(at: EventText.countMax, "it is longer than \(EventText.countMax >> 10) KiB")
+    package static let tooLong = EventFault(
+        at: EventText.countMax, "the size limit of \(EventText.countMax >> 10) KiB is exceeded")
 }
 
 /// A plain value and what it is called.

@@ -18,20 +18,21 @@ extension LogError: ExplainedError {
         switch self {
         case .name(let text):
             Failure(
-                .usage, "\"\(text.plain(sizeMax: 80))\" is no name for a log",
-                hint:
-                    "use letters, digits, \".\", \"_\" and \"-\", at most \(LogName.countMax), and a letter or digit first"
-            )
+                .usage, "\"\(text.plain(sizeMax: 80))\" is not a valid log name",
+                hint: "use up to \(LogName.countMax) letters, digits, \".\", \"_\" and \"-\", starting with a "
+                    + "letter or digit")
         case .unknown(let log):
-            Failure(.notFound, "there is no log \(log)", hint: "quloud log list shows those that there are")
+            Failure(
+                .notFound, "there is no event log named \(log)", hint: "run `quloud log list` to see the event logs")
         case .missing(let number, let log):
             Failure(
                 .notFound, "log \(log) has no event \(number)",
-                hint: "quloud log list shows the first and the last one that is there")
+                hint: "run `quloud log list` to see which events it has")
         case .waits(let number, let log):
             Failure(
-                .notFound, "event \(number) of log \(log) is not in the history yet, so nothing proves it",
-                hint: "wait some minutes, or run quloud log append \(log) --send, which sends what waits at once")
+                .notFound,
+                "cannot prove event \(number) of log \(log): it has not been recorded in the custody log yet",
+                hint: "wait a few minutes, or run `quloud log append \(log) --send` to upload pending events now")
         case .text(let fault): fault.failure
         case .damaged(let damage): damage.failure
         }

@@ -25,7 +25,9 @@ package struct LogAppendRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogAppendReport {
         let log = try LogName(log)
         guard !events.isEmpty, events.count <= Self.eventsMax else {
-            throw Failure(.usage, "a request has 1 to \(Self.eventsMax) events", hint: "send them in several requests")
+            throw Failure(
+                .usage, "a request must contain 1 to \(Self.eventsMax) events",
+                hint: "split the events into several requests")
         }
         let texts = try events.map { try EventText($0.utf8) }
         let numbers = try await LogService(node.owner()).append(LogPart(log: log, key: key, texts: texts))

@@ -3,6 +3,6 @@ import QuloudOwner
 import QuloudServices
 
 package struct LogProofReport: Codable, Sendable, Equatable {
-    /// Of the file.
+    /// The contents of the proof file.
     package var text: String
 }

@@ -63,10 +63,11 @@ package struct LogPageReport: Codable, Sendable, Equatable {
 
 package struct LogEventReport: Codable, Sendable, Equatable {
     package var number: UInt64
-    /// When it happened, by its own word, and when the node took it: milliseconds since 1970-01-01 UTC.
+    /// The time that the event itself states, in milliseconds since 1970-01-01 UTC.
     package var time: Int64
+    /// When the node received the event, in the same unit.
     package var received: Int64
-    /// A JSON object.
+    /// The event, a JSON object.
     package var text: String
 
     package init(_ event: LogEvent) {

@@ -4,12 +4,12 @@ import QuloudServices
 
 package struct LogReport: Codable, Sendable, Equatable {
     package var name: String
-    /// Numbers given so far.
+    /// The number of events appended so far, including trimmed ones.
     package var events: UInt64
-    /// Those that only this machine has.
+    /// Events that exist only on this machine.
     package var waiting: UInt64
     package var waitsSince: Int64?
     package var batches: UInt64
-    /// Events with smaller numbers were let go of; 0 for none.
+    /// Events with lower numbers have been trimmed; 0 if none have.
     package var trimmedBefore: UInt64
 }

@@ -18,7 +18,7 @@ package struct LogTrimRequest: Operation {
         // Nobody means a year that has not come; and nothing brings the events back.
         guard moment <= owner.context.time.now else {
             throw Failure(
-                .usage, "--before lies in the future: no event would be left", hint: "give a time that is over")
+                .usage, "--before is in the future, which would delete every event", hint: "give a time in the past")
         }
         try await LogService(owner).trim(name, before: moment, observer: OperationEvent.observer(emit))
         guard let report = try await LogsRequest().run(in: node, emit: emit).first(where: { $0.name == log }) else {

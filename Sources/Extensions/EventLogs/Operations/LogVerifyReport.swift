@@ -4,23 +4,26 @@ import QuloudServices
 
 package struct LogVerifyReport: Codable, Sendable, Equatable {
     package var log: String
-    /// In batches that the custody log names.
+    /// Events in batches that the custody log records.
     package var events: UInt64
     package var batches: UInt64
-    /// Those that holders gave back.
+    /// Batches that were fetched from holders.
     package var fetchedBatches: Int
-    /// Events that only this machine vouches for yet.
+    /// Events that exist only on this machine so far.
     package var waiting: Int
-    /// Of the custody log, and what its tree hashes to.
+    /// The number of entries in the custody log.
     package var entries: UInt64
+    /// The root hash of the custody log.
     package var root: String
-    /// Friends' nodes that signed the custody log within a day, and how many of its entries at most.
+    /// Peers that cosigned the custody log within the last day.
     package var witnesses: Int
+    /// The most entries that a witness has cosigned.
     package var cosigned: Int
-    /// The key that signs it, for `quloud log check --owner`.
+    /// The key that signs the custody log, for `quloud log check --owner`.
     package var owner: String
-    /// Places that are not as they were written, and the first of them in words.
+    /// The number of damaged or modified places.
     package var damaged: Int
+    /// Descriptions of the first of them.
     package var damages: [String]
     package var seconds: Double
 }

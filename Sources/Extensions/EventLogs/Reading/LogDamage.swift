@@ -48,40 +48,40 @@ extension LogDamage: ExplainedError {
         switch kind {
         case .batch(.spool):
             Failure(
-                .failed, "\(place): what this machine keeps was changed",
-                hint: "holders do not have it yet; look for the reason before you trust this machine")
+                .failed, "\(place): the local copy was modified before it was uploaded",
+                hint: "no holder has this batch; find the cause before you trust this machine again")
         case .batch(.holders):
             Failure(
-                .failed, "\(place): what holders have is not what the history names",
-                hint: "look whether somebody else had access to this node's keys")
+                .failed, "\(place): the holders' copy does not match the custody log",
+                hint: "check whether this node's keys have been compromised")
         case .copy:
             Failure(
-                .failed, "\(place): this machine's copy cannot be read any more",
-                hint: "holders have it as it was, and queries show that; look who changed logs.sqlite")
+                .failed, "\(place): the local copy is unreadable",
+                hint: "find out what modified logs.sqlite; the holders' copy is intact, and queries use it")
         case .unlisted:
             Failure(
-                .failed, "\(place): this machine had forgotten it, and left it out of queries",
-                hint: "it is back now; look who changed logs.sqlite")
+                .failed, "\(place): the batch was missing on this machine, so queries skipped it",
+                hint: "find out what modified logs.sqlite; the batch is listed again now")
         case .event(let number, let byte):
             Failure(
-                .failed, "log \(log), event \(number): byte \(byte + 1) was changed on this machine",
-                hint: "holders have it as it was, and queries show that; look who changed logs.sqlite")
+                .failed, "log \(log), event \(number): byte \(byte + 1) was modified on this machine",
+                hint: "find out what modified logs.sqlite; the holders' copy is intact, and queries use it")
         case .waiting(let number):
             Failure(
-                .failed, "log \(log), event \(number): it is not what was appended, and no holder has it yet",
-                hint: "look who changed logs.sqlite")
+                .failed, "log \(log), event \(number): the event was modified before it was uploaded",
+                hint: "find out what modified logs.sqlite")
         case .gap(let expected):
             Failure(
-                .failed, "\(place): event \(expected) was to come next",
-                hint: "events were left out: look whether somebody else had access to this node's keys")
+                .failed, "\(place): events are missing; the batch should start with event \(expected)",
+                hint: "check whether this node's keys have been compromised")
         case .entry(let index):
             Failure(
-                .failed, "\(place): entry \(index) of the custody log was changed on this machine",
-                hint: "quloud custody verify tells more")
+                .failed, "\(place): entry \(index) of the custody log was modified on this machine",
+                hint: "run `quloud custody verify` for details")
         case .lost:
             Failure(
-                .loss, "\(place): no node has these events any more",
-                hint: "start the holders that had them, and try again")
+                .loss, "\(place): neither this machine nor any online holder has these events",
+                hint: "start the holders that stored them, and try again")
         }
     }
 }

@@ -40,11 +40,12 @@ extension SealedCodeError: ExplainedError {
         switch self {
         case .malformed:
             Failure(
-                .usage, "this is no whole code of a share", hint: "copy the whole line that begins with quloud-share:")
+                .usage, "the share code is incomplete or malformed",
+                hint: "copy the whole line that starts with \"quloud-share:\"")
         case .forSomebodyElse:
             Failure(
-                .wrongKey, "this share was made for somebody else's card, or its line was changed",
-                hint: "give whoever shares it the line that \"quloud contact\" prints here")
+                .wrongKey, "this share was made for a different contact card, or its code was altered",
+                hint: "run `quloud contact` and send the card to the person who made the share")
         }
     }
 }

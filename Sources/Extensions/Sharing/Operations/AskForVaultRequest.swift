@@ -45,7 +45,8 @@ struct VaultWish {
         let card = owner.flatMap { try? ContactCard(text: $0) }
         let asked = try trustee.map { name in
             guard let one = node.friends.node(called: name) ?? NodeID(hex: name) else {
-                throw Failure(.notFound, "no node is called \(name)", hint: "quloud friends names them")
+                throw Failure(
+                    .notFound, "there is no peer named \(name)", hint: "run `quloud friends` to list the peers")
             }
             return [one]
         }
@@ -57,8 +58,10 @@ struct VaultWish {
         guard Set(seen.map(\.trust.owner)).count == 1 else {
             let owners = Set(seen.map { "\($0.trust.owner.name) (\($0.trust.owner.words.joined(separator: " ")))" })
             throw Failure(
-                .usage, "several people have a vault \(vault) for you: \(owners.sorted().joined(separator: "; "))",
-                hint: "name one with --of and a file that has the line of the right \"quloud contact\"")
+                .usage,
+                "several owners have given you access to a vault named \(vault): "
+                    + "\(owners.sorted().joined(separator: "; "))",
+                hint: "choose one with `--of FILE`, where FILE contains that owner's card from `quloud contact`")
         }
         var next = AskTrustees.Wish(
             wish, vault: vault, owner: first.trust.owner,
@@ -66,8 +69,8 @@ struct VaultWish {
         if let successor {
             guard let offer = seen.first(where: { $0.entitlement.isTransferable && !$0.isOver }) else {
                 throw Failure(
-                    .failed, "you cannot hand on the right to read \(vault)",
-                    hint: "ask its owner for \"quloud vault entitle --transferable\"")
+                    .failed, "your access to vault \(vault) cannot be transferred",
+                    hint: "ask its owner to entitle you with `quloud vault entitle --transferable`")
             }
             next.handover = KeyRequest.Handover(of: offer.entitlement, to: successor)
         }

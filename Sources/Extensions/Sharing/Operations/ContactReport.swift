@@ -5,6 +5,6 @@ import QuloudServices
 package struct ContactReport: Codable, Sendable, Equatable {
     package var name: String
     package var card: String
-    /// For people to compare.
+    /// The card's verification words.
     package var words: [String]
 }

@@ -18,8 +18,8 @@ package struct EndEntitlementRequest: Operation {
         let found = all.filter { $0.name == person || (person.count >= 3 && $0.id.hex.hasPrefix(person.lowercased())) }
         guard let one = found.first, found.count == 1 else {
             throw Failure(
-                .notFound, "\(found.isEmpty ? "nobody" : "more than one person") called \(person) may read \(vault)",
-                hint: "quloud vault list shows who may, and ids")
+                .notFound, "vault \(vault) has \(found.isEmpty ? "no reader" : "more than one reader") named \(person)",
+                hint: "run `quloud vault list` to see the readers and their ids")
         }
         return TrustReport(vault, try await TrustService(owner).end(one.id, to: vault), node)
     }

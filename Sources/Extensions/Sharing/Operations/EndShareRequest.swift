@@ -17,10 +17,11 @@ package struct EndShareRequest: Operation {
         let all = try await owner.context.catalog.shares().map(\.record)
         let matching = all.filter { $0.id.hasPrefix(share.lowercased()) }
         guard let found = matching.first, !share.isEmpty else {
-            throw Failure(.notFound, "there is no share \(share)", hint: "quloud shares lists them")
+            throw Failure(.notFound, "there is no share \(share)", hint: "run `quloud shares` to list the shares")
         }
         guard matching.count == 1 else {
-            throw Failure(.notFound, "\(share) begins the ids of \(matching.count) shares", hint: "type more of the id")
+            throw Failure(
+                .notFound, "\(share) matches the ids of \(matching.count) shares", hint: "give more of the id")
         }
         try await ShareService(owner).end(found, observer: OperationEvent.observer(emit))
         return EndedShareReport(id: found.id, isResealed: found.isResealed)

@@ -29,15 +29,18 @@ package struct EntitleRequest: Operation {
         let start = from.map { Timestamp(milliseconds: $0) } ?? now
         let end = until.map { Timestamp(milliseconds: $0) }
         if let end, end <= max(now, start) {
-            throw Failure(.usage, "that is over before it begins", hint: "take a later day for --until")
+            throw Failure(
+                .usage, "the access would end before it starts, or has already ended",
+                hint: "give a later date for --until")
         }
         // Nobody renews what is stored once the owner is dead.
         let lease = owner.context.settings.lease.inSeconds
         guard delaySeconds >= 0, delaySeconds + max(0, start.since(now).inSeconds) <= lease / 2 else {
             throw Failure(
                 .usage,
-                "friends may have deleted your data by then: they keep it for \(Int(lease / 2 / 86_400)) days without your node",
-                hint: "take a shorter --delay or an earlier --from, or raise [owner] lease")
+                "holders may delete your data before the reader gets access: without your node, they only "
+                    + "guarantee to store it for \(Wording.count(Int(lease / 2 / 86_400), "day"))",
+                hint: "use a shorter --delay or an earlier --from, or raise `[owner] lease`")
         }
         let entitlement = Entitlement(
             id: EntitlementID(owner.context.entropy.uint64()), to: card.name, key: card.signingKey, from: start,

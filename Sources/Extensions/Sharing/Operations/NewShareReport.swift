@@ -5,10 +5,10 @@ import QuloudServices
 /// Holds what opens the share.
 package struct NewShareReport: Codable, Sendable, Equatable {
     package var share: ShareReport
-    /// For whoever has them; nil when it is for one person's card.
+    /// The share code; nil if the share is for one person's contact card.
     package var words: [String]?
-    /// A line for that person.
+    /// The share code, encrypted to that contact card.
     package var sealed: String?
-    /// Of that person's card, to compare.
+    /// The verification words of that contact card.
     package var cardWords: [String]?
 }

@@ -38,7 +38,7 @@ package struct OpenShareRequest: Operation {
         do {
             return try ShareCode(words: code.split(whereSeparator: \.isWhitespace).map(String.init))
         } catch {
-            throw Failure(.wrongKey, "the code: \(error)", hint: "compare the twelve words, one by one")
+            throw Failure(.wrongKey, "invalid share code: \(error)", hint: "check each of the 12 words")
         }
     }
 }

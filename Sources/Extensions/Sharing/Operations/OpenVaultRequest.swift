@@ -77,14 +77,16 @@ package struct OpenVaultRequest: Operation {
     private func choose(among snapshots: [Snapshot]) throws -> [Snapshot] {
         guard !snapshots.isEmpty else {
             throw Failure(
-                .notFound, "nothing was backed up into this vault yet",
-                hint: "or its owner's node has not said so: it does within a minute of a backup")
+                .notFound, "this vault has no snapshots yet",
+                hint: "if its owner has just made a backup, try again in a minute")
         }
         guard let name = snapshot, name != "latest" else { return Array(snapshots.reversed()).newestOfEach }
         let found = snapshots.filter { $0.id.description.hasPrefix(name.lowercased()) }
         guard found.count == 1 else {
             let ids = snapshots.prefix(5).map { String($0.id.description.prefix(8)) }.joined(separator: ", ")
-            throw Failure(.notFound, "the vault has no snapshot \(name)", hint: "its newest ones are \(ids)")
+            throw Failure(
+                .notFound, "the vault has \(found.isEmpty ? "no snapshot" : "more than one snapshot") matching \(name)",
+                hint: "choose one of its newest snapshots: \(ids)")
         }
         return found
     }

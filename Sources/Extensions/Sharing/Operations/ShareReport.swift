@@ -4,13 +4,13 @@ import QuloudServices
 
 package struct ShareReport: Codable, Sendable, Equatable {
     package var id: String
-    /// Who is to read it; may be empty.
+    /// Who the share is for; may be empty.
     package var recipient: String
     package var madeAt: Int64
     package var snapshot: String
     package var files: UInt64
     package var bytes: UInt64
-    /// Ended, nobody reads any of it.
+    /// The share has its own copy of the files, so none of it can be read after it ends.
     package var isResealed: Bool
 
     init(_ record: ShareRecord, at moment: Timestamp) {

@@ -7,23 +7,23 @@ package struct TrustReport: Codable, Sendable, Equatable {
     package struct Trustee: Codable, Sendable, Equatable {
         package var node: String
         package var name: String?
-        /// It has the newest deed. What was ended may still be given by those that have not.
+        /// The trustee has the newest key-release policy. One that does not may still honour access that has ended.
         package var isInformed: Bool
-        /// Why it does not take the deed; nil when it does, or did not answer.
+        /// Why the trustee rejected the policy; nil if it accepted it or did not answer.
         package var refusal: String?
     }
     package var vault: String
-    /// 0: nobody.
+    /// How many trustees are needed to disclose the key; 0 if the vault has none.
     package var needed: Int
     package var trustees: [Trustee]
     package var readers: [EntitlementReport]
-    /// Former trustees that did not say yet that they have forgotten their parts: names or ids.
+    /// Names or ids of former trustees that have not confirmed deleting their parts of the key.
     package var former: [String]
-    /// Of the card of somebody new, to compare.
+    /// The verification words of a new reader's contact card.
     package var cardWords: [String]?
-    /// After a veto: how many trustees had already given their parts.
+    /// After a veto: how many trustees had already disclosed their parts.
     package var partsGiven: Int?
-    /// After a veto: set if those parts were enough to open the vault.
+    /// After a veto: present if those parts were enough to open the vault.
     package var disclosure: KeyDisclosure?
 
     init(_ vault: String, _ round: TrustRound, _ node: NodeServices) {

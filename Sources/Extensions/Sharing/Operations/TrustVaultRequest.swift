@@ -46,13 +46,13 @@ package struct TrustVaultRequest: Operation {
                     ?? (labelled.count == 1 ? labelled[0].id : nil)
             else {
                 throw Failure(
-                    .notFound, labelled.isEmpty ? "no friend is called \(name)" : "several nodes are called \(name)",
-                    hint: "quloud friends names them; the whole id of a node works, too")
+                    .notFound, labelled.isEmpty ? "there is no peer named \(name)" : "several peers are named \(name)",
+                    hint: "use a name from `quloud friends`, or a full node id")
             }
             guard one != node.node else {
                 throw Failure(
                     .usage, "this node cannot be its own trustee",
-                    hint: "name nodes of friends: they are there without you")
+                    hint: "choose other peers, which stay available when this machine is gone")
             }
             return one
         }
@@ -63,10 +63,10 @@ extension DeedHeld.Outcome {
     var refusal: String? {
         switch self {
         case .held: nil
-        case .older: "it has a newer deed, or saw a longer history of this owner"
-        case .wrongPart: "its part of the key came damaged"
-        case .full: "it keeps no more deeds of this member"
-        case .unwilling: "it is no trustee: [holder] trustee is false there"
+        case .older: "it has a newer key-release policy, or has seen a longer custody log from this owner"
+        case .wrongPart: "its part of the key arrived damaged"
+        case .full: "it has reached its limit of vaults for this member"
+        case .unwilling: "it does not act as a trustee (`[holder] trustee` is false there)"
         }
     }
 }

@@ -5,24 +5,25 @@ import QuloudServices
 package struct VaultOfferReport: Codable, Sendable, Equatable {
     package var vault: String
     package var owner: String
-    /// Six words of the owner's card, to compare.
+    /// The six verification words of the owner's contact card.
     package var ownerWords: [String]
     package var needed: Int
     package var trustees: Int
-    /// Trustees that would give their parts now.
+    /// Trustees that would disclose their parts now.
     package var ready: Int
-    /// One of them was asked for the key, and remembers.
+    /// At least one trustee has recorded a request for the key.
     package var isAsked: Bool
-    /// Trustees say that the right has not begun, or has ended.
+    /// The trustees report that the access has not started yet.
     package var isEarly: Bool
+    /// The trustees report that the access has ended.
     package var isOver: Bool
-    /// When enough of them will; nil while too few were asked. In the past: now.
+    /// When enough trustees will disclose their parts, possibly in the past; nil while too few have been asked.
     package var readyAt: Int64?
     package var from: Int64
     package var until: Int64?
     package var delaySeconds: Double
     package var isTransferable: Bool
-    /// Trustees that gave something wrong.
+    /// Trustees that sent an invalid part of the key.
     package var wrong: [String]
 
     init(_ offer: VaultOffer, _ node: NodeServices) {

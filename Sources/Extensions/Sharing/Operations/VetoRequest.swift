@@ -18,8 +18,9 @@ package struct VetoRequest: Operation {
         }
         guard let one = found.first, found.count == 1 else {
             throw Failure(
-                .notFound, found.isEmpty ? "nobody asks as \(request)" : "\(request) begins \(found.count) ids",
-                hint: "quloud requests shows who asks, and ids")
+                .notFound,
+                found.isEmpty ? "there is no key request \(request)" : "\(request) matches \(found.count) ids",
+                hint: "run `quloud requests` to see the pending requests and their ids")
         }
         let (round, given) = try await TrustService(owner).veto(one.entitlement.id, to: one.vault)
         var report = TrustReport(one.vault, round, node)

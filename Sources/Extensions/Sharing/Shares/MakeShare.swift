@@ -101,11 +101,13 @@ extension ShareError: ExplainedError {
     package var failure: Failure {
         switch self {
         case .empty:
-            Failure(.notFound, "there is nothing to share", hint: "quloud ls SNAPSHOT shows what there is")
+            Failure(
+                .notFound, "there is nothing to share",
+                hint: "run `quloud ls SNAPSHOT` to see the files in the snapshot")
         case .unknown:
             Failure(
-                .notFound, "nobody here keeps a share that this code opens",
-                hint: "compare the code; the share may have ended, or the nodes that keep it are away")
+                .notFound, "no online holder has a share for this code",
+                hint: "check the code; the share may have ended, or its holders may be offline")
         }
     }
 }

@@ -26,11 +26,15 @@ struct ShareService: Sendable {
         try await service.writeCustody()
         guard try await ShareHeads(context).spread(made.record) > 0 else {
             throw Failure(
-                .partly, "the share \(made.record.id) was made, and no holder keeps what leads to it yet",
-                hint: "start more of the holders, then make it again and end this one: quloud share end")
+                .partly,
+                "share \(made.record.id) was created, but its code does not work yet: no holder has stored "
+                    + "the record that the code refers to",
+                hint: "start more holders, create the share again, and run `quloud share end \(made.record.id)`")
         }
         service.logger.tell(
-            .shareMade, "others may read some files",
+            .shareMade,
+            "created share \(made.record.id) with \(Wording.count(made.record.files, "file")) "
+                + "(\(Wording.bytes(made.record.bytes)))",
             [
                 .share: .string(made.record.id), .files: .integer(Int(clamping: made.record.files)),
                 .bytes: .integer(Int(clamping: made.record.bytes)),
@@ -45,6 +49,6 @@ struct ShareService: Sendable {
         }
         try await service.propose([.shareEnded(share.epoch)])
         try await service.writeCustody()
-        service.logger.tell(.shareEnded, "a share has ended", [.share: .string(share.id)])
+        service.logger.tell(.shareEnded, "ended share \(share.id)", [.share: .string(share.id)])
     }
 }

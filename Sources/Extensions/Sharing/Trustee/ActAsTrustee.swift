@@ -117,7 +117,10 @@ package struct ActAsTrustee: Sendable {
                 held.cases.change(id) { $0.askedAt = now }
                 state = entitlement.state(held.cases, at: now)
                 context.note(
-                    Note(.keyAsked, subject: entitlement.name, "asks for the key to a vault of another member"))
+                    Note(
+                        .keyAsked, subject: entitlement.name,
+                        "\(entitlement.name) requested the key to another member's vault, for which this node is "
+                            + "a trustee"))
             }
             if request.handover?.entitlement == id, entitlement.isTransferable {
                 held.cases.change(id) { $0.handover = question.request }

@@ -19,7 +19,10 @@ package final class Trustee: Sendable {
         var read: [Bytes32: HeldDeed] = [:]
         for (name, sealed) in try await store.all() {
             do { read[name] = try HeldDeed(opening: sealed, as: name, by: keys) } catch {
-                note(Note(.deedDamaged, subject: name.hex, "a part of somebody's key cannot be read: \(error)"))
+                note(
+                    Note(
+                        .deedDamaged, subject: name.hex,
+                        "cannot read this node's part of another member's vault key: \(error)"))
             }
         }
         return held.withLock { held in

@@ -146,12 +146,15 @@ extension TrustError: ExplainedError {
         switch self {
         case .badNumbers:
             Failure(
-                .usage, "a vault has 1 to \(ThresholdKey.totalMax) trustees, and no more can be needed than there are",
-                hint: "name each node once; quloud friends lists them")
+                .usage,
+                "a vault needs 1 to \(ThresholdKey.totalMax) different trustees, and --need must be between "
+                    + "1 and their number",
+                hint: "name each trustee once; `quloud friends` lists the peers")
         case .notEntitled:
             Failure(
-                .notFound, "no node that answered has a key to such a vault for you",
-                hint: "ask its owner for \"quloud vault entitle\" with the line that \"quloud contact\" prints here")
+                .notFound, "no online trustee has a key to that vault for you",
+                hint: "run `quloud contact`, send the card to the vault's owner, and ask them to run "
+                    + "`quloud vault entitle`")
         }
     }
 }

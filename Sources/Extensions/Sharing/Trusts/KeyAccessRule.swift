@@ -39,13 +39,13 @@ enum KeyAccessRule {
         guard facts.confirmation?.deed == facts.deed else { return "no trustee has confirmed the current key yet" }
         let record = facts.state.record
         guard available >= record.needed else {
-            return "\(available) of \(record.trustees.count) trustees are online with their part of the key, "
-                + "and it takes \(record.needed)"
+            return "trustees online with their part of the key: \(available) of \(record.trustees.count), "
+                + "\(record.needed) needed"
         }
-        guard let holders = facts.listHolders else { return "the vault's list of snapshots has not been published yet" }
-        guard !holders.isEmpty else { return "no holder of the vault's list of snapshots is online" }
+        guard let holders = facts.listHolders else { return "the vault's snapshot list has not been published yet" }
+        guard !holders.isEmpty else { return "no holder of the vault's snapshot list is online" }
         guard holders.isDisjoint(with: facts.confirmation?.pointerKeepers ?? []) else { return nil }
-        return "no online holder has confirmed that readers can find the vault's list of snapshots"
+        return "no online holder has confirmed that readers can find the vault's snapshot list"
     }
 }
 

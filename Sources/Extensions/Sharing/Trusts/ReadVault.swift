@@ -81,7 +81,8 @@ package enum VaultReadError: Error, Sendable, Equatable {
 extension VaultReadError: ExplainedError {
     package var failure: Failure {
         Failure(
-            .notFound, "nobody here keeps what is in this vault",
-            hint: "its owner's friends are away, or it has new keys since: then ask for them again")
+            .notFound, "no online holder has the contents of this vault",
+            hint: "try again when the owner's holders are online; if the vault has new keys, run "
+                + "`quloud vault request` again")
     }
 }

@@ -67,6 +67,6 @@ struct HandoverError: Error, Equatable {
             + silent.map { "\(name($0)) did not answer: it is offline, or it is not a holder" }
         return Failure(
             .failed, ["cannot change the trustees of vault \(vault); the current trustees keep the key"] + reasons,
-            hint: "name holders that are online and have [holder] trustee = true")
+            hint: "choose holders that are online and have `[holder] trustee = true`")
     }
 }

@@ -32,12 +32,14 @@ package struct TrustService: Sendable {
     func entitle(_ entitlement: Entitlement, to vault: String) async throws -> TrustRound {
         let state = try await requiredTrust(of: vault)
         guard state.entitlements.count < Deed.entitlementsMax else {
-            throw Failure(.failed, "\(vault) has as many readers as there can be", hint: "end one of them first")
+            throw Failure(
+                .failed, "vault \(vault) already has the maximum of \(Deed.entitlementsMax) readers",
+                hint: "remove one first with `quloud vault entitle \(vault) --end PERSON`")
         }
         guard !state.entitlements.contains(where: { $0.key == entitlement.key }) else {
             throw Failure(
-                .failed, "\(entitlement.name) may read \(vault) already",
-                hint: "to change the terms, end that first: quloud vault entitle \(vault) --end \(entitlement.name)")
+                .failed, "\(entitlement.name) already has access to vault \(vault)",
+                hint: "to change the terms, first run `quloud vault entitle \(vault) --end \(entitlement.name)`")
         }
         try await service.propose([.entitled(vault: vault, entitlement)])
         return try await tend(vault)
@@ -70,7 +72,9 @@ package struct TrustService: Sendable {
         let before = try await listenToTrustees(of: vault)
         let state = try await requiredTrust(of: vault)
         guard var vetoed = state.entitlements.first(where: { $0.id == id }) else {
-            throw Failure(.notFound, "this right to \(vault) has ended", hint: "quloud releases shows who got a key")
+            throw Failure(
+                .notFound, "this person's access to vault \(vault) has already ended",
+                hint: "run `quloud releases` to see past key disclosures")
         }
         vetoed.changes &+= 1
         try await service.propose([.entitled(vault: vault, vetoed), .keyVetoed(id)])
@@ -88,7 +92,7 @@ package struct TrustService: Sendable {
         do { return try await tend(vault) } catch {
             try Task.checkCancellation()
             logger.tell(
-                .workFailed, "the trustees could not be asked",
+                .workFailed, "could not query the trustees of vault \(vault)",
                 [.work: .string("asking trustees"), .error: .string(Failure(explaining: error).message)])
             return nil
         }
@@ -105,8 +109,8 @@ package struct TrustService: Sendable {
     func requiredTrust(of vault: String) async throws -> TrustState {
         guard let state = try await context.catalog.trust(of: vault) else {
             throw Failure(
-                .notFound, "no node holds a key to the vault \(vault)",
-                hint: "name those that are to: quloud vault trust \(vault) FRIEND")
+                .notFound, "vault \(vault) has no trustees",
+                hint: "choose them with `quloud vault trust \(vault) FRIEND...`")
         }
         return state
     }
@@ -247,7 +251,7 @@ package struct TrustService: Sendable {
         }
         for request in round.requests where trusts.isNews(request) {
             logger.tell(
-                .keyAsked, "\(request.entitlement.name) asks for the key to vault \(request.vault)",
+                .keyAsked, "\(request.entitlement.name) requested the key to vault \(request.vault)",
                 [.vault: .string(request.vault), .person: .string(request.entitlement.name)])
         }
     }

@@ -63,7 +63,7 @@ extension Database {
     func makeLog(_ name: LogName) throws(DatabaseError) -> LogRow {
         if let row = try log(name) { return row }
         try run("INSERT INTO logs (name) VALUES (?)", .text(name.text))
-        guard let row = try log(name) else { throw DatabaseError(.failed, "log \(name) cannot be made") }
+        guard let row = try log(name) else { throw DatabaseError(.failed, "cannot create log \(name)") }
         return row
     }
 
@@ -132,7 +132,7 @@ extension Database {
         if let known {
             guard known == entry.root else {
                 throw DatabaseError(
-                    .damaged, "log \(entry.name): batch \(entry.number) is another one here than in the custody log")
+                    .damaged, "log \(entry.name): the local batch \(entry.number) does not match the custody log")
             }
             return try run(
                 "UPDATE batches SET is_recorded = 1, chunks = ? WHERE log = ? AND number = ?",

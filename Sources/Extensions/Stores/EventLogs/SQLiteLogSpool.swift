@@ -39,7 +39,7 @@ package actor SQLiteLogSpool {
     }
 
     func read<Value>(_ body: (Database) throws(DatabaseError) -> Value) throws(CatalogError) -> Value {
-        guard let database else { throw CatalogError(.failed, "the spool of event logs is closed") }
+        guard let database else { throw CatalogError(.failed, "the event log spool is closed") }
         do throws(DatabaseError) { return try body(database) } catch { throw CatalogError(error) }
     }
 
@@ -96,7 +96,7 @@ extension SQLiteLogSpool: LogSpool {
             guard let row = try database.log(named: entry.name), row.log.batches < entry.number else { return }
             guard entry.number == row.log.batches + 1, entry.events.lowerBound == row.log.batched + 1,
                 entry.events.upperBound <= row.log.last
-            else { throw DatabaseError(.failed, "log \(entry.name): batch \(entry.number) does not follow") }
+            else { throw DatabaseError(.failed, "log \(entry.name): batch \(entry.number) is out of sequence") }
             let leaving = try database.first(
                 "SELECT sum(length(text)) FROM events WHERE log = ? AND number <= ?", .integer(row.key),
                 .number(entry.events.upperBound)

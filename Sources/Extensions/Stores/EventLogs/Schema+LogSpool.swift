@@ -2,7 +2,7 @@ import QuloudSQLite
 
 extension Schema {
     /// The spool of event logs.
-    package static let logSpool = Schema(name: "spool of event logs", applicationID: 0x514C_4C53, migrations: [tables])
+    package static let logSpool = Schema(name: "event log spool", applicationID: 0x514C_4C53, migrations: [tables])
 
     // `kept` is how many bytes of a batch are here. An event leaves `events` when it comes into a batch.
     private static let tables = """

@@ -27,7 +27,7 @@ package actor SQLiteTextIndex: TextIndex {
     }
 
     private func using<Value>(_ body: (Database) throws(DatabaseError) -> Value) throws(CatalogError) -> Value {
-        guard let database else { throw CatalogError(.failed, "the index of texts is closed") }
+        guard let database else { throw CatalogError(.failed, "the search index is closed") }
         do throws(DatabaseError) { return try body(database) } catch { throw CatalogError(error) }
     }
 
@@ -81,7 +81,7 @@ package actor SQLiteTextIndex: TextIndex {
 
 extension Schema {
     /// What `SQLiteTextIndex` keeps.
-    package static let texts = Schema(name: "index of texts", applicationID: 0x514C_5458, migrations: [tables])
+    package static let texts = Schema(name: "search index", applicationID: 0x514C_5458, migrations: [tables])
 
     private static let tables = """
         CREATE TABLE files (path TEXT PRIMARY KEY, content TEXT NOT NULL) STRICT, WITHOUT ROWID;

@@ -21,7 +21,7 @@ package final class FileDeedStore: DeedStore {
         do {
             return try await pool.run { [folder] in try Self.read(folder) }
         } catch {
-            throw .failed("cannot read the deeds of this trustee: \(error)")
+            throw .failed("cannot read the key-release policies stored on this node: \(error)")
         }
     }
 
@@ -45,7 +45,7 @@ package final class FileDeedStore: DeedStore {
         do {
             try await pool.run { [folder] in try Self.write(deed, as: name, in: folder) }
         } catch {
-            throw .failed("cannot write a deed: \(error)")
+            throw .failed("cannot write a key-release policy: \(error)")
         }
     }
 

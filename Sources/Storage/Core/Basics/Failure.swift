@@ -37,7 +37,7 @@ package struct Failure: Error, Codable, Sendable, Equatable {
     package var message: String { messages.joined(separator: "; ") }
 
     package static let interrupted = Failure(
-        .interrupted, "interrupted", hint: "what is done so far is kept; the command can be run again")
+        .interrupted, "interrupted", hint: "run the command again to continue; the work done so far is kept")
 }
 
 /// An error that knows what it means to a person. Whoever defines it says so beside it, and nobody else has to.
@@ -53,7 +53,8 @@ extension Failure: ExplainedError {
         switch error {
         case let explained as any ExplainedError: self = explained.failure
         case is CancellationError: self = .interrupted
-        default: self.init(.failed, "\(error)", hint: "quloud doctor checks this node; --verbose tells more")
+        default:
+            self.init(.failed, "\(error)", hint: "run `quloud doctor` to check this node, or add --verbose for details")
         }
     }
 }

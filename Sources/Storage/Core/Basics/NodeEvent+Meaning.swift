@@ -5,64 +5,69 @@ extension NodeEvent {
 
     private var ofNode: EventMeaning? {
         switch self {
-        case .nodeStarted: .init(.info, "The node serves.", [.nodeID, .owner, .holder, .dataDirectory])
-        case .nodeReady: .init(.info, "What whoever started the node should know.", [.text], isKept: false)
-        case .nodeSignalled: .init(.debug, "A signal asked the node to stop.", [.signal], isKept: false)
-        case .nodeStopping: .init(.info, "The node was asked to stop, and ends its work.", isKept: false)
-        case .nodeStopped: .init(.info, "The node has stopped.")
-        case .nodeTwin: .init(.warning, "Another process works with this node's key.", [.subject])
-        case .nodePaused: .init(.info, "The node does nothing by itself for a while.", [.until])
-        case .nodeResumed: .init(.info, "The node works by itself again.")
-        case .configurationApplied: .init(.info, "The node goes on with its configuration as it is by now.")
+        case .nodeStarted: .init(.info, "The daemon has started.", [.nodeID, .owner, .holder, .dataDirectory])
+        case .nodeReady: .init(.info, "A startup message for the operator.", [.text], isKept: false)
+        case .nodeSignalled: .init(.debug, "The daemon received a signal to stop.", [.signal], isKept: false)
+        case .nodeStopping: .init(.info, "The daemon is shutting down.", isKept: false)
+        case .nodeStopped: .init(.info, "The daemon has stopped.")
+        case .nodeTwin: .init(.warning, "Another process is running with this node's key.", [.subject])
+        case .nodePaused: .init(.info, "Background work was paused.", [.until])
+        case .nodeResumed: .init(.info, "Background work was resumed.")
+        case .configurationApplied: .init(.info, "The configuration was reloaded.")
         case .configurationRefused:
-            .init(.error, "The configuration as it is by now does not work: the old one stays in force.", [.error])
-        case .databaseChecked: .init(.info, "A database was checked after a stop that was not clean.", [.subject])
-        case .keyUnlocked: .init(.warning, "The owner's key is not locked with a passphrase any more.", [.subject])
-        case .wordsChanged: .init(.info, "New recovery words are in force.", [.subject])
+            .init(.error, "The new configuration cannot be used, so the old one stays in effect.", [.error])
+        case .databaseChecked:
+            .init(.info, "One of the node's databases was checked after an unclean shutdown.", [.subject])
+        case .keyUnlocked: .init(.warning, "The owner key is no longer protected by a passphrase.", [.subject])
+        case .wordsChanged: .init(.info, "A new recovery phrase is in effect.", [.subject])
         case .wordsKept:
-            .init(.warning, "A change of the recovery words was interrupted: the old ones stay in force.", [.subject])
-        case .clockOff: .init(.warning, "This machine's clock and those of others differ.", [.subject])
-        case .pageServed: .init(.info, "The node's page can be opened.", [.address], isKept: false)
-        case .pageMoved:
-            .init(.info, "Another program has the port of the page, so it is served at another one.", [.address])
-        case .pageFailed: .init(.warning, "The page cannot be reached; the node works without it.", [.address, .error])
-        case .findingBegan:
             .init(
-                .warning, "`quloud status` finds something that it did not find before.",
-                [.finding, .subject, .severity])
-        case .findingEnded:
-            .init(.info, "What was found is over.", [.finding, .subject, .severity, .seconds])
-        case .messageFailed: .init(.warning, "A message of a `[[notify]]` did not get through yet.", [.hook, .error])
-        case .messageSent: .init(.debug, "A message of a `[[notify]]` got through.", [.hook], isKept: false)
+                .warning, "A change of the recovery phrase was interrupted, so the old phrase stays in effect.",
+                [.subject])
+        case .clockOff: .init(.warning, "This machine's clock differs from its peers' clocks.", [.subject])
+        case .pageServed: .init(.info, "The web UI is available.", [.address], isKept: false)
+        case .pageMoved: .init(.info, "The web UI's port is in use, so it is served on another port.", [.address])
+        case .pageFailed: .init(.warning, "The web UI is unavailable; the node runs without it.", [.address, .error])
+        case .findingBegan: .init(.warning, "`quloud status` reports a new problem.", [.finding, .subject, .severity])
+        case .findingEnded: .init(.info, "A problem has been resolved.", [.finding, .subject, .severity, .seconds])
+        case .messageFailed:
+            .init(.warning, "A notification could not be delivered to a `[[notify]]` channel.", [.hook, .error])
+        case .messageSent:
+            .init(.debug, "A notification was delivered to a `[[notify]]` channel.", [.hook], isKept: false)
         default: nil
         }
     }
 
     private var ofFabric: EventMeaning? {
         switch self {
-        case .brokerAwaited: .init(.warning, "The node cannot start before its broker answers.", [.reason])
-        case .brokerAnswered: .init(.info, "The broker that was waited for answers.", [.seconds])
-        case .brokerLost: .init(.warning, "The connection to the broker is lost.", [.subject])
-        case .brokerBack: .init(.info, "The connection to the broker is back.", [.subject])
-        case .brokerStuck: .init(.warning, "The broker is away or cannot work, and something waits for it.", [.subject])
-        case .brokerWorking: .init(.info, "What waited for the broker goes on.", [.subject])
-        case .brokerMoved: .init(.info, "The broker has another address from now on.", [.address])
+        case .brokerAwaited: .init(.warning, "The node is waiting for its broker before it can start.", [.reason])
+        case .brokerAnswered: .init(.info, "The broker that the node was waiting for has answered.", [.seconds])
+        case .brokerLost: .init(.warning, "The connection to the broker was lost.", [.subject])
+        case .brokerBack: .init(.info, "The connection to the broker was restored.", [.subject])
+        case .brokerStuck:
+            .init(.warning, "Work is waiting because the broker is unreachable or not working.", [.subject])
+        case .brokerWorking: .init(.info, "Work that was waiting for the broker has resumed.", [.subject])
+        case .brokerMoved: .init(.info, "The broker has a new address.", [.address])
         case .brokerEmptied:
-            .init(.warning, "The broker begins with an empty store; owners send again what it forgot.", [.subject])
+            .init(
+                .warning, "The broker started with an empty store; owners resend the messages that it lost.", [.subject]
+            )
         case .brokerDiffers:
             .init(
-                .warning, "What the broker keeps is not as this node would have it: it stays so, or is made anew.",
+                .warning, "A stream or consumer on the broker is not as expected; it is left as it is or re-created.",
                 [.subject])
-        case .brokerDelayed: .init(.warning, "The broker does not take what it is told; the node tries on.", [.subject])
-        case .brokerLetsIn: .init(.info, "The broker knows this node again.")
+        case .brokerDelayed:
+            .init(.warning, "The broker is not accepting a request; the node keeps retrying.", [.subject])
+        case .brokerLetsIn: .init(.info, "The broker accepts this node's login again.")
         case .brokerFilled:
-            .init(.warning, "One member filled the broker for others; what it sent was deleted.", [.subject])
+            .init(.warning, "One member filled the broker's storage, so its messages were deleted.", [.subject])
         case .certificateFailed: .init(.warning, "The broker's certificate could not be renewed.", [.error])
-        case .rosterFailed: .init(.warning, "It could not be written down, or told, who is in the fabric.", [.error])
-        case .guestRefused: .init(.warning, "Somebody with an invitation was not let in.", [.reason])
-        case .guestGarbled: .init(.debug, "What a guest said was not understood.", [.reason], isKept: false)
-        case .guestsUnheard: .init(.warning, "Guests cannot be heard.", [.error])
-        case .memberUnheard: .init(.warning, "A member asked something that could not be answered.", [.reason])
+        case .rosterFailed: .init(.warning, "The list of members could not be saved or passed on.", [.error])
+        case .guestRefused: .init(.warning, "A node that tried to join was not admitted.", [.reason])
+        case .guestGarbled: .init(.debug, "A joining node sent a malformed message.", [.reason], isKept: false)
+        case .guestsUnheard:
+            .init(.warning, "The broker host cannot receive requests from joining nodes or members.", [.error])
+        case .memberUnheard: .init(.warning, "The broker host could not answer a member's request.", [.reason])
         default: nil
         }
     }
@@ -71,102 +76,112 @@ extension NodeEvent {
         switch self {
         case .historyForked:
             .init(
-                .error,
-                "A witness has a checkpoint that this owner's key signed, and that its history does not contain.",
-                [.nodeID, .text])
+                .error, "A witness has a checkpoint that was signed with this owner's key, but is not in its history.",
+                [.nodeID, .text, .friend])
         case .witnessDoubtful:
-            .init(.warning, "A witness signed less than it had signed before: its word does not count.", [.nodeID])
+            .init(
+                .warning, "A witness cosigned an older checkpoint than before, so its signature is ignored.",
+                [.nodeID, .friend])
         case .backupFinished:
             .init(
-                .info, "A backup made a snapshot.",
+                .info, "A backup created a snapshot.",
                 [.set, .snapshotID, .files, .bytes, .protected, .problems, .forgotten, .seconds])
-        case .backupFailed: .init(.warning, "A backup made no snapshot.", [.set, .error])
+        case .backupFailed: .init(.warning, "A backup failed.", [.set, .error])
         case .backupDoubtful:
-            .init(.warning, "A backup found something that may be a mistake, such as an empty disk.", [.subject])
+            .init(.warning, "A backup found something suspicious, such as an unmounted disk.", [.subject])
         case .commandFailed: .init(.error, "The `after` command of a set failed, or did not run.", [.set, .error])
-        case .settingsRestored: .init(.info, "A recovery brought back the settings of the lost machine.", [.subject])
+        case .settingsRestored: .init(.info, "A recovery restored the settings of the lost machine.", [.subject])
         case .keyReleased: .init(.warning, "Trustees disclosed the key to a vault.", [.vault, .person])
         case .mountSkipped:
             .init(
-                .warning, "`one_file_system` kept a backup out of a mount or a btrfs subvolume.", [.subject],
+                .warning, "A backup skipped a mount or a btrfs subvolume because of `one_file_system`.", [.subject],
                 isKept: false)
-        case .fileLeftOut: .init(.info, "A file or a folder was left out of a backup.", [.subject], isKept: false)
+        case .fileLeftOut: .init(.info, "A file or folder was excluded from a backup.", [.subject], isKept: false)
         case .fileUnread:
-            .init(.warning, "A file was not backed up, or not as it was at one moment.", [.subject], isKept: false)
+            .init(.warning, "A file could not be backed up, or not consistently.", [.subject], isKept: false)
         case .fileUnrestored:
-            .init(.warning, "A file was not restored, or not in all as it was saved.", [.subject], isKept: false)
-        case .fileListed: .init(.info, "A file that a backup would save.", [.subject], isKept: false)
-        case .auditFinished:
-            .init(.info, "Holders were asked for proofs.", [.challenged, .valid, .silentNodes, .lost, .seconds])
-        case .replicaLost:
-            .init(.warning, "A holder does not have a chunk any more.", [.chunkID, .nodeID, .reason], isKept: false)
-        case .holderGivenUp:
-            .init(.warning, "A holder was silent for too long: its copies are replaced.", [.nodeID, .replicas])
-        case .healFinished:
             .init(
-                .info, "Lost copies were replaced, as far as that was possible.",
-                [.chunks, .replicas, .stillBelow, .unrecoverable, .moved, .toMove, .seconds])
-        case .chunkUnhealed: .init(.warning, "A chunk cannot be healed.", [.subject], isKept: false)
-        case .placingBehind:
-            .init(.warning, "What earlier runs left on too few holders is not complete yet.", [.subject])
-        case .placingWeaker:
-            .init(.warning, "A backup needs chunks that were placed less safely than it wants.", [.subject])
-        case .receiptsVoid: .init(.warning, "Holders sent receipts that do not count.", [.subject])
-        case .drillFinished: .init(.info, "Some files were restored for a trial.", [.set, .files, .failed, .seconds])
-        case .restoreFinished:
-            .init(.info, "Something was restored.", [.snapshotID, .files, .bytes, .problems, .seconds])
-        case .restoreOutdated: .init(.warning, "There is something newer than what was restored.", [.subject])
-        case .recoveryGap: .init(.warning, "Something could not be recovered.", [.subject])
-        case .snapshotsForgotten: .init(.info, "Snapshots were taken out of the history.", [.snapshots])
-        case .snapshotsResealed: .init(.info, "Snapshots were sealed with new keys.", [.snapshots, .chunks])
-        case .pruneFinished: .init(.info, "What no snapshot needs was let go.", [.chunks, .bytes, .seconds])
-        case .shareMade: .init(.info, "Others were given the right to read some files.", [.share, .files, .bytes])
-        case .shareEnded: .init(.info, "A share has ended: holders give nobody what was sealed for it.", [.share])
-        case .keyAsked:
+                .warning, "A file could not be restored, or differs from the backup in some respect.", [.subject],
+                isKept: false)
+        case .fileListed: .init(.info, "A dry run found a file that a backup would save.", [.subject], isKept: false)
+        case .auditFinished: .init(.info, "An audit finished.", [.challenged, .valid, .silentNodes, .lost, .seconds])
+        case .replicaLost:
+            .init(
+                .warning, "A holder has lost its copy of a chunk.", [.chunkID, .nodeID, .reason, .friend], isKept: false
+            )
+        case .holderGivenUp:
             .init(
                 .warning,
-                "Somebody who is entitled to it asks for the key to a vault: to its owner, or to one of its trustees.",
-                [.vault, .person])
-        case .leasesRenewed: .init(.info, "Holders promised to keep chunks for longer.", [.replicas], isKept: false)
+                "A holder was unresponsive for too long, so its copies were declared lost and will be replaced.",
+                [.nodeID, .replicas, .friend])
+        case .healFinished:
+            .init(
+                .info, "A repair finished, having replaced as many missing copies as it could.",
+                [.chunks, .replicas, .stillBelow, .unrecoverable, .moved, .toMove, .seconds])
+        case .chunkUnhealed: .init(.warning, "A chunk cannot be repaired.", [.subject], isKept: false)
+        case .placingBehind:
+            .init(
+                .warning, "Data from earlier backups still has too few copies, or new data may not fit on the holders.",
+                [.subject])
+        case .placingWeaker:
+            .init(.warning, "A backup reuses chunks that have less redundancy than it requires.", [.subject])
+        case .receiptsVoid: .init(.warning, "Holders sent invalid receipts, which were ignored.", [.subject])
+        case .drillFinished: .init(.info, "A drill finished.", [.set, .files, .failed, .seconds, .bytes])
+        case .restoreFinished: .init(.info, "A restore finished.", [.snapshotID, .files, .bytes, .problems, .seconds])
+        case .restoreOutdated: .init(.warning, "A newer snapshot than the restored one may exist.", [.subject])
+        case .recoveryGap: .init(.warning, "Part of the history could not be recovered.", [.subject])
+        case .snapshotsForgotten: .init(.info, "Snapshots were forgotten.", [.snapshots])
+        case .snapshotsResealed:
+            .init(.info, "Snapshots were re-encrypted with new keys.", [.snapshots, .chunks, .vault])
+        case .pruneFinished: .init(.info, "Chunks that no snapshot needs were pruned.", [.chunks, .bytes, .seconds])
+        case .shareMade: .init(.info, "A share was created.", [.share, .files, .bytes])
+        case .shareEnded:
+            .init(.info, "A share was ended; holders no longer serve the data that was encrypted for it.", [.share])
+        case .keyAsked:
+            .init(
+                .warning, "A reader requested the key to a vault. Both the owner's node and the trustees report this.",
+                [.vault, .person, .subject])
+        case .leasesRenewed: .init(.info, "Holders renewed leases.", [.replicas], isKept: false)
         case .copiesReleased:
-            .init(.info, "Holders were told what they need not keep any more.", [.replicas], isKept: false)
-        case .logsKept: .init(.info, "Event logs went to holders.", [.batches], isKept: false)
-        case .workWaits: .init(.info, "Work waits until other work has ended.", [.subject], isKept: false)
-        case .workFailed:
-            .init(.warning, "Work that the node does by itself failed; it is tried again.", [.work, .error])
+            .init(.info, "Holders released copies that are no longer needed.", [.replicas], isKept: false)
+        case .logsKept: .init(.info, "Batches of events were uploaded.", [.batches], isKept: false)
+        case .workWaits: .init(.info, "Work is waiting for other work to finish.", [.subject], isKept: false)
+        case .workFailed: .init(.warning, "Background work failed, and will be retried.", [.work, .error])
         default: nil
         }
     }
 
     private var ofHolder: EventMeaning {
         switch self {
-        case .chunksExpired: .init(.info, "Chunks whose leases ended were removed.", [.chunks], isKept: false)
+        case .chunksExpired: .init(.info, "Released or expired chunks were deleted.", [.chunks], isKept: false)
         case .leasesExtended: .init(.info, "This node extended the leases of a member.", [.friend, .chunks, .until])
-        case .chunksRefused: .init(.warning, "Chunks of others could not be taken.", [.subject])
+        case .chunksRefused: .init(.warning, "Chunks from peers could not be stored.", [.subject])
         case .chunkDamaged:
-            .init(.warning, "A stored blob is damaged; its owner replaces it.", [.subject], isKept: false)
-        case .chunkMissing: .init(.warning, "A stored blob is gone; its owner replaces it.", [.subject], isKept: false)
+            .init(.warning, "A stored blob is damaged; its owner will replace it.", [.subject], isKept: false)
+        case .chunkMissing:
+            .init(.warning, "A stored blob is missing; its owner will replace it.", [.subject], isKept: false)
         case .chunkRight:
-            .init(.info, "A stored blob that seemed damaged is right after all.", [.subject], isKept: false)
-        case .scrubFound: .init(.warning, "Reading stored blobs back found damage.", [.chunks])
-        case .receiptsUnsent: .init(.warning, "Receipts could not be sent; they are sent again.", [.subject])
-        case .questionFailed: .init(.warning, "A question of an owner could not be answered.", [.subject])
-        case .questionsDropped: .init(.warning, "Questions were dropped because too many waited.", [.subject])
-        case .storeTroubled: .init(.warning, "The store cannot be read just now.", [.subject])
-        case .storeReadable: .init(.info, "The store can be read again.", [.subject])
+            .init(.info, "A blob that was marked damaged or missing is intact.", [.subject], isKept: false)
+        case .scrubFound: .init(.warning, "A scrub found damaged or missing blobs.", [.chunks])
+        case .receiptsUnsent: .init(.warning, "Receipts could not be sent; the node will try again.", [.subject])
+        case .questionFailed: .init(.warning, "A peer's request could not be answered.", [.subject])
+        case .questionsDropped: .init(.warning, "Requests were dropped because too many were waiting.", [.subject])
+        case .storeTroubled: .init(.warning, "The store cannot be used at the moment.", [.subject])
+        case .storeReadable: .init(.info, "The store is readable again.", [.subject])
         case .blobUnreadable:
-            .init(.warning, "A stored blob cannot be read, and is left alone.", [.subject], isKept: false)
+            .init(.warning, "A stored blob cannot be read, and was skipped.", [.subject], isKept: false)
         case .blobUnknown:
-            .init(.warning, "A blob that does not open was moved to quarantine.", [.subject], isKept: false)
-        case .indexDamaged: .init(.warning, "The index is damaged, and is made anew from the blobs.", [.subject])
-        case .indexRebuilding: .init(.info, "How far the index is that is made anew.", [.subject], isKept: false)
-        case .indexRebuilt: .init(.info, "The index was made anew from the blobs.", [.subject])
-        case .indexGaps:
-            .init(.warning, "The index was made anew, without some blobs that could not be read.", [.subject])
+            .init(.warning, "A blob that cannot be decrypted was moved to quarantine.", [.subject], isKept: false)
+        case .indexDamaged: .init(.warning, "The index is damaged, and is being rebuilt from the blobs.", [.subject])
+        case .indexRebuilding: .init(.info, "Progress of an index rebuild.", [.subject], isKept: false)
+        case .indexRebuilt: .init(.info, "The index was rebuilt from the blobs.", [.subject])
+        case .indexGaps: .init(.warning, "The index was rebuilt without some blobs that could not be read.", [.subject])
         case .deedDamaged:
-            .init(.warning, "A part of a friend's key cannot be read: the friend's node gives it again.", [.subject])
+            .init(
+                .warning, "This trustee's part of a vault key is unreadable; the owner's node will send it again.",
+                [.subject])
         case .missedCommandFailed:
-            .init(.warning, "The command in `[holder] when_missed` failed.", [.friend, .output, .error])
+            .init(.warning, "The `[holder] when_missed` command failed.", [.friend, .output, .error])
         // All others are told above; a test asks each for its meaning.
         default: .init(.error, "")
         }

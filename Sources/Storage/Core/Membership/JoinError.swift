@@ -16,27 +16,27 @@ extension JoinError: ExplainedError {
     package var failure: Failure {
         switch self {
         case .malformedCode:
-            Failure(.usage, "that is no code: it has a number and words, as in 7-river-ladder")
+            Failure(.usage, "invalid invite code: expected a number followed by words, such as 7-river-ladder")
         case .unknownWord(let word, let nearest):
             Failure(
-                .usage, "no code has the word \"\(word)\"",
-                hint: nearest.isEmpty ? nil : "was it \(nearest.joined(separator: " or "))?")
+                .usage, "\"\(word)\" is not a word used in invite codes",
+                hint: nearest.isEmpty ? nil : "did you mean \(nearest.joined(separator: " or "))?")
         case .notInvited:
             Failure(
-                .notFound, "no such invitation is open: it was used, has ended, or is somebody else's",
-                hint: "ask for a new one: quloud invite NAME")
+                .notFound, "this invite code is not valid: it has been used, has expired, or is for a different broker",
+                hint: "ask the broker host's operator to run `quloud invite NAME` again")
         case .wrongCode:
             Failure(
-                .wrongKey, "the words are not those of the invitation, or somebody is between you and the broker",
-                hint: "a spoken code is void now: ask for a new one, and compare every word")
+                .wrongKey, "the invite code is wrong, or an attacker is impersonating the broker",
+                hint: "ask for a new code and check every word; a short invite code allows only one attempt")
         case .nobody:
             Failure(
-                .fabricUnreachable, "a broker answers there, but nobody who lets guests in",
-                hint: "check the address; the node that invited you has to run")
+                .fabricUnreachable, "a broker is running at that address, but no node there accepts new members",
+                hint: "check the address, and that the node that invited you is running")
         case .garbled:
             Failure(
-                .failed, "the node that invites answers something else than it was asked",
-                hint: "see that both sides run the same version of quloud")
+                .failed, "the broker host sent an unexpected response",
+                hint: "check that both machines run the same version of quloud")
         }
     }
 }

@@ -18,7 +18,7 @@ package struct BlobStoreError: Error, Sendable, Equatable, CustomStringConvertib
     }
 
     /// A batch was used after its end.
-    package static let committedBefore = Self(.failed, "cannot store blobs: committed before")
+    package static let committedBefore = Self(.failed, "cannot store blobs: the batch has already been committed")
 }
 
 package struct NamedBlob: Sendable, Equatable {
@@ -85,7 +85,8 @@ extension BlobStoreError: ExplainedError {
         case .degraded, .tooLarge, .failed:
             Failure(
                 .failed, description,
-                hint: "put the file it names back from a backup, or update quloud; else check the disk (quloud doctor)")
+                hint: "restore the named file from a backup, or upgrade quloud; otherwise check the disk with "
+                    + "`quloud doctor`")
         }
     }
 }

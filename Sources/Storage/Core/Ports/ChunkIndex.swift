@@ -92,7 +92,7 @@ extension ChunkIndexError: ExplainedError {
         switch self {
         case .damaged(let text):
             Failure(
-                .failed, text, hint: "restart the node: it moves the index aside and makes a new one from the blobs")
+                .failed, text, hint: "restart the node, which moves the index aside and rebuilds it from the blobs")
         case .foreign(let text): .foreignDatabase(text)
         case .newerFormat(let text): .newerDatabase(text)
         case .locked(let text): .lockedDatabase(text)
@@ -105,18 +105,18 @@ extension ChunkIndexError: ExplainedError {
 /// What the owner's and the holder's databases fail by in the same way.
 extension Failure {
     static func foreignDatabase(_ text: String) -> Failure {
-        Failure(.notFound, text, hint: "[node] data_dir names a folder of another program")
+        Failure(.notFound, text, hint: "check `[node] data_dir`: the folder belongs to another program")
     }
     static func newerDatabase(_ text: String) -> Failure {
-        Failure(.failed, text, hint: "a newer quloud made it: update this one")
+        Failure(.failed, text, hint: "upgrade quloud; a newer version wrote this file")
     }
     static func lockedDatabase(_ text: String) -> Failure {
-        Failure(.locked, text, hint: "another program has it open; end it and try again")
+        Failure(.locked, text, hint: "stop the other program that has it open, and try again")
     }
     static func fullDisk(_ text: String) -> Failure {
-        Failure(.failed, text, hint: "make room on the disk and try again")
+        Failure(.failed, text, hint: "free some space on the disk and try again")
     }
     static func failedDatabase(_ text: String) -> Failure {
-        Failure(.failed, text, hint: "check the disk; quloud doctor tells more")
+        Failure(.failed, text, hint: "check the disk, and run `quloud doctor` for details")
     }
 }

@@ -62,7 +62,7 @@ package struct DatabaseCopyError: Error, Sendable, Equatable, CustomStringConver
     package var checkWarning: String? {
         switch kind {
         case .damaged: nil
-        case .brokenIndex: "all rows are there, but \(description); rebuild the index"
+        case .brokenIndex: "all rows are intact, but \(description); rebuild the index"
         case .busy, .full, .failed: "the database was copied, but could not be checked for damage: \(description)"
         }
     }

@@ -164,14 +164,16 @@ extension FabricError: ExplainedError {
 
     private var hint: String {
         switch kind {
-        case .unreachable: "check [fabric] broker in the configuration and that the broker runs"
-        case .unable: "look after the broker: its disk, its log, its JetStream; nothing of this node's is wrong"
+        case .unreachable: "check that the broker is running and that `[fabric] broker` has its address"
+        case .unable: "check the broker's disk, log and JetStream; the problem is not on this node"
         case .denied: "check the broker's credentials and permissions; docs/guide/external-broker.md lists the subjects"
         case .unsuitable: "enable JetStream on the broker and keep its max_payload at 1 MiB or more"
         case .firstRelease: Failure.firstRelease("").hint ?? ""
-        case .full: "the broker's storage is full: raise [broker] memory_max or store_max, or wait for holders"
-        case .timeout, .nobody: "check that the broker and the other nodes run, then try again"
-        case .tooLarge, .occupied, .failed: "quloud doctor checks the broker"
+        case .full:
+            "raise `[broker] memory_max` or `store_max`, or wait for the holders to catch up; the broker's "
+                + "storage is full"
+        case .timeout, .nobody: "check that the broker and the peers are running, then try again"
+        case .tooLarge, .occupied, .failed: "run `quloud doctor` to check the broker"
         }
     }
 }

@@ -11,11 +11,11 @@ package struct TreeError: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     package static let taken = TreeError(
-        .exists, "something else is there, and is left alone (--overwrite replaces it)")
+        .exists, "already exists and differs; skipped (use --overwrite to replace it)")
     /// `README` beside `readme`, where the file system cannot have both.
     package static let collides = TreeError(
-        .exists, "create: this file system takes it for another name that is there, in other letters")
-    package static let isChanged = TreeError(.changed, "read: the file changed meanwhile")
+        .exists, "create: the name collides with an existing one on this case-insensitive file system")
+    package static let isChanged = TreeError(.changed, "read: the file changed while it was being read")
 }
 
 /// Reads the owner's folders. Never follows a symbolic link below a root, never changes an access time where the system
@@ -91,6 +91,6 @@ extension SourceFile {
 
 extension TreeError: ExplainedError {
     package var failure: Failure {
-        Failure(.failed, description, hint: "check the path, its permissions and the room on the disk")
+        Failure(.failed, description, hint: "check the path, its permissions and the free space on the disk")
     }
 }

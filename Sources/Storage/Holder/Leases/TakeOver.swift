@@ -74,7 +74,7 @@ package struct TakeOver: Sendable {
         result.chunks += rows.count
         result.bytes += rows.reduce(0) { $0 + Int64($1.size) }
         guard free >= 0 else {
-            throw BlobStoreError(.full, "no room is left for more than \(result.chunks) chunks")
+            throw BlobStoreError(.full, "ran out of space after importing \(Wording.count(result.chunks, "chunk"))")
         }
     }
 

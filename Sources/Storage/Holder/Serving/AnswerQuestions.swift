@@ -75,7 +75,7 @@ package struct AnswerQuestions: Sendable {
             context.counters.drop(reason)
             return nil
         } catch {
-            context.note(Note(.questionFailed, "could not answer a \(question.kind.rawValue) request: \(error)"))
+            context.note(Note(.questionFailed, "could not answer a peer's \(question.kind.rawValue) request: \(error)"))
             return nil
         }
     }

@@ -128,7 +128,7 @@ extension HolderContext {
     func noting(_ change: StoreWatch.Change?) {
         switch change {
         case .trouble(let text): note(Note(.storeTroubled, subject: "store", text))
-        case .over: note(Note(.storeReadable, subject: "store", "blobs are read again"))
+        case .over: note(Note(.storeReadable, subject: "store", "the store is readable again"))
         case nil: break
         }
     }
@@ -147,7 +147,10 @@ extension HolderContext {
             return false
         }
         counters.update { $0.takenBack += 1 }
-        note(Note(.chunkRight, subject: holding.chunk.short, "its bytes are right after all; taken back"))
+        note(
+            Note(
+                .chunkRight, subject: holding.chunk.short,
+                "a chunk that was marked damaged or missing is intact, and was reinstated"))
         return true
     }
 
@@ -158,7 +161,9 @@ extension HolderContext {
         note(
             Note(
                 isMissing ? .chunkMissing : .chunkDamaged, subject: holding.chunk.short,
-                isMissing ? "its blob is gone from the store" : "its blob is damaged; moved to quarantine"))
+                isMissing
+                    ? "the chunk's blob is missing from the store"
+                    : "the chunk's blob is damaged, and was moved to quarantine"))
         var lost = holding
         lost.state = state
         if isMissing { lost.storedSize = 0 }

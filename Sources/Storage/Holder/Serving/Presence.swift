@@ -92,12 +92,12 @@ package final class Presence: Sendable {
                 return claim
             }
         } catch {
-            if error.kind == .denied { once("cannot see whether this node runs twice: \(error)") }
+            if error.kind == .denied { once("cannot check whether another process runs as this node: \(error)") }
             return nil
         }
         guard let found else { return nil }
         if PresenceRule.yields(claim, to: found) { return found }
-        once("another process works with this node's key; it has to stop")
+        once("another process is running with this node's key, and must stop")
         return nil
     }
 

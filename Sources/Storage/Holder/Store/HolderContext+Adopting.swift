@@ -80,7 +80,7 @@ extension HolderContext {
                     note(
                         Note(
                             .blobUnreadable, subject: "blob \(name.short)",
-                            "cannot be read and is left alone: \(reason)"))
+                            "cannot read the blob, so it was skipped: \(reason)"))
                     result.unreadable += 1
                 case .gone: continue
                 }
@@ -103,7 +103,7 @@ extension HolderContext {
         do throws(BlobError) {
             header = try StoredBlob.header(of: blob)
         } catch {
-            return error == .newerFormat ? .unreadable("a newer quloud wrote it") : .foreign
+            return error == .newerFormat ? .unreadable("a newer version of quloud wrote it") : .foreign
         }
         guard let terms = try? HoldingTerms.open(header.sealedTerms[...], by: keys, key: name),
             keys.holdingKey(chunk: header.chunk, ownershipKey: terms.ownershipKey) == name
@@ -146,7 +146,7 @@ extension HolderContext {
         note(
             Note(
                 .blobUnknown, subject: subject,
-                "its blob \(name.short) does not open and is unknown to the index; moved to quarantine"))
+                "blob \(name.short) cannot be decrypted and is not in the index; moved to quarantine"))
         try await blobs.quarantine(name)
     }
 

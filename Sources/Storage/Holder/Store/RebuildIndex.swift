@@ -54,12 +54,12 @@ extension RebuildError: ExplainedError {
         switch self {
         case .foreignBlobs:
             Failure(
-                .wrongKey, "the index is missing, and none of the blobs opens with this node's key",
-                hint: "put back the node.key that belongs to the blobs; nothing was changed")
+                .wrongKey, "cannot rebuild the missing index: this node's key does not decrypt the blobs",
+                hint: "restore the node.key that belongs to the blobs; nothing was changed")
         case .unreadable(let count):
             Failure(
-                .failed, "\(count) blobs could not be read while the index was made anew from them",
-                hint: "check the disk, then start the node again: it goes on from here")
+                .failed, "cannot rebuild the index: \(Wording.count(count, "blob")) could not be read",
+                hint: "check the disk, then start the node again to resume the rebuild")
         }
     }
 }

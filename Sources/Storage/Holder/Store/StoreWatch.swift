@@ -38,8 +38,8 @@ package final class StoreWatch: Sendable {
             if let absence { return absence }
             if let surrender { return surrender }
             guard gone.isDoubtful else { return nil }
-            return "\(gone.gone) of the last \(GoneRule.window) blobs that were looked at are gone: that is the volume "
-                + "rather than they, so none is judged and no chunk is taken"
+            return "\(gone.gone) of the last \(GoneRule.window) blobs checked are missing, which suggests a problem "
+                + "with the volume; for now, the node reports no more blobs as lost and accepts no new chunks"
         }
 
         /// What is to be said, the first time.
@@ -88,7 +88,7 @@ package final class StoreWatch: Sendable {
     /// Disk or index failed so that nothing more can be taken.
     package func gaveUp(_ why: String) -> Change? {
         state.withLock { state in
-            state.surrender = "\(why): check the disk, then restart the node"
+            state.surrender = "\(why); check the disk, then restart the node"
             return state.change()
         }
     }

@@ -29,7 +29,7 @@ extension AcceptChunks {
             }
             while let candidate = next.next() { batch.later.append((candidate.delivery, Self.afterFailure)) }
         }
-        if let failure { context.note(Note(.chunksRefused, "chunks not taken: \(failure)")) }
+        if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
     }
 
     private enum Fetched: Sendable {

@@ -13,7 +13,11 @@ extension AcceptChunks {
                 let signed = refusal.signed(by: context.keys.identity, for: postbox.mailbox)
                 try await context.fabric.send(SealedBox.seal(signed, to: postbox.mailbox.value), to: postbox)
             } catch {
-                context.note(Note(.receiptsUnsent, "a refusal was not sent: \(error)"))
+                context.note(
+                    Note(
+                        .receiptsUnsent,
+                        "cannot send a space refusal for \(Wording.count(chunks.count, "chunk")) to node "
+                            + "\(postbox.member.short): \(error)"))
             }
         }
     }

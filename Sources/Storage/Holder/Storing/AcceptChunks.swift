@@ -126,7 +126,8 @@ package struct AcceptChunks: Sendable {
             try await decide(candidates, at: address, into: &batch)
         } catch {
             // The index or the disk does not answer: the tickets come again, here or elsewhere.
-            context.note(Note(.chunksRefused, "cannot take chunks: \(error)"))
+            context.note(
+                Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from peers: \(error)"))
             let left = candidates.map { ($0.delivery, Self.afterFailure) }
             return Batch(blobs: batch.blobs, heartbeat: batch.heartbeat, done: dropped, later: left)
         }
@@ -260,7 +261,9 @@ package struct AcceptChunks: Sendable {
             try await keep(batch)
             unsent = await send(batch.receipts)
         } catch {
-            context.note(Note(.chunksRefused, "chunks not taken: \(error)"))
+            context.note(
+                Note(.chunksRefused, "cannot store \(Wording.count(batch.holdings.count, "chunk")) for peers: \(error)")
+            )
         }
         await refuse(batch.refused)
         await batch.heartbeat.end()
@@ -295,7 +298,10 @@ package struct AcceptChunks: Sendable {
                 try await context.fabric.send(
                     ReceiptEnvelope.seal(own.map(\.receipt), to: postbox.mailbox), to: postbox)
             } catch {
-                context.note(Note(.receiptsUnsent, "receipts not sent: \(error)"))
+                context.note(
+                    Note(
+                        .receiptsUnsent,
+                        "cannot send \(Wording.count(own.count, "receipt")) to node \(postbox.member.short): \(error)"))
                 unsent.formUnion(own.map(\.delivery.token))
             }
         }

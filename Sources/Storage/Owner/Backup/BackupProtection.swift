@@ -30,8 +30,9 @@ struct BackupProtection: Sendable {
         }
         if result.outlook.isTooWeak {
             let text =
-                "some of this data was erasure-coded earlier and survives \(max(result.outlook.storedSpareHolders, 0)) lost "
-                + "holders, not \(context.settings.spare); quloud key rotate --reseal uploads it again"
+                "some of this data was erasure-coded earlier and survives the loss of "
+                + "\(Wording.count(max(result.outlook.storedSpareHolders, 0), "holder")) instead of "
+                + "\(context.settings.spare); run `quloud key rotate --reseal` to upload it again"
             observer(.note(Note(.placingWeaker, text)))
         }
         return result
@@ -71,7 +72,11 @@ struct BackupProtection: Sendable {
         } catch {
             try Task.checkCancellation()
             observer(
-                .note(Note(.placingBehind, "what earlier runs left on too few nodes is not complete yet: \(error)")))
+                .note(
+                    Note(
+                        .placingBehind,
+                        "some data from earlier backups still has too few copies: \(Failure(explaining: error).message)"
+                    )))
         }
     }
 }

@@ -71,7 +71,7 @@ struct BackupSurvey: Sendable {
             all.append(tree)
         }
         guard !all.contains(.base) else {
-            throw RootUnreadable(path: [], error: TreeError(.failed, "name its folders instead of /"))
+            throw RootUnreadable(path: [], error: TreeError(.failed, "cannot back up the root folder as a whole"))
         }
         // In the order of a walk, what lies in a folder follows it.
         return all.sorted().reduce(into: []) { roots, path in

@@ -21,7 +21,7 @@ extension RootUnreadable: ExplainedError {
         path.isEmpty
             ? Failure(
                 .usage, "/: \(error.description)",
-                hint: "quloud backup /etc /home, for example, backs up two of its folders")
+                hint: "name the folders to back up, for example `quloud backup /etc /home`")
             : Failure(
                 .failed, "\(PathText.text(path)): \(error.description)", hint: "check the path and its permissions")
     }

@@ -87,7 +87,7 @@ struct SourceCheck: Sendable {
             result.notes.append(
                 Note(
                     .backupDoubtful, subject: "snapshot \(snapshot.id.short)",
-                    "its file list cannot be read, so the folders were compared with its totals only"))
+                    "cannot read the snapshot's file list, so the check for shrunken folders used only its totals"))
             let share = ShrinkRule.Size(
                 files: snapshot.files / max(snapshot.roots.count, 1),
                 bytes: snapshot.bytes / Int64(max(snapshot.roots.count, 1)))
@@ -98,11 +98,12 @@ struct SourceCheck: Sendable {
     private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
         let folder = PathText.text(SystemPath.normalised(SystemPath().appending(root) + "/".utf8 + loss.subfolder))
         func text(_ size: ShrinkRule.Size) -> String {
-            size.files == 0 ? "no files" : "\(size.files) \(size.files == 1 ? "file" : "files") (\(size.bytes) bytes)"
+            size.files == 0 ? "no files" : "\(Wording.count(size.files, "file")) (\(Wording.bytes(size.bytes)))"
         }
         return Note(
             .backupDoubtful, subject: folder,
-            "has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short): is the disk mounted?"
+            "the folder has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short); "
+                + "is the disk mounted?"
         )
     }
 }

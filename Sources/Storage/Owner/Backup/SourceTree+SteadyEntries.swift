@@ -18,7 +18,7 @@ extension SourceTree {
             for (place, result) in zip(open, found) { looked[place] = result }
         }
         for place in open {
-            looked[place] = .failure(TreeError(.failed, "it is listed, but the file system does not know it"))
+            looked[place] = .failure(TreeError(.failed, "the folder lists it, but the file system cannot find it"))
         }
         return looked
     }

@@ -55,7 +55,9 @@ extension TreeWalk {
                 path, taken.attributes, size: taken.size, taken.runs, cache: cacheTarget(taken, of: file))
             items.append(Item(content: record))
             if let text = taken.note { report(system, text) }
-            if taken.stamp == nil { report(system, "changed while it was read; kept as read") }
+            if taken.stamp == nil {
+                report(system, "changed while it was being read; the saved copy may be inconsistent")
+            }
             return isDatabase
         } catch let error as TreeError {
             progress.update { $0.countedBytes -= size }
@@ -96,7 +98,10 @@ extension TreeWalk {
                 return (try await intake.database(entry, at: system, by: copier, earlier: earlier), true)
             } catch let error as DatabaseCopyError {
                 if let segments, !pages.isEmpty {
-                    report(system, "no copy of this database could be made, so the last good one stays: \(error)")
+                    report(
+                        system,
+                        "cannot make a consistent copy of this database, so the snapshot has the last good one: "
+                            + "\(error)")
                     let size = segments.map(\.range.upperBound).max() ?? 0
                     add(file, size, segments)
                     progress.update { $0.countedBytes += size - entry.stamp.size }
@@ -104,7 +109,8 @@ extension TreeWalk {
                 }
                 report(
                     system,
-                    "no copy of this database could be made; it is kept as it was read, and may not open: \(error)")
+                    "cannot make a consistent copy of this database, so it was saved as a plain file and may not "
+                        + "open: \(error)")
             }
         }
         guard let content else { return (try await intake.large(entry, at: system), false) }

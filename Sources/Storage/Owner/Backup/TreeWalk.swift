@@ -92,7 +92,7 @@ actor TreeWalk {
         // A read that was interrupted looks like an unreadable file, and must not end up in a snapshot as one.
         try Task.checkCancellation()
         for path in named where unreached.remove(path) != nil {
-            report(path, "not backed up: it could no longer be reached")
+            report(path, "not backed up: the path became unreachable during the backup")
         }
         try await bundle.close()
         try await flush(all: true)
@@ -210,7 +210,7 @@ actor TreeWalk {
         if names.count < all.count { progress.update { $0.excluded += all.count - names.count } }
         let own = await exceptions.own.names(among: all, in: folder.system, of: tree)
         if !own.isEmpty {
-            note(Note(.fileLeftOut, subject: Self.text(folder.system), "this node's own data, left out"))
+            note(Note(.fileLeftOut, subject: Self.text(folder.system), "excluded: this node's own data"))
             names.removeAll { own.contains($0.bytes) }
         }
         guard !exceptions.rules.isEmpty else { return names }
@@ -234,9 +234,11 @@ actor TreeWalk {
                     continue
                 }
                 if RestoreLeftover.includes(entry), !named.contains(system) {
-                    note(Note(.fileLeftOut, subject: Self.text(system), "left by an interrupted restore, left out"))
+                    note(
+                        Note(.fileLeftOut, subject: Self.text(system), "excluded: leftover from an interrupted restore")
+                    )
                 } else if exceptions.own.contains(entry) {
-                    note(Note(.fileLeftOut, subject: Self.text(system), "this node's own data, left out"))
+                    note(Note(.fileLeftOut, subject: Self.text(system), "excluded: this node's own data"))
                 } else {
                     entries.append(entry)
                 }
@@ -279,14 +281,14 @@ actor TreeWalk {
             let system = Self.join(folder.system, entry.name)
             if hasNamed { unreached.remove(system) }
             guard let path = folder.path.appending(entry.name) else {
-                report(system, "its path is too long; skipped")
+                report(system, "not backed up: the path is too long")
                 continue
             }
             if let text = entry.note { report(system, text) }
             switch entry.kind {
             case .special(let special):
                 items.append(Item(content: .record(.special(path, entry.attributes, special))))
-            case .unknown: report(system, "an entry of a kind that this version does not know; skipped")
+            case .unknown: report(system, "not backed up: unknown file type")
             case .symlink(let target):
                 items.append(Item(content: .record(.symlink(path, entry.attributes, target: target))))
             case .directory:

@@ -8,7 +8,7 @@ package struct HoldersSilent: Error, Sendable, Equatable {
     package let clock: String?
 
     var message: String {
-        let who = present == 0 ? "no holder answered" : "\(present) of the holders that are online did not answer"
+        let who = present == 0 ? "no holder answered" : "\(Wording.count(present, "online holder")) did not answer"
         return who + (clock.map { "; \($0)" } ?? "")
     }
 }

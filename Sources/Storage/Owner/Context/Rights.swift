@@ -40,8 +40,8 @@ package struct UnknownEpoch: Error, Sendable, Equatable {
 extension UnknownEpoch: ExplainedError {
     package var failure: Failure {
         Failure(
-            .wrongKey, "this catalog lacks the keys of one of its vaults",
-            hint: "stop the node and run quloud recover: the newest history brings them back")
+            .wrongKey, "the catalog is missing the keys to one of its vaults",
+            hint: "stop the node and run `quloud recover` to fetch the keys from the holders")
     }
 }
 
@@ -59,24 +59,28 @@ extension VaultError: ExplainedError {
     package var failure: Failure {
         switch self {
         case .unknown(let name):
-            Failure(.notFound, "there is no vault \(name)", hint: "quloud key list shows them")
+            Failure(.notFound, "there is no vault named \(name)", hint: "run `quloud key list` to see the vaults")
         case .badName:
             Failure(
-                .usage, "the name of a vault has 1 to 64 bytes, and no control characters", hint: "choose another one")
+                .usage, "a vault name must be 1 to 64 bytes long, without control characters",
+                hint: "choose another name")
         case .tooMany:
             Failure(
-                .failed, "this owner has as many keys as there can be",
-                hint: "use a vault for many backups, not one for each")
+                .failed,
+                "cannot create new keys: the limit of \(Wording.number(KeyRing.epochsMax)) key epochs has "
+                    + "been reached",
+                hint: "reuse existing vaults; each new vault, key rotation and share takes one epoch")
         case .lessSafe:
             Failure(
-                .partly, "a snapshot would outlive fewer lost holders than now: it keeps its old chunks",
-                hint:
-                    "start all holders, or choose pieces that fit and run quloud key rotate; then run this again"
-            )
+                .partly, "a snapshot was not re-encrypted because that would reduce its redundancy",
+                hint: "start all holders, or choose a `pieces` setting that suits them and run "
+                    + "`quloud key rotate`; then try again")
         case .unlearnt(let count):
             Failure(
-                .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was moved",
-                hint: "start the holders that keep their manifests, then run it again; or forget these snapshots")
+                .partly,
+                "cannot re-encrypt: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
+                    + "recovered yet; nothing was changed",
+                hint: "start the holders that store their file lists and try again, or forget those snapshots")
         }
     }
 }

@@ -60,23 +60,25 @@ package actor HistoryGuard {
 extension HistoryError: ExplainedError {
     /// What to do about a catalog that is not the newest.
     package static let advice =
-        "one machine per owner: stop the other, if there is one; then stop this node and run quloud recover, which brings back "
-        + "the newest state in this data directory"
+        "if another machine uses this recovery phrase, stop it; then stop this node and run `quloud recover` to "
+        + "bring this data directory up to date"
 
     package var failure: Failure {
         switch self {
         case .behind(let known, let found):
-            other("holders have catalog head \(found), but the newest head in this catalog is \(known)")
-        case .forked(let head): other("holders have another catalog head \(head) than this catalog")
+            other("holders have catalog head \(found), this machine has \(known)")
+        case .forked(let head): other("holders have a different catalog head \(head)")
         case .ended(let head):
             Failure(
-                .history, "catalog head \(head) is the last one there can be: nothing can be added to this history",
-                hint: "restoring goes on; make a new owner with quloud init in a fresh data directory for what comes")
+                .history, "cannot add to this history: catalog head \(head) has the highest possible number",
+                hint: "for new backups, run `quloud init` with a new data directory; restores still work")
         }
     }
 
     private func other(_ what: String) -> Failure {
         Failure(
-            .history, what + ": it is an old copy, or the same owner is used on another machine", hint: Self.advice)
+            .history,
+            "another machine has backed up with this recovery phrase, or this data directory is an old copy "
+                + "(\(what))", hint: Self.advice)
     }
 }

@@ -120,7 +120,7 @@ package struct Recover: Sendable {
                 branches.append((found, list))
             } catch let error as ChunkUnavailable {
                 if !own.contains(found.record.mark) { unread.append(found) }
-                warn(found, "no holder gives back its list of snapshots (chunk \(error.chunk.short))")
+                warn(found, "no holder returned the snapshot list (chunk \(error.chunk.short))")
             } catch  where error is SealError || error is WireError || error is ManifestError {
                 // To go on without it would give up what a newer version backed up.
                 throw RecoverError.foreign(head: found.head.sequence)
@@ -129,7 +129,8 @@ package struct Recover: Sendable {
         for branch in branches.dropFirst() where !Self.isAncestor(branch.found.head, of: unread.map(\.head)) {
             warn(
                 branch.found,
-                "the history forked here: the key was used in two places; the snapshots of both are recovered")
+                "the history forked here because this recovery phrase was used in two places; recovering the "
+                    + "snapshots of both branches")
         }
         return (branches, unread)
     }
@@ -140,7 +141,7 @@ package struct Recover: Sendable {
     }
 
     private func warn(_ found: HeadSurvey.Found, _ text: String) {
-        observer(.note(Note(.recoveryGap, subject: "head \(found.head.sequence)", text)))
+        observer(.note(Note(.recoveryGap, subject: "catalog head \(found.head.sequence)", text)))
     }
 
     /// - Parameter known: every head that what is signed next comes after, whichever the snapshots are from.
@@ -161,10 +162,10 @@ package struct Recover: Sendable {
                     .note(
                         Note(
                             .recoveryGap, subject: "snapshot \(snapshot.id.short)",
-                            "its manifest cannot be read (chunk \(error.chunk.short))")))
+                            "cannot fetch the snapshot's file list (chunk \(error.chunk.short))")))
             }
         }
-        for lost in unread { warn(lost, "the snapshots that only its list names are given up") }
+        for lost in unread { warn(lost, "abandoning the snapshots that appear only in the missing snapshot list") }
         // What this machine knew stays; unless history went on from there: what a later list lacks was forgotten.
         let own = try await context.catalog.head()?.mark
         let isOutdated = branches.contains { branch in own.map(branch.list.history.contains) ?? false }
@@ -197,7 +198,7 @@ package struct Recover: Sendable {
             do {
                 lacking += try await newest.entries(lacking: other, ChunkFetcher(context))
             } catch let error as ChunkUnavailable {
-                warnOfLog("entries of another branch cannot be read (chunk \(error.chunk.short))")
+                warnOfLog("cannot fetch the entries from another branch of the history (chunk \(error.chunk.short))")
             }
         }
         return lacking
@@ -217,7 +218,7 @@ package struct Recover: Sendable {
         do {
             try await LearnCustody(context, learner).run()
         } catch let error as ChunkUnavailable {
-            warnOfLog("some of it cannot be read (chunk \(error.chunk.short))")
+            warnOfLog("cannot fetch part of the log (chunk \(error.chunk.short))")
             if withoutList { try await context.catalog.noteCustodyLearnt() }
         } catch let error as CustodyError {
             warnOfLog(error.failure.message)
@@ -248,31 +249,29 @@ extension RecoverError: ExplainedError {
         switch self {
         case .noHead:
             return Failure(
-                .notFound, "no holder that answered keeps a catalog of this owner",
-                hint: "check the words, whether there are newer ones, the broker's address, and that the holders run")
+                .notFound, "no online holder has a backup for this recovery phrase",
+                hint: "check the recovery phrase and whether it has been replaced, the broker's address, and "
+                    + "that the holders are running")
         case .unanswered(let silence):
             return Failure(
                 .failed, "cannot look for the catalog: \(silence.message)",
-                hint:
-                    "start the holders, or add --wait 10m. If the lost machine ran the broker, use --listen; if it had joined "
-                    + "a friend, use \"quloud join ADDRESS CODE --recover\"")
+                hint: "start the holders, or add `--wait 10m`; if the lost machine was the broker host, use "
+                    + "--listen; if it had joined by invitation, use `quloud join ADDRESS CODE --recover`")
         case .replaced:
             return Failure(
-                .wrongKey, "these words were replaced by new ones",
-                hint: "use the newer words; if those are lost, or somebody else replaced them, add --with-forgotten")
+                .wrongKey, "this recovery phrase has been replaced by a new one",
+                hint: "use the new phrase; if it is lost, or an attacker replaced it, add --with-forgotten")
         case .foreign(let head):
             return Failure(
-                .failed, "the list of snapshots that catalog head \(head) leads to is none that this version can read",
+                .failed, "this version of quloud cannot read the snapshot list of catalog head \(head)",
                 hint: "use the version of quloud that made the last backup, or a newer one")
         case .unreadable(let head, let readable):
             let without =
-                readable.map { "goes on with the snapshots of head \($0), and gives up later ones" }
-                ?? "gives up all earlier snapshots, so that backups can go on"
+                readable.map { "continue from catalog head \($0) and abandon later snapshots" }
+                ?? "abandon all earlier snapshots so that new backups can be made"
             return Failure(
-                .failed, "no holder gives back the list of snapshots that catalog head \(head) leads to",
-                hint:
-                    "start more of the holders and try again; if the others are gone for good, --without-list \(without)"
-            )
+                .failed, "cannot recover: no holder returned the snapshot list of catalog head \(head)",
+                hint: "start more holders and try again; if they are gone for good, add --without-list to \(without)")
         }
     }
 }

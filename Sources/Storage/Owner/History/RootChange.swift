@@ -38,7 +38,7 @@ package enum RootChangeError: Error, Sendable, Equatable {
 extension RootChangeError: ExplainedError {
     package var failure: Failure {
         Failure(
-            .failed, "nothing is backed up yet, so there is nothing that new words could lead to",
-            hint: "make a new node instead: quloud init --data-dir")
+            .failed, "cannot replace the recovery phrase: nothing has been backed up yet",
+            hint: "create a new node instead, with `quloud init --data-dir DIR`")
     }
 }

@@ -14,7 +14,7 @@ package struct DamageReport: Sendable {
             do {
                 try await search(snapshot, for: chunks, limit: limit, into: &found)
             } catch is ChunkUnavailable {
-                found.append("\(snapshot.id.short): its manifest cannot be read")
+                found.append("\(snapshot.id.short): cannot read the snapshot's file list")
             }
         }
         return Array(found.prefix(limit))

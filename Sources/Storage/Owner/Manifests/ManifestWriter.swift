@@ -268,6 +268,10 @@ package enum ManifestError: Error, Sendable, Equatable {
 extension ManifestError: ExplainedError {
     package var failure: Failure {
         guard self != .newerVersion else { return .needsNewerVersion("the snapshot") }
-        return Failure(.failed, "the snapshot's manifest is damaged or too large", hint: "try an older snapshot")
+        guard self != .tooLarge else {
+            return Failure(
+                .failed, "there are too many files for one snapshot", hint: "split the backup into several sets")
+        }
+        return Failure(.failed, "the snapshot's file list is damaged", hint: "try an older snapshot")
     }
 }

@@ -177,7 +177,7 @@ package actor SnapshotBrowser {
 
     private func map(of path: TreePath, in manifest: ManifestIndex) async throws -> FileMap {
         guard let found = try await manifest.entry(at: path) else {
-            throw TreeError(.vanished, "it is not in the snapshot")
+            throw TreeError(.vanished, "not found in the snapshot")
         }
         guard found.entry.kind == .file else { throw TreeError(.failed, "not a file") }
         return FileMap(size: found.entry.size, at: found.place)

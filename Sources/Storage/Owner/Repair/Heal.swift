@@ -312,12 +312,13 @@ package struct Heal: Sendable {
     private static func loss(of chunk: CatalogChunk, _ remade: SourceResealer.Remade) -> Note {
         guard case .differs(let path, let library) = remade else {
             return Note(
-                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be healed: no copy is left to copy from")
+                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be repaired: no copy is left")
         }
         return Note(
             .chunkUnhealed, subject: String(decoding: path, as: UTF8.self),
-            "was compressed by zstd \(text(library)), and zstd \(text(Zstd.version)) does not make the same of it: earlier "
-                + "snapshots lost this content; the next backup stores it anew")
+            "cannot be repaired from this file: it was compressed with zstd \(text(library)), and zstd "
+                + "\(text(Zstd.version)) gives different output; earlier snapshots have lost this content, and the "
+                + "next backup uploads it again")
     }
 
     private static func text(_ library: UInt32) -> String {

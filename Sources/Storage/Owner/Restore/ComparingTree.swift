@@ -99,7 +99,7 @@ private final class ComparedFile: RestoreFile {
         let isUnchanged = await isUnchanged(size: size, attributes)
         guard isSame.withLock({ $0 }) || !isUnchanged else {
             throw TreeError(
-                .failed, "what came back differs from the file on this machine, which has not changed since")
+                .failed, "the restored data differs from the local file, which has not changed since the backup")
         }
         tree.note(path, size: size, isCompared: isUnchanged)
         return []

@@ -29,8 +29,12 @@ final class RestoreRemarks: Sendable {
             let more = counts.withLock { $0[kind.rawValue] } - namedMax
             guard more > 0 else { continue }
             switch kind {
-            case .failed: note(Note(.fileUnrestored, "\(more) more could not be restored"))
-            case .incomplete: note(Note(.fileUnrestored, "\(more) more are not in all as they were saved"))
+            case .failed: note(Note(.fileUnrestored, "\(Wording.count(more, "more path")) could not be restored"))
+            case .incomplete:
+                note(
+                    Note(
+                        .fileUnrestored,
+                        "\(Wording.count(more, "more path differs", "more paths differ")) from the backup"))
             }
         }
     }

@@ -67,7 +67,9 @@ actor RestoreWriter {
             found = "is now a symbolic link to \(PathText.text(text)), and a restore does not follow links"
         }
         return TreeError(
-            .exists, "nothing below it was restored: it \(found); move it away, or restore to another folder with --to")
+            .exists,
+            "nothing below this path was restored: it \(found); move it away, or restore to another folder "
+                + "with --to")
     }
 
     /// A file more, of so many bytes.
@@ -307,8 +309,8 @@ actor RestoreWriter {
     }
 
     private nonisolated func keep(_ path: TreePath, with differences: [String]) {
-        let advice = target.overwrites ? "" : " (--overwrite corrects that)"
-        remark(path, ["it is there already, with \(differences.joined(separator: ", "))\(advice)"])
+        let advice = target.overwrites ? "" : " (use --overwrite to correct that)"
+        remark(path, ["already exists, with \(differences.joined(separator: ", "))\(advice)"])
     }
 
     /// What is not as it was saved, though it is there.
@@ -325,9 +327,9 @@ actor RestoreWriter {
         if let error = error as? TreeError, error.kind == .full { throw RestoreStopped(path: path, reason: error) }
         missing.insert(path)
         progress.update { $0.problems += 1 }
-        let kept = isKept ? "; what came of it is kept for the next restore into this folder" : ""
+        let kept = isKept ? "; the partial file is kept, and the next restore to this folder resumes it" : ""
         let isIrreplaceable = target.overwrites && error as? TreeError == .taken
-        let reason = isIrreplaceable ? "something is there that cannot be replaced: move it away" : Self.describe(error)
+        let reason = isIrreplaceable ? "the existing entry cannot be replaced; move it away" : Self.describe(error)
         remarks.tell(.failed, path, reason + kept)
     }
 
@@ -335,10 +337,10 @@ actor RestoreWriter {
         switch error {
         case let error as TreeError: error.description
         case let error as ChunkUnavailable:
-            "not restored: no holder has chunk \(error.chunk.short)"
+            "not restored: no holder returned chunk \(error.chunk.short)"
                 + (error.attempts.isEmpty ? "" : " (\(error.attempts.joined(separator: "; ")))")
-        case let error as OriginalMissing: "not restored: it is a link to \(error.path), which was not restored"
-        case is SealError: "not restored: a chunk does not open as the manifest says"
+        case let error as OriginalMissing: "not restored: it is a hard link to \(error.path), which was not restored"
+        case is SealError: "not restored: a chunk could not be decrypted as the manifest describes"
         default: "not restored: \(error)"
         }
     }

@@ -87,7 +87,7 @@ package final class LocalQueues: HolderFabric {
     package func serve(
         as node: NodeID, answer: @escaping @Sendable (Question) async -> [UInt8]?
     ) throws(FabricError) {
-        throw FabricError(.unsuitable, "a holder in the owner's process is called directly")
+        throw FabricError(.unsuitable, "the export disk cannot serve requests over the network")
     }
 
     private func take(from queue: WorkQueue<Delivery>, limit: Int, wait: Duration) async -> [Delivery] {

@@ -16,7 +16,7 @@ package struct ExtensionList: Sendable {
     /// Lets an extension's operations find its state.
     package func required<Wanted: NodeExtension>(_ type: Wanted.Type) throws(Failure) -> Wanted {
         for case let found as Wanted in all { return found }
-        throw Failure(.notFound, "this node runs without \(type)", hint: "use a build of quloud that includes it")
+        throw Failure(.notFound, "this build of quloud does not include \(type)", hint: "use a build that includes it")
     }
 }
 

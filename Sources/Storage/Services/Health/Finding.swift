@@ -14,16 +14,16 @@ package struct Finding: Codable, Sendable, Equatable {
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }
     package let severity: Severity
-    /// The severity in the first release's words: "good", "warning" for a note, or "bad".
+    /// The severity as the first release named it: "good", "warning" for a note, or "bad".
     package var level: String?
-    /// "configuration", "keys", "broker", "disk", "clock", …
+    /// The topic, such as "configuration", "keys", "broker", "disk" or "clock".
     package var subject: String
     package var text: String
-    /// What to do; empty when nothing has to be done.
+    /// What to do; empty if no action is needed.
     package var hint: String
-    /// nil for what only `quloud doctor` looks at.
+    /// The finding's stable name; nil for checks that only `quloud doctor` makes.
     package var name: Name?
-    /// Which set, holder or friend, where there may be several; empty for the whole.
+    /// The set, holder or peer concerned; empty if the finding is about the whole node.
     package var about = ""
 
     /// What tells it from others, however its text changes as time goes by.

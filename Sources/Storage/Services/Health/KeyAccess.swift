@@ -5,10 +5,10 @@ package struct KeyAccess: Codable, Sendable, Equatable {
     package var vault: String
     package var person: String
     package var needed: Int
-    /// Trustees that confirmed the current deed and their part, and have not been unresponsive since.
+    /// Trustees that have confirmed the current policy and their part of the key, and have not been offline since.
     package var available: Int
     package var isObtainable: Bool
-    /// Why not; `nil` if the key is obtainable.
+    /// Why the key cannot be obtained; nil if it can.
     package var problem: String?
 
     package init(vault: String, person: String, needed: Int, available: Int, problem: String?) {

@@ -2,13 +2,13 @@ import QuloudCore
 
 /// The fact that enough trustees gave a person their parts to open a vault.
 package struct KeyDisclosure: Codable, Sendable, Equatable {
-    /// Of the entitlement.
+    /// The id of the entitlement.
     package var id: String
     package var vault: String
     package var person: String
-    /// When the last needed part was given.
+    /// When the last required part of the key was disclosed.
     package var at: Int64
-    /// The entitlement has a waiting period, so it is meant for emergencies and not for everyday reading.
+    /// The entitlement has a delay, so it is meant for emergencies rather than everyday access.
     package var isDelayed: Bool
 
     /// `nil` if fewer parts were given than are needed.

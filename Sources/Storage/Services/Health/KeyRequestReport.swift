@@ -5,11 +5,11 @@ package struct KeyRequestReport: Codable, Sendable, Equatable {
     package var vault: String
     package var person: String
     package var askedAt: Int64
-    /// When the person gets the key if nobody says no; nil while too few trustees were asked.
+    /// When the reader gets the key unless you veto; nil while too few trustees have been asked.
     package var readyAt: Int64?
-    /// Trustees that say that they gave their parts.
+    /// Trustees that report having disclosed their parts.
     package var given: Int
-    /// Too few of them for a key: it can still be refused.
+    /// Too few parts have been disclosed to form the key, so a veto is still possible.
     package var isOpen: Bool
 
     package init(

@@ -9,25 +9,25 @@ package struct MachineStatus: Codable, Sendable, Equatable {
             self.endsAt = endsAt
         }
     }
-    /// Of the disk that the databases are on; nil when nobody can tell.
+    /// Free space on the disk that holds the node's databases; nil if unknown.
     package var freeBytes: Int64?
     package var totalBytes: Int64?
-    /// The connection to the broker is lost; nil when there is none to lose.
+    /// The connection to the broker is down; nil if the node does not use one.
     package var isBrokerAway: Bool?
-    /// The broker is there, and does not let this node in any more.
+    /// The broker is reachable, but rejects this node's login.
     package var isBrokerRefusing: Bool?
-    /// That the broker's version has known holes, in words.
+    /// A description of known vulnerabilities in the broker's version.
     package var brokerHoles: String?
-    /// The configuration file differs from what the running node works by.
+    /// Present if the configuration file differs from the configuration that the daemon is using.
     package var configurationChange: ConfigurationChange?
     package var certificates: [Certificate] = []
-    /// Another machine runs a broker with the same words, called so and reached there.
+    /// Another machine that runs a broker with the same recovery phrase.
     package var rival: Rival?
-    /// The owner role is switched on, but its key is missing or its recovery is unfinished.
+    /// The owner role is enabled, but its key is missing or its recovery is unfinished.
     package var isOwnerMissing: Bool?
-    /// Secret files of `[[notify]]` that cannot be used, in words.
+    /// Problems with the secret files of `[[notify]]` channels.
     package var notifierProblems: [String]?
-    /// nil without an owner that backs up.
+    /// What a recovery would not bring back, or has left to do; nil unless the node makes backups.
     package var recoveryGaps: [RecoveryGap]?
 
     package struct Rival: Codable, Sendable, Equatable {

@@ -2,15 +2,15 @@ import QuloudCore
 
 /// What another node runs, as it said last.
 package struct NodeVersion: Codable, Sendable, Equatable {
-    /// The releases before 0.3.0 say 0.1.0.
+    /// The Quloud version. Releases before 0.3.0 report 0.1.0.
     package var version: String
-    /// The versions of the protocol that it speaks.
+    /// The oldest protocol version that the node supports.
     package var oldestProtocol: Int
     package var newestProtocol: Int
     package var features: [String]
-    /// It shares a protocol version with this node.
+    /// The node has a protocol version in common with this one.
     package var isCompatible: Bool
-    /// Its `[node] region`.
+    /// The node's `[node] region`.
     package var region: String?
 
     package init(_ profile: NodeProfile) {

@@ -9,49 +9,49 @@ package struct Recoverability: Codable, Sendable, Equatable {
         /// "set", "folders" (backups without a set), "database", "log" or "vault".
         package var kind: Kind
         package var name: String
-        /// The newest backup lacks nothing: no file was unreadable, no folder has shrunk, no event waits on this machine.
+        /// The newest backup is complete: no file was unreadable, no folder has shrunk, and no event awaits upload.
         package var isWhole: Bool
         /// When the newest whole backup was made; nil if there is none.
         package var wholeAt: Int64?
-        /// It could be restored now, from the holders that answer.
+        /// It could be restored now from the holders that are online.
         package var isRestorable: Bool
-        /// It could be restored with the recovery words alone.
+        /// A new machine could restore it with only the recovery phrase.
         package var survivesMachineLoss: Bool
-        /// The same without the holders that share this machine's label; nil if it has none.
+        /// The same, without the holders that share this machine's label; nil if this machine has no label.
         package var survivesSiteLoss: Bool?
         /// How many more holders may fail; negative if too many have failed already.
         package var spareHolders: Int
-        /// The same once all offline holders are back.
+        /// The same, once all offline holders are back.
         package var storedSpareHolders: Int
-        /// What the settings ask for.
+        /// The number of spare holders that the configuration requires.
         package var wantedSpareHolders: Int
-        /// It is as redundant as the settings ask, on holders that answer.
+        /// It has the configured redundancy on holders that are online.
         package var isProtected: Bool
         /// Stored bytes with too few copies left, even if all offline holders come back.
         package var lostBytes: Int64
         /// Stored bytes that would not survive the loss of this site.
         package var siteOnlyBytes: Int64
-        /// A holder at another site could take them.
+        /// A holder at another site could store that data.
         package var needsOffSiteCopies: Bool
-        /// Some of it was stored with less redundancy than the settings ask for.
+        /// Some of it was stored with less redundancy than the configuration requires.
         package var isTooWeak: Bool
-        /// Folders that are empty or much smaller, until `quloud accept`.
+        /// Folders that are empty or much smaller than before, until you run `quloud accept`.
         package var shrunk: [ShrunkFolder]
     }
 
     package struct ShrunkFolder: Codable, Sendable, Equatable {
         package var path: RawText
-        /// The last snapshot that has it whole. No retention policy forgets it.
+        /// The last snapshot in which the folder was whole. No retention policy forgets it.
         package var snapshot: String
         package var snapshotAt: Int64
     }
 
     package var items: [Item]
-    /// For each person who is entitled to a vault's key: could they obtain it?
+    /// Whether each person who is entitled to a vault's key could obtain it.
     package var keys: [KeyAccess]
-    /// Holders keep everything until then, even if this node never renews a lease.
+    /// Holders store everything until then, even if this node never renews a lease.
     package var keptUntil: Int64?
-    /// This machine's label; empty for none.
+    /// This machine's label; empty if it has none.
     package var site: String
 }
 

@@ -14,9 +14,9 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
     }
 
     package var kind: Kind
-    /// The member or the set; for `unknown`, the reason.
+    /// The member or backup set concerned; for `unknown`, the reason.
     package var name: String?
-    /// Since when the node has been trying to close it.
+    /// When the node started trying to fix it.
     package var since: Int64?
 
     package init(_ kind: Kind, name: String? = nil, since: Int64? = nil) {

@@ -3,16 +3,16 @@ import QuloudHolder
 
 /// One member's use of this holder.
 package struct HeldMember: Codable, Sendable, Equatable {
-    /// Its node id, or a tag if this node does not know the id.
+    /// The member's node id, or an opaque tag if this node does not know the id.
     package var id: String
     package var name: String?
-    /// Trash included.
+    /// Space used by the member, including the trash.
     package var storedBytes: Int64
     package var grantBytes: Int64?
     package var isFull: Bool
-    /// When its last lease ends, if it has stopped renewing.
+    /// When the member's last lease expires, if it has stopped renewing.
     package var lapsesAt: Int64?
-    /// It has left the fabric, or a recovered node has replaced it.
+    /// The member has left the network, or a recovered node has replaced it.
     package var isFormer = false
 
     package init(_ holdings: MemberHoldings) {

@@ -52,7 +52,7 @@ package struct HolderService: Sendable {
 
     private func answer(_ presence: Presence) async -> PresenceClaim? {
         let answers = AnswerQuestions(context, presence: presence)
-        await repeating("serving questions", every: .seconds(1)) { try await answers.run() }
+        await repeating("serving questions", "answering requests", every: .seconds(1)) { try await answers.run() }
         return nil
     }
 
@@ -60,12 +60,16 @@ package struct HolderService: Sendable {
     private func expire() async -> PresenceClaim? {
         try? await context.time.sleep(for: Self.expireEvery)
         var reported = 0
-        await repeating("removing expired chunks", every: Self.expireEvery) {
+        await repeating("removing expired chunks", "deleting expired chunks", every: Self.expireEvery) {
             let swept = try await ExpireLeases(context).sweep()
             let reclaimed = context.counters.values.reclaimed
             let removed = swept + reclaimed - reported
             reported = reclaimed
-            if removed > 0 { logger.tell(.chunksExpired, "removed expired chunks", [.chunks: .integer(removed)]) }
+            if removed > 0 {
+                logger.tell(
+                    .chunksExpired, "deleted \(Wording.count(removed, "released or expired chunk"))",
+                    [.chunks: .integer(removed)])
+            }
         }
         return nil
     }
@@ -73,22 +77,26 @@ package struct HolderService: Sendable {
     private func scrub() async -> PresenceClaim? {
         let scrub = Scrub(context)
         try? await context.time.sleep(for: Self.scrubEvery)
-        await repeating("scrubbing", every: Self.scrubEvery) {
+        await repeating("scrubbing", "the scrub", every: Self.scrubEvery) {
             let damaged = try await scrub.advance(by: Self.scrubEvery, within: scrubWithin)
-            if damaged > 0 { logger.tell(.scrubFound, "scrub found damage", [.chunks: .integer(damaged)]) }
+            if damaged > 0 {
+                logger.tell(
+                    .scrubFound, "the scrub found \(Wording.count(damaged, "damaged or missing chunk"))",
+                    [.chunks: .integer(damaged)])
+            }
         }
         return nil
     }
 
     private func repeating(
-        _ what: String, every pause: Duration, _ work: () async throws -> Void
+        _ what: String, _ title: String, every pause: Duration, _ work: () async throws -> Void
     ) async {
         while !Task.isCancelled {
             do {
                 try await work()
             } catch {
                 if !Task.isCancelled {
-                    logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string("\(error)")])
+                    logger.tell(.workFailed, "\(title) failed", [.work: .string(what), .error: .string("\(error)")])
                 }
             }
             try? await context.time.sleep(for: pause)

@@ -1,27 +1,27 @@
 import QuloudCore
 
 package struct HolderStatus: Codable, Sendable, Equatable {
-    /// What is wrong with the store as a whole, in words; nil when nothing is.
+    /// A problem that affects the whole store; nil if there is none.
     package var problem: String?
     package var chunks: Int
     package var storedBytes: Int64
     package var trashedChunks: Int
     package var damagedChunks: Int
     package var missingChunks: Int
-    /// Reads since the daemon started that told nothing about the chunk.
+    /// Failed blob reads since the daemon started.
     package var unreadable: Int
     package var capacityBytes: Int64
     package var freeBytes: Int64
-    /// When the node is to be empty; nil when it stays.
+    /// The deadline of a drain; nil if the node is not being drained.
     package var leavesAt: Int64?
-    /// Messages dropped since the daemon started, by reason; empty when none runs.
+    /// Messages dropped since the daemon started, by reason; empty if it is not running.
     package var dropped: [String: Int]
-    /// Owners of whom nothing was heard for longer than they said.
+    /// Owners that have been offline for longer than their `missed_after`.
     package var missed: [Missed] = []
-    /// Members that have chunks here; empty when no node runs.
+    /// Members that store data here; empty if the daemon is not running.
     package var members: [HeldMember] = []
 
-    /// Owners that speak another protocol.
+    /// Owners that use an incompatible protocol version.
     package var incompatible: [Incompatible]?
 
     package struct Incompatible: Codable, Sendable, Equatable {

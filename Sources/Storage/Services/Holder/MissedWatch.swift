@@ -46,10 +46,12 @@ package struct MissedWatch: Sendable {
             let report = try await commands.run(command, variables: variables, timeout: Self.commandMax)
             guard report.hasFailed else { return }
             logger.tell(
-                .missedCommandFailed, "when_missed failed", [.friend: .string(name), .output: .string(report.output)])
+                .missedCommandFailed, "the `when_missed` command for \(name) \(report.ending)",
+                [.friend: .string(name), .output: .string(report.output)])
         } catch {
             logger.tell(
-                .missedCommandFailed, "when_missed failed", [.friend: .string(name), .error: .string("\(error)")])
+                .missedCommandFailed, "the `when_missed` command for \(name) could not be started",
+                [.friend: .string(name), .error: .string("\(error)")])
         }
     }
 }

@@ -53,8 +53,8 @@ package final class Background: Sendable {
 }
 
 package struct BackgroundHold: Codable, Sendable, Equatable {
-    /// Somebody paused it until then.
+    /// When the pause set by `quloud pause` ends.
     package var until: Int64?
-    /// The command that said no.
+    /// The `[limits] only_if` command, if it is holding back background work.
     package var command: String?
 }

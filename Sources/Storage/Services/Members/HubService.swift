@@ -106,8 +106,8 @@ package actor HubService {
         let replaced = replacing ? book.list.members.first { $0.name == name }?.node : nil
         guard !isTaken(name, besides: replaced) else {
             throw Failure(
-                .usage, "somebody is called \(name) already",
-                hint: "choose another name; or add --replace if that machine was lost and the new one takes its place")
+                .usage, "there is already a member named \(name)",
+                hint: "choose another name, or add --replace if the new machine replaces that member's lost one")
         }
         // Who is invited again has lost the code.
         for old in door.invitations where old.name == name { void(old, .ended) }
@@ -115,7 +115,8 @@ package actor HubService {
         let taken = Set(door.invitations.map(\.code.number))
         let numbers = (1...99 as ClosedRange<UInt16>).map { (lastNumber + $0 - 1) % 99 + 1 }
         guard let number = numbers.first(where: { !taken.contains($0) }) else {
-            throw Failure(.failed, "too many invitations are open", hint: "wait until some have ended")
+            throw Failure(
+                .failed, "too many invitations are open", hint: "wait until some have been used or have expired")
         }
         lastNumber = number
         let invitation = Invitation(
@@ -258,7 +259,7 @@ package actor HubService {
             throw Failure(.usage, "the name \"\(new)\" \(complaint)")
         }
         guard !isTaken(new, besides: member.node) else {
-            throw Failure(.usage, "somebody is called \(new) already")
+            throw Failure(.usage, "there is already a member named \(new)")
         }
         book.list.rename(member.node, to: new)
         try await settle()
@@ -280,7 +281,8 @@ package actor HubService {
 
     private func member(_ name: String) throws -> Member {
         guard let member = book.list.members.first(where: { $0.name == name }) else {
-            throw Failure(.notFound, "nobody is called \(name)", hint: "quloud friends lists them")
+            throw Failure(
+                .notFound, "there is no member named \(name)", hint: "run `quloud friends` to list the members")
         }
         return member
     }

@@ -19,8 +19,8 @@ extension NodeServices {
         let found = labelled.isEmpty ? known.filter { name.count >= 4 && $0.id.description.hasPrefix(name) } : labelled
         guard !found.isEmpty else {
             throw Failure(
-                .notFound, "no holder is called \(name)",
-                hint: "quloud status lists the holders with their names and labels")
+                .notFound, "there is no holder named \(name)",
+                hint: "run `quloud status` to list the holders with their names and labels")
         }
         return Set(found.map(\.id))
     }

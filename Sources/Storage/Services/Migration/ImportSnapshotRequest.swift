@@ -25,12 +25,14 @@ package struct ImportSnapshotRequest: Operation {
         // From another mount namespace a mount point looks empty, and would make an empty snapshot.
         guard (try? await owner.tree.names(in: folder))?.names.isEmpty == false else {
             throw Failure(
-                .notFound, "the node sees nothing in \(self.folder)",
-                hint: "name a folder that the node can read with --scratch")
+                .notFound, "the daemon cannot see any files in \(self.folder)",
+                hint: "use --scratch to choose a folder that the daemon can read")
         }
         let layout = try await ImportLayout.find(paths.map(\.bytes), in: folder, of: owner.tree)
         if !layout.fitsPaths {
-            let text = "its files do not match its paths, so they keep the paths that the program restores them to"
+            let text =
+                "the snapshot's files do not match its recorded paths, so they get the paths that the source "
+                + "program restores them to"
             emit(.note(NoteReport(isWarning: true, text: text)))
         }
         let configured = owner.sets.all.first { $0.name == set }
@@ -41,8 +43,8 @@ package struct ImportSnapshotRequest: Operation {
         task.accept = { progress in
             guard progress.problems > 0 else { return }
             throw Failure(
-                .failed, "\(progress.problems) of its files could not be read: the repository may be damaged",
-                hint: "check the repository with its own program")
+                .failed, "\(Wording.count(progress.problems, "file")) could not be read; the repository may be damaged",
+                hint: "check the repository with the program that created it")
         }
         var settings = configured?.placing(owner.context.settings) ?? owner.context.settings
         settings.oneFileSystem = false

@@ -62,7 +62,7 @@ package struct Migration: Sendable {
             }
             guard !snapshot.isPartial else {
                 tell(
-                    snapshot, "left out: it is an interrupted backup. To import it, give it a name without .checkpoint")
+                    snapshot, "skipped: it is an interrupted backup; to import it, rename it without .checkpoint")
                 continue
             }
             chosen.append(snapshot)
@@ -70,7 +70,9 @@ package struct Migration: Sendable {
         guard !chosen.isEmpty else {
             throw all.isEmpty
                 ? Failure(.notFound, "the repository has no snapshots", hint: "check that it is the right one")
-                : Failure(.notFound, "none of the \(all.count) snapshots matches", hint: "check --host and --path")
+                : Failure(
+                    .notFound, "no snapshot matches; the repository has \(Wording.count(all.count, "snapshot"))",
+                    hint: "check --host and --path")
         }
         return chosen.sorted { $0.createdAt < $1.createdAt }
     }
@@ -84,14 +86,18 @@ package struct Migration: Sendable {
             let method = ImportRule.method(for: contents, wanted: options.method)
             (item.state, item.bytes, item.method) = (.planned, contents.bytes, method)
             if method == .extract { scratchBytes = max(scratchBytes, ImportRule.scratchBytes(for: contents)) }
-            for what in contents.misread.sorted() { tell(snapshot, "\(source.program) cannot bring back its \(what)") }
+            for what in contents.misread.sorted() {
+                tell(snapshot, "\(source.program) cannot restore the snapshot's \(what)")
+            }
             guard !options.isDry else {
                 if method == .extract, let obstacle = try await obstacleToExtracting(snapshot, contents) {
                     tell(snapshot, Failure(explaining: obstacle).message)
                 }
                 return
             }
-            guard contents.entries > 0 || !contents.canBeMounted else { throw Failure(.failed, "it is empty") }
+            guard contents.entries > 0 || !contents.canBeMounted else {
+                throw Failure(.failed, "the snapshot is empty")
+            }
             let (made, used) = try await store(snapshot, contents, by: method)
             (item.state, item.method, item.snapshot) = (.imported, used, made.snapshot)
             (item.newSealedBytes, item.isProtected) = (made.newSealedBytes, made.isProtected)
@@ -116,15 +122,17 @@ package struct Migration: Sendable {
         switch try await source.mount(snapshot) {
         case .failure(let failure): obstacle = failure
         case .success(let folder):
-            if !hidden.isEmpty { tell(snapshot, "the mount loses its \(hidden)") }
+            if !hidden.isEmpty { tell(snapshot, "mounting the snapshot loses its \(hidden)") }
             do {
                 return (try await node.perform(request(for: snapshot, contents, in: folder), emit: emit), .mount)
             } catch let failure as Failure where failure.kind == .notFound {
                 obstacle = failure
             }
         }
-        guard options.method == nil else { throw Failure(.usage, obstacle.message, hint: "drop --method mount") }
-        tell(snapshot, "extracting it, because \(obstacle.message)", isWarning: false)
+        guard options.method == nil else {
+            throw Failure(.usage, obstacle.message, hint: "run the command without `--method mount`")
+        }
+        tell(snapshot, "extracting instead of mounting: \(obstacle.message)", isWarning: false)
         try await source.release()
         return (try await extract(snapshot, contents, because: obstacle.message), .extract)
     }
@@ -137,13 +145,14 @@ package struct Migration: Sendable {
         let reason =
             cause
             ?? (!contents.canBeMounted
-                ? "no mount exists" : hidden.isEmpty ? "--method" : "a mount would lose its \(hidden)")
+                ? "it cannot be mounted"
+                : hidden.isEmpty ? "requested with --method" : "a mount would lose its \(hidden)")
         // A later run skips what is imported, so it could not put the owners right.
         if contents.hasOtherOwners, options.method == nil {
             return Failure(
                 .failed,
-                "it has to be extracted (\(reason)), and only root can extract other users' files with their owners. "
-                    + "Run migrate as root, or add --method extract to record them as yours")
+                "the snapshot has to be extracted (\(reason)), and only root can preserve the ownership of other "
+                    + "users' files; run `quloud migrate` as root, or add `--method extract` to record them as yours")
         }
         let (needed, (folder, free)) = (ImportRule.scratchBytes(for: contents), try await source.scratchSpace())
         guard needed > free else { return nil }
@@ -155,7 +164,7 @@ package struct Migration: Sendable {
     {
         if let obstacle = try await obstacleToExtracting(snapshot, contents, because: cause) { throw obstacle }
         if contents.hasOtherOwners {
-            tell(snapshot, "its files will belong to you, because only root can extract them with their owners")
+            tell(snapshot, "the files will be recorded as yours, because only root can preserve their ownership")
         }
         return try await node.perform(
             request(for: snapshot, contents, in: try await source.extract(snapshot)), emit: emit)
@@ -166,7 +175,7 @@ package struct Migration: Sendable {
     ) -> ImportSnapshotRequest {
         let (tags, dropped) = ImportRule.tags(of: snapshot, beside: mark(of: snapshot))
         if !dropped.isEmpty { tell(snapshot, "these tags cannot be stored: \(dropped.joined(separator: ", "))") }
-        if snapshot.label.utf8.count > UInt8.max { tell(snapshot, "its label is cut to 255 bytes") }
+        if snapshot.label.utf8.count > UInt8.max { tell(snapshot, "the label is truncated to 255 bytes") }
         return ImportSnapshotRequest(
             folder: RawText(bytes: folder), paths: contents.paths.map { RawText(bytes: $0) },
             recordsParents: source.recordsParents, set: options.set, createdAt: snapshot.createdAt.milliseconds,
@@ -206,8 +215,8 @@ private struct ScratchTooSmall: ExplainedError {
     var failure: Failure {
         Failure(
             .failed,
-            "snapshot \(snapshot) has to be extracted (\(reason)), which needs \(needed >> 20 + 1) MiB; "
-                + "\(PathText.text(folder)) has \(max(free, 0) >> 20) MiB to spare",
-            hint: "name a folder on a larger disk with --scratch, and run the command again: it resumes here")
+            "snapshot \(snapshot) has to be extracted (\(reason)), which needs \(Wording.bytes(needed)), but "
+                + "\(PathText.text(folder)) has only \(Wording.bytes(max(free, 0))) available",
+            hint: "use --scratch to choose a folder on a larger disk, and run the command again to resume")
     }
 }

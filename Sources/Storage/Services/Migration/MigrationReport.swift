@@ -4,7 +4,7 @@ package struct MigrationReport: Codable, Sendable, Equatable {
     package struct Item: Codable, Sendable, Equatable {
         package enum State: String, Codable, Sendable { case planned, skipped, imported, failed }
 
-        /// Its id or name in the source.
+        /// The snapshot's id or name in the source repository.
         package var source: String
         package var createdAt: Int64
         package var host: String
@@ -16,11 +16,11 @@ package struct MigrationReport: Codable, Sendable, Equatable {
         package var method: ImportRule.Method?
         /// Its id in Quloud, if this run imported it.
         package var snapshot: String?
-        /// What it added to each copy, after deduplication and compression.
+        /// The bytes that it added to each copy, after deduplication and compression.
         package var newSealedBytes: Int64?
-        /// Whether it has all the copies that the set asks for.
+        /// Whether it has the number of copies that the set requires.
         package var isProtected: Bool?
-        /// Why it failed.
+        /// Why the import failed.
         package var problem: String?
     }
 

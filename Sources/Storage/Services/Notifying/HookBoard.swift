@@ -5,7 +5,7 @@ import Synchronization
 package struct HookProblem: Codable, Sendable, Equatable {
     package var name: String
     package var since: Int64
-    /// Why, in words.
+    /// Why delivery fails.
     package var text: String
     package var waiting: Int
 

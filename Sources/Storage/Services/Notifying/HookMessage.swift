@@ -60,6 +60,6 @@ extension HookMessage {
     static func test(at now: Int64, on host: String) -> Self {
         Self(
             id: "test-\(now)", time: now, event: Self.test, severity: "info", host: host,
-            text: "this is a test: messages get through")
+            text: "test message: notifications are working")
     }
 }

@@ -116,7 +116,7 @@ package final class Notifier: Sendable {
         )
         if word.kind == .ended {
             logger.tell(
-                .findingEnded, "over: \(finding.text)",
+                .findingEnded, "resolved: \(finding.text)",
                 [
                     .finding: name, .subject: about, .severity: severity,
                     .seconds: .integer(Int((now - word.since) / 1000)),
@@ -154,7 +154,9 @@ package final class Notifier: Sendable {
         do {
             try await hook.channel.deliver(message)
             await change(hook) { $0.outbox.delivered(message.id) }
-            logger.tell(.messageSent, "\(hook.name) was told", [.hook: .string(hook.name)])
+            logger.tell(
+                .messageSent, "sent a notification (\(message.finding ?? message.event)) to \(hook.name)",
+                [.hook: .string(hook.name)])
         } catch let refusal as MessageRefused where !Task.isCancelled {
             await refused(message, by: hook, refusal.failure.message)
         } catch {
@@ -171,7 +173,7 @@ package final class Notifier: Sendable {
         guard isFirst || isDropped else { return }
         let outcome = isDropped ? "repeatedly, so it was dropped" : "and it will be sent again"
         logger.tell(
-            .messageFailed, "\(hook.name) refused a message (\(message.finding ?? message.event)) \(outcome)",
+            .messageFailed, "\(hook.name) rejected a notification (\(message.finding ?? message.event)) \(outcome)",
             [.hook: .string(hook.name), .error: .string(reason)])
     }
 
@@ -198,7 +200,7 @@ package final class Notifier: Sendable {
         await change(hook) { $0.outbox.failed(failure.message, at: time.now.milliseconds) }
         guard isFirst else { return }
         logger.tell(
-            .messageFailed, "\(hook.name) cannot be told yet",
+            .messageFailed, "cannot deliver notifications to \(hook.name) yet",
             [.hook: .string(hook.name), .error: .string(failure.message)])
     }
 

@@ -18,7 +18,9 @@ package struct NodeServices: Sendable {
     /// nil where the node runs no broker for others, or does not run.
     package var hub: HubService?
     /// Whom it knows in its fabric.
-    package var friends = FriendBook()
+    package var friends = FriendBook() {
+        didSet { if case .success(let owner) = ownerRole { owner.peerNames.use(friends) } }
+    }
     /// Has whoever runs the broker tell who is in the fabric now.
     package var askForFriends: @Sendable () async -> Void = {}
     package var cards = CardFiles.none
@@ -31,14 +33,14 @@ package struct NodeServices: Sendable {
     package var now: @Sendable () -> Timestamp = { Timestamp(milliseconds: 0) }
     /// Makes a new catalog that nobody keeps.
     package var openCatalog: @Sendable () async throws -> any OwnerCatalog = {
-        throw Failure(.failed, "there is no room for another catalog here", hint: "start the node: quloud node")
+        throw Failure(.failed, "cannot create a temporary catalog", hint: "start the daemon with `quloud node`")
     }
     package var extensions = ExtensionList()
     /// Opens the holder in a folder that `quloud export` has prepared.
     package var openDisk:
         @Sendable (RawText, _ note: @escaping @Sendable (Note) -> Void) async throws
             -> (ExportDisk, close: @Sendable () async -> Void) = { _, _ in
-                throw Failure(.failed, "this node cannot open a disk")
+                throw Failure(.failed, "this node cannot open an export disk")
             }
     /// The keys of an owner are here, whether it is at work or not.
     package var keepsOwner = false
@@ -90,13 +92,13 @@ package struct NodeServices: Sendable {
     func requiredHub() throws(Failure) -> HubService {
         if let hub { return hub }
         guard isRunning else {
-            throw Failure(.notFound, "the node does not run, and only it can do this", hint: "start it: quloud node")
+            throw Failure(
+                .notFound, "this command needs the daemon, which is not running", hint: "start it with `quloud node`")
         }
         throw Failure(
-            .notFound, "this node runs no broker for others",
-            hint:
-                "where it runs its own, set [broker] listen = \"0.0.0.0:4222\" and run quloud reload; else ask whoever runs it"
-        )
+            .notFound, "this node is not a broker host",
+            hint: "run this command on the broker host; to open this node's own broker to others, set "
+                + "`[broker] listen = \"0.0.0.0:4222\"` and run `quloud reload`")
     }
 }
 
@@ -110,8 +112,8 @@ extension NodeServices: OperationRunner {
         defer { if let listening { broker?.stop(listening) } }
         do {
             return try await operation.run(in: self, emit: emit)
-        } catch let full as HoldersFull {
-            throw full.explain { friends.name(of: $0) }
+        } catch let error as any PeerError {
+            throw error.explain { friends.name(of: $0) }
         } catch {
             throw Failure(explaining: error)
         }

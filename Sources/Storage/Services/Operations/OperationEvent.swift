@@ -12,17 +12,18 @@ package enum OperationEvent: Codable, Sendable, Equatable {
 package struct ProgressReport: Codable, Sendable, Equatable {
     package enum Phase: String, Codable, Sendable { case backup, restore, audit, heal }
     package var phase: Phase
-    /// Files, replicas or chunks done, by phase.
+    /// The files, copies or chunks done so far, depending on the phase.
     package var items = 0
-    /// How many there will be, where that is known.
+    /// The total number of items, if known.
     package var totalItems = 0
-    /// Bytes that are done with: in a backup, on as many nodes as are wanted, or as can be had.
+    /// Bytes done so far. In a backup, they count once they are on the required holders, or on all available ones.
     package var bytes: Int64 = 0
     package var totalBytes: Int64 = 0
-    /// The totals are all there is, and not only what is known of so far.
+    /// The totals are final.
     package var isCounted = false
-    /// Receipts that came, and how many are wanted so far.
+    /// Receipts received so far.
     package var replicasConfirmed = 0
+    /// Receipts expected so far.
     package var replicasWanted = 0
     package var problems = 0
 

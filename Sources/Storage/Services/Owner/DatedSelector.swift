@@ -20,18 +20,20 @@ struct DatedSelector: Sendable, Equatable {
     func newest(of all: [Snapshot]) throws(Failure) -> Snapshot {
         let own = own(all)
         guard let last = own.last else {
-            throw Failure(.notFound, "backup set \(set) has no snapshot", hint: "quloud snapshots shows them by set")
+            throw Failure(
+                .notFound, "backup set \(set) has no snapshots",
+                hint: "run `quloud snapshots` to list the snapshots of each set")
         }
         if moment == "latest" { return last }
         guard let end = WallTime.span(moment)?.upperBound else {
             throw Failure(
-                .usage, "\(moment) is no date",
-                hint: "write for example \(set)@latest, \(set)@2026-11-01 or \(set)@2026-11-01T14:30")
+                .usage, "\(moment) is not a valid date",
+                hint: "use a form such as \(set)@latest, \(set)@2026-11-01 or \(set)@2026-11-01T14:30")
         }
         guard let found = own.last(where: { $0.createdAt < end }) else {
             throw Failure(
-                .notFound, "there was no snapshot\(set.isEmpty ? "" : " of \(set)") at \(moment) yet",
-                hint: "quloud snapshots lists them")
+                .notFound, "there is no snapshot\(set.isEmpty ? "" : " of \(set)") from \(moment) or earlier",
+                hint: "run `quloud snapshots` to list the snapshots")
         }
         return found
     }

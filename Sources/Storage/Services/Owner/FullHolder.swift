@@ -7,9 +7,9 @@ package struct FullHolder: Codable, Sendable, Equatable {
     package var label: String
     package var name: String?
     package var freeBytes: Int64
-    /// False while it still takes backups, with less than a tenth of this owner's space left.
+    /// False if the holder still accepts backups, but has less than a tenth of this owner's space left.
     package var isFull: Bool
-    /// The other holders with space are too few for the wanted redundancy.
+    /// The other holders with space are too few for the required redundancy.
     package var isNeeded: Bool
 }
 

@@ -42,12 +42,14 @@ package actor OwnerSchedule {
     /// Runs until cancelled.
     package func run() async {
         if context.settings.readsOnly {
-            return await repeating("looking for new snapshots", every: RollCall.every) {
+            return await repeating("looking for new snapshots", "the check for new snapshots", every: RollCall.every) {
                 try await self.owner.follow(observer: self.observer)
             }
         }
         var once = RetryRule()
-        await attempt("comparing of the history", &once) { try await self.owner.compareHistory() }
+        await attempt("comparing of the history", "the comparison with the holders' catalog head", &once) {
+            try await self.owner.compareHistory()
+        }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.keepAlive() }
             group.addTask { await self.owner.runInterruptedCommands() }
@@ -59,23 +61,33 @@ package actor OwnerSchedule {
     private func keepAlive() async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask {
-                await self.repeating("looking around", every: RollCall.every) { _ = try await self.owner.lookAround() }
+                await self.repeating("looking around", "the check for online holders", every: RollCall.every) {
+                    _ = try await self.owner.lookAround()
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(60))
-                await self.repeating("renewal of leases", every: Self.hour) { _ = try await self.owner.renewLeases() }
+                await self.repeating("renewal of leases", "lease renewal", every: Self.hour) {
+                    _ = try await self.owner.renewLeases()
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(90))
-                await self.repeating("releasing of chunks", every: Self.hour) { _ = try await self.owner.release() }
+                await self.repeating("releasing of chunks", "the release of pruned chunks", every: Self.hour) {
+                    _ = try await self.owner.release()
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(60))
-                await self.repeating("publishing of the head", every: Self.hour) { try await self.owner.publishHead() }
+                await self.repeating("publishing of the head", "the upload of the catalog head", every: Self.hour) {
+                    try await self.owner.publishHead()
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(75))
-                await self.repeating("asking of witnesses", every: .seconds(60)) { try await self.owner.askWitnesses() }
+                await self.repeating("asking of witnesses", "the check with witnesses", every: .seconds(60)) {
+                    try await self.owner.askWitnesses()
+                }
             }
             for task in owner.extensions.all.flatMap({ $0.periodicTasks(of: owner) }) {
                 group.addTask { await self.run(task) }
@@ -85,7 +97,7 @@ package actor OwnerSchedule {
 
     private func run(_ task: PeriodicTask) async {
         if task.delay > .zero { try? await context.time.sleep(for: task.delay) }
-        await repeating(task.name, every: task.interval) { try await task.work(observer) }
+        await repeating(task.name, task.title, every: task.interval) { try await task.work(observer) }
     }
 
     /// Does nothing while the background is held: what is under way is broken off, and goes on from there later.
@@ -109,53 +121,74 @@ package actor OwnerSchedule {
         await withTaskGroup(of: Void.self) { group in
             if plan.audits {
                 group.addTask {
-                    await self.repeating("scheduled audit", every: Self.tick) { try await self.auditDue() }
+                    await self.repeating("scheduled audit", "a scheduled audit", every: Self.tick) {
+                        try await self.auditDue()
+                    }
                 }
             }
             if plan.heals {
-                group.addTask { await self.repeating("scheduled healing", every: Self.tick) { try await self.heal() } }
+                group.addTask {
+                    await self.repeating("scheduled healing", "a scheduled repair", every: Self.tick) {
+                        try await self.heal()
+                    }
+                }
             }
             if context.settings.drillWithin > .zero {
                 group.addTask {
                     try? await self.context.time.sleep(for: .seconds(600))
-                    await self.repeating("drills", every: Self.hour) { try await self.drill() }
+                    await self.repeating("drills", "a scheduled drill", every: Self.hour) { try await self.drill() }
                 }
             }
             if !owner.sets.all.isEmpty {
                 group.addTask {
-                    await self.repeating("scheduled backups", every: Self.tick) { try await self.backUpDue() }
+                    await self.repeating("scheduled backups", "the backup scheduler", every: Self.tick) {
+                        try await self.backUpDue()
+                    }
                 }
-                group.addTask { await self.repeating("pruning", every: Self.hour) { try await self.prune() } }
+                group.addTask {
+                    await self.repeating("pruning", "a scheduled prune", every: Self.hour) { try await self.prune() }
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(120))
-                await self.repeating("moving to new keys", every: Self.hour) { try await self.reseal() }
+                await self.repeating("moving to new keys", "re-encryption", every: Self.hour) {
+                    try await self.reseal()
+                }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(180))
-                await self.repeating("writing of the custody log", every: Self.hour / 4) {
+                await self.repeating(
+                    "writing of the custody log", "the update of the custody log", every: Self.hour / 4
+                ) {
                     try await self.owner.writeCustody(olderThan: Self.hour)
                 }
             }
         }
     }
 
-    private func repeating(_ what: String, every pause: Duration, _ work: () async throws -> Void) async {
+    /// - Parameters:
+    ///   - what: the `work` field of the event that reports a failure, which programs may compare.
+    ///   - title: what the sentence of that event calls the work.
+    private func repeating(_ what: String, _ title: String, every pause: Duration, _ work: () async throws -> Void)
+        async
+    {
         var rule = RetryRule()
         while !Task.isCancelled {
-            await attempt(what, &rule, work)
+            await attempt(what, title, &rule, work)
             try? await context.time.sleep(for: rule.pause(usual: pause))
         }
     }
 
-    private func attempt(_ what: String, _ rule: inout RetryRule, _ work: () async throws -> Void) async {
+    private func attempt(_ what: String, _ title: String, _ rule: inout RetryRule, _ work: () async throws -> Void)
+        async
+    {
         do {
             try await work()
             rule.succeeded()
         } catch {
-            let text = Failure(explaining: error).message
+            let text = owner.explain(error).message
             guard !Task.isCancelled, rule.failed(text, at: context.time.uptime) else { return }
-            logger.tell(.workFailed, "\(what) failed", [.work: .string(what), .error: .string(text)])
+            logger.tell(.workFailed, "\(title) failed", [.work: .string(what), .error: .string(text)])
         }
     }
 

@@ -15,7 +15,7 @@ extension OwnerService {
     func note(_ fact: CustodyFact) async {
         do { try await propose([fact]) } catch {
             logger.tell(
-                .workFailed, "an entry did not come into the custody log",
+                .workFailed, "could not add an entry to the custody log",
                 [.work: .string("custody log"), .error: .string(Failure(explaining: error).message)])
         }
     }

@@ -7,13 +7,12 @@ extension OwnerService {
     /// Runs a backup, and tells how it ended.
     /// - Parameter set: empty for one without a set.
     func tellingOfBackup(_ set: String, _ work: () async throws -> BackupReport) async throws -> BackupReport {
-        let name = set.isEmpty ? "a backup" : "the backup of \(set)"
+        let name = set.isEmpty ? "backup" : "backup of \(set)"
         do {
             let report = try await work()
-            let protection = report.isProtected ? "and it is protected" : "and some of it waits for holders"
-            let state = report.problems == 0 ? protection : "which is incomplete, \(protection)"
+            let outcome = await describe(report)
             logger.tell(
-                .backupFinished, "\(name) made a snapshot, \(state)",
+                .backupFinished, "\(name) \(outcome)",
                 [
                     .set: .string(set), .snapshotID: .string(report.snapshot), .files: .integer(report.files),
                     .bytes: .integer(Int(report.bytes)), .protected: .bool(report.isProtected),
@@ -22,7 +21,7 @@ extension OwnerService {
                 ])
             return report
         } catch {
-            let failure = Failure(explaining: error)
+            let failure = explain(error)
             // Broken off, or somebody backs it up already.
             if !Task.isCancelled, !(error is CancellationError), failure.kind != .locked {
                 logger.tell(.backupFailed, "\(name) failed", [.set: .string(set), .error: .string(failure.message)])
@@ -31,11 +30,37 @@ extension OwnerService {
         }
     }
 
-    func tell(_ result: AuditResult, _ took: Duration) {
-        for (node, silent) in result.silent where silent.givenUp > 0 { tell(givenUp: node, silent.givenUp) }
+    /// "saved snapshot 3f9c01ab52de: 12 files (6.00 KiB); too few copies so far; garden is offline"
+    private func describe(_ report: BackupReport) async -> String {
+        let size = "\(Wording.count(report.files, "file")) (\(Wording.bytes(report.bytes)))"
+        var parts = ["saved snapshot \(report.snapshot.prefix(12)): \(size)"]
+        if report.problems > 0 { parts.append("incomplete, with \(Wording.count(report.problems, "problem"))") }
+        parts.append(report.isProtected ? "all required copies are stored" : "too few copies so far")
+        let offline: [NodeID] = (report.offlineHolders ?? []).compactMap { NodeID(hex: $0) }
+        if !report.isProtected, !offline.isEmpty {
+            let name = await peerNaming()
+            parts.append("\(Wording.subject(offline.map(name))) offline")
+        }
+        if report.forgotten > 0 { parts.append("forgot \(Wording.count(report.forgotten, "older snapshot"))") }
+        return parts.joined(separator: "; ")
+    }
+
+    func tell(_ result: AuditResult, _ took: Duration) async {
+        for (node, silent) in result.silent where silent.givenUp > 0 { await tell(givenUp: node, silent.givenUp) }
         guard result.challenged + result.released > 0 else { return }
+        let name = await peerNaming()
+        func list(_ nodes: Set<NodeID>) -> String { nodes.map(name).sorted().joined(separator: ", ") }
+        var text =
+            "audit verified \(Wording.number(result.valid)) of \(Wording.count(result.challenged, "copy", "copies"))"
+        if !result.lost.isEmpty {
+            text += "; \(Wording.number(result.lost.count)) lost on \(list(Set(result.lost.map(\.node))))"
+        }
+        if !result.silent.isEmpty { text += "; no proof from \(list(Set(result.silent.keys)))" }
+        if result.released > 0 {
+            text += "; released \(Wording.count(result.released, "excess copy", "excess copies"))"
+        }
         logger.tell(
-            .auditFinished, "holders were asked for proofs",
+            .auditFinished, text,
             [
                 .challenged: .integer(result.challenged), .valid: .integer(result.valid),
                 .silentNodes: .integer(result.silent.count), .lost: .integer(result.lost.count),
@@ -43,23 +68,34 @@ extension OwnerService {
             ])
         for finding in result.lost {
             let report = ReplicaReport(finding, label: "")
+            let holder = name(finding.node)
             logger.tell(
-                .replicaLost, "a replica is lost",
-                [.chunkID: .string(report.chunk), .nodeID: .string(report.node), .reason: .string(report.reason)])
+                .replicaLost, "the copy of chunk \(finding.chunk.short) on \(holder) is lost",
+                [
+                    .chunkID: .string(report.chunk), .nodeID: .string(report.node), .friend: .string(holder),
+                    .reason: .string(report.reason),
+                ])
         }
     }
 
-    func tell(givenUp node: NodeID, _ replicas: Int) {
+    func tell(givenUp node: NodeID, _ replicas: Int) async {
+        let name = await peerNaming()(node)
+        let copies = Wording.count(replicas, "copy", "copies")
         logger.tell(
-            .holderGivenUp, "a holder was silent for too long: its copies are replaced",
-            [.nodeID: .string(node.description), .replicas: .integer(replicas)])
+            .holderGivenUp, "\(name) was unresponsive for too long; declared \(copies) on it lost",
+            [.nodeID: .string(node.description), .friend: .string(name), .replicas: .integer(replicas)])
     }
 
     func tell(_ result: HealResult, _ took: Duration) {
         guard result.chunks + result.moved > 0 else { return }
-        var text = "\(result.healed) of \(result.chunks) chunks were repaired"
-        if !result.unrecoverable.isEmpty { text += "; \(result.unrecoverable.count) have no copy left" }
-        if result.moved > 0 { text += "; \(result.moved) copies were moved" }
+        var text = "repaired \(Wording.number(result.healed)) of \(Wording.count(result.chunks, "chunk"))"
+        if result.stillBelow > 0 {
+            text += "; \(Wording.count(result.stillBelow, "still has", "still have")) too few copies"
+        }
+        if !result.unrecoverable.isEmpty {
+            text += "; \(Wording.count(result.unrecoverable.count, "has", "have")) no copy left"
+        }
+        if result.moved > 0 { text += "; moved \(Wording.count(result.moved, "copy", "copies")) to other holders" }
         logger.tell(
             .healFinished, text,
             [
@@ -72,13 +108,17 @@ extension OwnerService {
     func tell(_ result: PruneResult, _ took: Duration) {
         guard result.chunks > 0 else { return }
         logger.tell(
-            .pruneFinished, "what no snapshot needs was let go",
+            .pruneFinished, "pruned \(Wording.count(result.chunks, "chunk")) (\(Wording.bytes(result.bytes)))",
             [.chunks: .integer(result.chunks), .bytes: .integer(Int(result.bytes)), .seconds: .number(took.inSeconds)])
     }
 
     func tell(_ result: RestoreProgress, of snapshot: Snapshot, _ took: Duration) {
+        var text = "restored \(Wording.count(result.files, "file")) (\(Wording.bytes(result.bytes)))"
+        text += " from snapshot \(snapshot.id.short)"
+        if !snapshot.notes.set.isEmpty { text += " of \(snapshot.notes.set)" }
+        if result.problems > 0 { text += "; \(Wording.count(result.problems, "path")) could not be restored" }
         logger.tell(
-            .restoreFinished, result.problems == 0 ? "files were restored" : "files were restored, but not all",
+            .restoreFinished, text,
             [
                 .snapshotID: .string(snapshot.id.description), .files: .integer(result.files),
                 .bytes: .integer(Int(result.bytes)), .problems: .integer(result.problems),
@@ -87,13 +127,17 @@ extension OwnerService {
     }
 
     func tell(_ report: DrillReport) {
-        let name = report.set.isEmpty ? "files" : "files of \(report.set)"
+        let name = report.set.isEmpty ? "drill" : "drill of \(report.set)"
+        let files = Wording.count(report.files + report.failed.count, "file")
+        let text =
+            report.failed.isEmpty
+            ? "\(name) passed: restored \(files) (\(Wording.bytes(report.bytes)))"
+            : "\(name) failed for \(Wording.number(report.failed.count)) of \(files)"
         logger.tell(
-            .drillFinished,
-            report.failed.isEmpty ? "\(name) came back in a drill" : "not all \(name) came back in a drill",
+            .drillFinished, text,
             [
                 .set: .string(report.set), .files: .integer(report.files), .failed: .integer(report.failed.count),
-                .seconds: .number(report.seconds),
+                .bytes: .integer(Int(report.bytes)), .seconds: .number(report.seconds),
             ])
     }
 }

@@ -13,17 +13,20 @@ extension OwnerService {
         let round = try await AskWitnesses(context.forNewWork(), log: log).run()
         witnesses.note(newest, at: context.time.uptime)
         for evidence in round.evidence {
+            let name = await peerNaming()(evidence.witness)
             logger.tell(
-                .historyForked, "a witness has a checkpoint that this owner's key signed, and that its history lacks",
+                .historyForked,
+                "witness \(name) has a checkpoint that was signed with this owner's key, but is not in its history",
                 [
-                    .nodeID: .string(evidence.witness.description),
+                    .nodeID: .string(evidence.witness.description), .friend: .string(name),
                     .text: .string(String(decoding: evidence.other, as: UTF8.self)),
                 ])
         }
         for node in round.doubtful {
+            let name = await peerNaming()(node)
             logger.tell(
-                .witnessDoubtful, "a witness signed less than it had signed before",
-                [.nodeID: .string(node.description)])
+                .witnessDoubtful, "witness \(name) cosigned an older checkpoint than before; ignoring its signature",
+                [.nodeID: .string(node.description), .friend: .string(name)])
         }
     }
 

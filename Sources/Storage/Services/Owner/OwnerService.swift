@@ -20,6 +20,7 @@ package struct OwnerService: Sendable {
     private let turnstile = Turnstile()
     package let history = HistoryWatch()
     let witnesses = WitnessWatch()
+    let peerNames = PeerNames()
     let redundancy = RedundancyWatch()
 
     /// What is the same for every backup of this machine.
@@ -80,7 +81,7 @@ package struct OwnerService: Sendable {
                 try await Audit(context, tree: tree, observer: observer).run(scope, only: wanted)
             }
         }
-        tell(result, took)
+        await tell(result, took)
         return result
     }
 
@@ -110,7 +111,9 @@ package struct OwnerService: Sendable {
             let written = try await HistoryWriter(context).write(.forget(snapshots))
             return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
         }
-        logger.tell(.snapshotsForgotten, "snapshots were forgotten", [.snapshots: .integer(result.0.count)])
+        logger.tell(
+            .snapshotsForgotten, "forgot \(Wording.count(result.0.count, "snapshot"))",
+            [.snapshots: .integer(result.0.count)])
         return result
     }
 
@@ -188,9 +191,10 @@ package struct OwnerService: Sendable {
                 return result
             }
         }
+        let (snapshots, chunks) = (Wording.count(result.snapshots, "snapshot"), Wording.count(result.chunks, "chunk"))
         logger.tell(
-            .snapshotsResealed, "snapshots were sealed with new keys",
-            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks)])
+            .snapshotsResealed, "re-encrypted \(snapshots) (\(chunks)) in vault \(vault)",
+            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks), .vault: .string(vault)])
         return result
     }
 
@@ -211,8 +215,9 @@ package struct OwnerService: Sendable {
     package func requireRight() throws(Failure) {
         guard !context.settings.readsOnly else {
             throw Failure(
-                .usage, "this machine only reads the backups of another one",
-                hint: "back up there; or give this machine words of its own: quloud init with another --data-dir")
+                .usage, "this node is read-only: it can only browse and restore another machine's backups",
+                hint: "run this on the other machine, or give this one its own recovery phrase with "
+                    + "`quloud init --data-dir DIR`")
         }
     }
 
@@ -222,7 +227,7 @@ package struct OwnerService: Sendable {
     ) async throws -> Value {
         if work != .alone { try requireRight() }
         @Sendable func waiting(for other: OwnerWork) {
-            observer(.note(Note(.workWaits, "waiting for \(other.description) to end")))
+            observer(.note(Note(.workWaits, "waiting for \(other.description) to finish")))
         }
         guard let kind = work.kind else {
             return try await turnstile.taking(work, waiting: waiting) { try await body(observer) }
@@ -266,7 +271,11 @@ package struct OwnerService: Sendable {
     /// Returns how many leases were renewed.
     package func renewLeases() async throws -> Int {
         let renewed = try await RenewLeases(context).run()
-        if renewed > 0 { logger.tell(.leasesRenewed, "leases were renewed", [.replicas: .integer(renewed)]) }
+        if renewed > 0 {
+            logger.tell(
+                .leasesRenewed, "renewed the leases on \(Wording.count(renewed, "copy", "copies"))",
+                [.replicas: .integer(renewed)])
+        }
         return renewed
     }
 
@@ -275,7 +284,8 @@ package struct OwnerService: Sendable {
         let result = try await history.watching { try await ReleaseChunks(context).run() }
         if result.released > 0 {
             logger.tell(
-                .copiesReleased, "holders let go of copies that no snapshot needs",
+                .copiesReleased,
+                "holders released \(Wording.count(result.released, "copy", "copies")) that no snapshot needs",
                 [.replicas: .integer(result.released)])
         }
         return result
@@ -284,7 +294,7 @@ package struct OwnerService: Sendable {
     /// Meets new holders, and counts the silence of those that do not answer.
     package func lookAround() async throws -> Roll {
         let roll = try await RollCall(context).run()
-        for (node, replicas) in roll.givenUp { tell(givenUp: node, replicas) }
+        for (node, replicas) in roll.givenUp { await tell(givenUp: node, replicas) }
         return roll
     }
 

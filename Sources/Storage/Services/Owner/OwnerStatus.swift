@@ -6,13 +6,13 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var node: String
         package var label: String
         package var lastSeen: Int64
-        /// For how long it let questions go by; nil when it answered the last one.
+        /// How long the holder has been unresponsive; nil if it answered the last request.
         package var silentSeconds: Double?
-        /// It is leaving, and would like to be empty by then; nil when it stays, as far as is known.
+        /// The deadline for moving data off the holder; nil if it has not announced one.
         package var leavesAt: Int64?
-        /// How much it wants moved away by then, if not everything.
+        /// How much data must be moved by then, if not all of it.
         package var asksBackBytes: Int64?
-        /// By how much its clock is ahead of this machine's, if it is off; negative when it is behind.
+        /// How far the holder's clock is ahead of this machine's (negative if behind), if it is wrong.
         package var clockLeadSeconds: Double?
         package var valid: Int
         package var unproved: Int
@@ -20,37 +20,37 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var lost: Int
         package var sealedBytes: Int64
         package var oldestProof: Int64?
-        /// What people call it, if it is a friend.
+        /// The holder's member name, if it has one.
         package var name: String?
-        /// How it did in the last 30 days.
+        /// The holder's reliability over the last 30 days.
         package var record: Record?
-        /// How far it is with proving all that it keeps, if it is at it.
+        /// The progress of a full audit, if one is running.
         package var proving: Proving?
         package var runs: NodeVersion?
     }
     package struct Proving: Codable, Sendable, Equatable {
-        /// 0 to 1.
+        /// The fraction that is done, from 0 to 1.
         package var share: Double
         package var secondsLeft: Double?
         package init(share: Double, secondsLeft: Double?) { (self.share, self.secondsLeft) = (share, secondsLeft) }
     }
     /// What the running node has proved without being asked.
     package struct Coverage: Codable, Sendable, Equatable {
-        /// Every copy is proved once in this time.
+        /// Every copy is audited once within this time.
         package var withinSeconds: Double
-        /// Besides, so many drawn at random each day.
+        /// Additional copies that are audited each day, chosen at random.
         package var sampledPerDay: Int
-        /// The chance that one of a day hits a holder that lost 1 % of what it keeps.
+        /// The probability that one day's sample detects a holder that lost 1 % of its copies.
         package var detection: Double
     }
     package struct Record: Codable, Sendable, Equatable {
         package var proofs: Int
         package var failures: Int
-        /// The share of the time, 0 to 1.
+        /// The fraction of the time that the holder was online, from 0 to 1.
         package var presence: Double?
-        /// To answer a challenge, on average.
+        /// The holder's average time to answer an audit request.
         package var answerSeconds: Double?
-        /// Why others come first when new chunks are placed; nil when they do not.
+        /// Why other holders are preferred for new data; nil if they are not.
         package var avoidedFor: Reason?
 
         package enum Reason: String, Codable, Sendable { case losses, absence }
@@ -63,80 +63,80 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var lost: Int
     }
     package var quorum: Int
-    /// Chunks that lie in pieces, whatever new ones do.
+    /// Chunks that are erasure-coded, regardless of the current setting.
     package var chunksInPieces = 0
-    /// So many holders may be away, by the copies that the weakest of the newest backups has; nil without a backup.
+    /// How many holders may fail, for the least redundant of the newest backups; nil if there is no backup.
     package var spare: Int?
     /// What could be restored, now and after a disaster.
     package var recoverability: Recoverability?
-    /// That this catalog is not the newest, as last seen, in words; nil when nothing is wrong with it.
+    /// Why this catalog is out of date, as of the last check; nil if it is current.
     package var historyProblem: String?
-    /// That this machine's clock is off, as last seen, in words; nil when it is not, or nobody was asked yet.
+    /// How this machine's clock is wrong, as of the last check; nil if it is right or has not been checked.
     package var clockProblem: String?
-    /// That the broker is away or cannot work, and somebody waits for it, in words; nil when nobody does.
+    /// The broker problem that work is waiting on; nil if nothing is waiting.
     package var brokerProblem: String?
     package var snapshots: Int
-    /// Those of them whose chunks are not all known since a recovery.
+    /// Snapshots whose file lists have not been recovered yet.
     package var unlearntSnapshots: Int
-    /// Replicas whose leases ended by this owner's books: their holders may delete them. Counted up to a thousand.
+    /// Copies whose leases have expired according to the catalog, so holders may delete them. Counted up to 1,000.
     package var endedLeases: Int
     package var lastSnapshotAt: Int64?
-    /// How long the last ones were apart, mostly; nil while there are too few to tell.
+    /// The typical interval between recent snapshots; nil if there are too few.
     package var usualGapSeconds: Double?
     package var chunks: Int
     package var sealedBytes: Int64
     package var valid: Int
-    /// Vouched for, and not proved yet.
+    /// Copies that have a receipt, but have not been verified yet.
     package var unproved: Int
     package var suspect: Int
     package var lost: Int
-    /// How long a node may be silent before its replicas are given up.
+    /// How long a holder may be offline before its copies are declared lost.
     package var graceSeconds: Double
-    /// Replicas still missing to the quorum.
+    /// Copies still needed to reach the replication factor.
     package var pending: Int
     package var chunksBelowQuorum: Int
     package var chunksWithoutReplica: Int
-    /// On no holder, and missed by nobody: never placed, or accepted as lost.
+    /// Chunks that are on no holder and are not reported as lost: never uploaded, or accepted as lost.
     package var chunksUnplaced: Int
-    /// Other nodes that keep the newest catalog head, which the recovery words need.
+    /// Holders that have the newest catalog head, which a recovery starts from.
     package var headCopies: Int
     package var lastAudit: Audit?
-    /// nil when the node audits only when it is told to.
+    /// The audit schedule; nil if automatic audits are disabled.
     package var coverage: Coverage?
     package var nextAudit: Int64?
     package var holders: [Holder]
     package var sets: [SetReport] = []
     package var drills: [Drill] = []
-    /// nil when none was ever restored for a trial.
+    /// The results of database drills; nil if there has been none.
     package var databases: Databases?
-    /// How old the last one may be; nil for any age.
+    /// The maximum age of the last drill; nil if there is no limit.
     package var drillWithinSeconds: Double?
-    /// Why the node does nothing by itself now; nil when it does.
+    /// Why background work is paused; nil if it is not.
     package var hold: BackgroundHold?
     package var witnessing: Witnessing = .init()
-    /// Holders with little or no space left for this owner, as the running node heard last.
+    /// Holders with little or no space left for this owner, as last reported to the daemon.
     package var fullHolders: [FullHolder] = []
-    /// Who came to trustees for a key, as was heard last.
+    /// Requests for vault keys, as last reported by the trustees.
     package var keyRequests: [KeyRequestReport] = []
     /// Keys that trustees have disclosed.
     package var keyDisclosures: [KeyDisclosure]?
-    /// Why events or custody entries are not safe with the holders, in words.
+    /// Why events or custody log entries are not safely stored on holders.
     package var logProblem: String?
-    /// What the node works at now, the oldest first.
+    /// The work in progress, oldest first.
     package var work: [WorkReport] = []
 
     /// What others say of this owner's log.
     package struct Witnessing: Codable, Sendable, Equatable {
-        /// Those that cosigned it within a day.
+        /// Witnesses that cosigned the custody log within the last day.
         package var witnesses = 0
-        /// The most entries that one of them cosigned.
+        /// The most entries that a witness has cosigned.
         package var entries = 0
-        /// Checkpoints that do not fit together.
+        /// Checkpoints that contradict this machine's custody log.
         package var forks: [Fork] = []
     }
     /// Both as they were signed: proof for anybody who has the owner's key.
     package struct Fork: Codable, Sendable, Equatable {
-        /// The witness that showed the other one.
+        /// The witness that has the conflicting checkpoint.
         package var node: String
         package var foundAt: Int64
         package var own: String
@@ -151,13 +151,13 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         }
         package var drilled: Int
         package var lastAt: Int64
-        /// That did not come back.
+        /// Databases that failed their last drill.
         package var lost: [Lost]
     }
 
     /// The last one of a set.
     package struct Drill: Codable, Sendable, Equatable {
-        /// Empty for the snapshots without one.
+        /// The backup set; empty for snapshots without one.
         package var set: String
         package var finishedAt: Int64
         package var files: Int

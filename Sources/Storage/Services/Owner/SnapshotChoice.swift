@@ -38,12 +38,12 @@ package struct SnapshotChoice: Sendable {
         }
         if !latest.isEmpty {
             throw Failure(
-                .notFound, "no snapshot has \(typed.map(\.text).joined(separator: " and "))",
-                hint: "quloud snapshots lists them, quloud ls SNAPSHOT what is in one")
+                .notFound, "no snapshot contains \(typed.map(\.text).joined(separator: " and "))",
+                hint: "run `quloud snapshots` to list the snapshots, and `quloud ls SNAPSHOT` to see the files in one")
         }
         throw Failure(
             .notFound, "\(missing?.text ?? "") is not in snapshot \(named.id.short)",
-            hint: "quloud ls \(named.id.short) shows its folders")
+            hint: "run `quloud ls \(named.id.short)` to see its folders")
     }
 
     /// - Parameters:
@@ -53,17 +53,17 @@ package struct SnapshotChoice: Sendable {
         _ selector: String, among all: [Snapshot], listing command: String = "quloud snapshots"
     ) throws(Failure) -> Snapshot {
         guard let last = all.last else {
-            throw Failure(.notFound, "there is no snapshot yet", hint: "quloud backup FOLDER makes one")
+            throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
         }
         if selector == "latest" { return last }
         if selector.contains("@") { return try DatedSelector(selector).newest(of: all) }
         let matching = all.filter { $0.id.description.hasPrefix(selector.lowercased()) }
         guard let found = matching.first, !selector.isEmpty else {
-            throw Failure(.notFound, "there is no snapshot \(selector)", hint: "\(command) lists them")
+            throw Failure(.notFound, "there is no snapshot \(selector)", hint: "run `\(command)` to list the snapshots")
         }
         guard matching.count == 1 else {
             throw Failure(
-                .notFound, "\(selector) begins the ids of \(matching.count) snapshots", hint: "type more of the id")
+                .notFound, "\(selector) matches the ids of \(matching.count) snapshots", hint: "give more of the id")
         }
         return found
     }

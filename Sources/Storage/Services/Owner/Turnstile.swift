@@ -33,10 +33,10 @@ package enum OwnerWork: Sendable, CaseIterable {
     package var description: String {
         switch self {
         case .backup: "a backup"
-        case .healing: "healing"
+        case .healing: "a repair"
         case .audit: "an audit"
-        case .history: "a change of the history"
-        case .pruning: "a pruning"
+        case .history: "a history update"
+        case .pruning: "a prune"
         case .alone: "another command"
         }
     }

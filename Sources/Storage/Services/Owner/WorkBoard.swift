@@ -107,16 +107,16 @@ package struct WorkReport: Codable, Sendable, Equatable {
             }
         }
     }
-    /// Tells it apart from other work since the node started.
+    /// Identifies the work; unique since the daemon started.
     package var number: Int
     package var kind: Kind
-    /// The backup set that it is about; empty for none.
+    /// The backup set; empty if there is none.
     package var set: String
     package var startedAt: Int64
-    /// What has to end first, in words; nil when it is under way.
+    /// The work that has to finish first; nil if this work is running.
     package var waitsFor: String?
     package var progress: ProgressReport
-    /// Of what the progress is measured by: bytes of a backup or a restore, else replicas or chunks; nil while nothing can be said.
+    /// The rate: bytes for a backup or restore, otherwise copies or chunks; nil if it is not known yet.
     package var perSecond: Double?
     package var secondsLeft: Double?
 

@@ -45,7 +45,7 @@ extension OwnerService {
             }
         if let problem {
             logger.tell(
-                .commandFailed, "the command after the backup of \(set.name) failed",
+                .commandFailed, "the `after` command of backup set \(set.name) failed",
                 [.set: .string(set.name), .error: .string(problem)])
         }
         try sets.afterCommands.finish(set.name, problem: problem)
@@ -64,7 +64,7 @@ extension OwnerService {
 extension CommandReport {
     /// How a command that failed ended, with the last line of its output.
     var ending: String {
-        let how = isTimedOut ? "took too long" : status.map { "ended with status \($0)" } ?? "was stopped"
+        let how = isTimedOut ? "timed out" : status.map { "exited with status \($0)" } ?? "was killed"
         return how + (output.split(separator: "\n").last.map { ": \($0)" } ?? "")
     }
 }

@@ -28,10 +28,10 @@ package final class BackupSets: Sendable {
         if let set = all.first(where: { $0.name == name }) { return set }
         let known = all.map(\.name).joined(separator: ", ")
         throw Failure(
-            .notFound, "there is no backup set \(name)",
+            .notFound, "there is no backup set named \(name)",
             hint: known.isEmpty
-                ? "write a [[backup]] into the configuration, and then: quloud reload"
-                : "this node has \(known); after a change of the configuration: quloud reload")
+                ? "add a `[[backup]]` to the configuration, then run `quloud reload`"
+                : "use one of: \(known); if you have edited the configuration, run `quloud reload`")
     }
 
     /// Never runs a set twice at once.
@@ -40,7 +40,8 @@ package final class BackupSets: Sendable {
     {
         guard begin(set) else {
             throw Failure(
-                .locked, "\(set.name) is being backed up already", hint: "quloud status tells when it is done")
+                .locked, "a backup of \(set.name) is already running",
+                hint: "wait for it to finish; `quloud status` shows its progress")
         }
         do {
             let value = try await work()
@@ -103,7 +104,7 @@ package final class BackupSets: Sendable {
             report.measure(own)
             report.keepProblem = set.keep.ambiguity
             if !set.after.isEmpty, let problem = afterCommands[set.name], !(problem.isEmpty && record.isRunning) {
-                report.afterProblem = problem.isEmpty ? "has not run, because the backup was interrupted" : problem
+                report.afterProblem = problem.isEmpty ? "did not run, because the backup was interrupted" : problem
             }
             if let last = own.last, last.problems > 0 { report.missed = last.problems }
             return report
@@ -115,24 +116,25 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var name: String
     package var schedule: String?
     package var snapshots: Int
-    /// Imported snapshots do not count.
+    /// When the first snapshot was made, not counting imported ones.
     package var firstAt: Int64?
     package var lastAt: Int64?
-    /// The last one all of which was on as many holders as wanted; nil where nobody knows of one.
+    /// When the last backup with the required number of copies was made; nil if none is known.
     package var lastProtectedAt: Int64?
-    /// When the next one should begin by the schedule; in the past when it is late.
+    /// When the next backup is due; in the past if it is late.
     package var dueAt: Int64?
-    /// When the node tries next.
+    /// When the node will next try a backup.
     package var nextAt: Int64?
     package var isRunning: Bool
-    /// Why the last backup failed, in words.
+    /// Why the last backup failed.
     package var problem: String?
-    /// What the newest snapshot would take restored, and how much that is more than a month before it.
+    /// The restored size of the newest snapshot.
     package var bytes: Int64?
+    /// How much that size has grown over the last month.
     package var growthBytes: Int64?
-    /// Which snapshots stay, in words; nil when all do.
+    /// A description of the retention policy; nil if all snapshots are kept.
     package var keeps: String?
-    /// Files, folders and databases that the newest snapshot does not have as they were; nil for none.
+    /// Files, folders and databases that the newest backup could not save correctly; nil if there are none.
     package var missed: Int?
     /// What went wrong with the `after` command of the last backup.
     package var afterProblem: String?
@@ -154,6 +156,6 @@ extension SetReport {
 
 private struct NoCommands: CommandRunner {
     func run(_ command: String, variables: [String: String], timeout: Duration) async throws -> CommandReport {
-        throw Failure(.failed, "this node runs no commands")
+        throw Failure(.failed, "this node cannot run commands")
     }
 }

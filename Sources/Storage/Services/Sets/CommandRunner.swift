@@ -7,10 +7,10 @@ package protocol CommandRunner: Sendable {
 
 package struct CommandReport: Codable, Sendable, Equatable {
     package var command: String
-    /// `nil` when it was stopped, or ended by a signal.
+    /// The exit status; nil if the command was stopped or killed by a signal.
     package var status: Int?
     package var isTimedOut: Bool
-    /// Standard output and error, the last of it.
+    /// The end of its standard output and standard error.
     package var output: String
 
     package var hasFailed: Bool { status != 0 }

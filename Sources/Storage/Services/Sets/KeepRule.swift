@@ -61,7 +61,7 @@ package struct KeepRule: Sendable, Equatable {
             if baselines.contains(all[index].snapshot.id) { all[index].reasons.append("last before a folder shrank") }
             all[index].reasons += tags.filter(notes.tags.contains).map { "tag \($0)" }
             // Whoever can forge times must not make a policy forget the true ones.
-            if !fitting.contains(index) { all[index].reasons.append("its time does not fit: forget it by hand") }
+            if !fitting.contains(index) { all[index].reasons.append("implausible time; forget it by hand") }
         }
         if let newest = all.indices.last { all[newest].reasons.append("newest") }
         var fewest = snapshots.last?.problems ?? 0

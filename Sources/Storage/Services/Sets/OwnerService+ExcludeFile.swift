@@ -11,7 +11,8 @@ extension OwnerService {
             bytes = try await opened.read(at: 0, count: ExcludeFile.sizeMax + 1)
         } catch {
             try Task.checkCancellation()
-            throw Failure(.usage, "exclude_file \(file): \(error)", hint: "name a file that the node may read")
+            throw Failure(
+                .usage, "cannot read exclude_file \(file): \(error)", hint: "choose a file that the daemon can read")
         }
         do throws(ExcludeFile.Problem) {
             return try ExcludeFile.patterns(in: bytes)

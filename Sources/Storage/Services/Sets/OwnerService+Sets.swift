@@ -69,8 +69,8 @@ extension OwnerService {
 
     private static func failure(of command: CommandReport, in set: BackupSet) -> Failure {
         Failure(
-            .failed, "\(set.name) was not backed up: its command before the backup \(command.ending)",
-            hint: "run it by hand: \(command.command)")
+            .failed, "\(set.name) was not backed up: its `before` command \(command.ending)",
+            hint: "try the command by hand: \(command.command)")
     }
 
     // MARK: Rules

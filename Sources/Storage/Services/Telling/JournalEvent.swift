@@ -3,15 +3,15 @@ import QuloudSystem
 
 /// A line of the node's journal: what happened, as programs and people read it.
 package struct JournalEvent: Codable, Sendable, Equatable {
-    /// Grows with each event, also across restarts.
+    /// Increases with each event, even across restarts.
     package var number: Int64
     package var time: Int64
-    /// A name from docs/reference/events.md that stays, such as "backup.finished".
+    /// A stable name from docs/reference/events.md, such as "backup.finished".
     package var event: String
     package var severity: EventMeaning.Severity
-    /// A sentence.
+    /// A one-sentence description.
     package var text: String
-    /// By the names of `EventField`.
+    /// The event's fields, as listed in docs/reference/events.md.
     package var fields: [String: EventValue]
 
     package init(

@@ -2,9 +2,9 @@ import QuloudCore
 
 /// The last piece of work of a kind that came to its end.
 package struct RunReport: Codable, Sendable, Equatable {
-    /// As the events are called: "backup", "audit", "heal", "drill", "prune", "restore".
+    /// The kind of work, as in event names: "backup", "audit", "heal", "drill", "prune" or "restore".
     package var kind: String
-    /// Empty where it was for none.
+    /// The backup set; empty if there is none.
     package var set: String
     package var finishedAt: Int64
     package var seconds: Double

@@ -103,11 +103,11 @@ extension ContactError: ExplainedError {
         switch self {
         case .malformed:
             Failure(
-                .usage, "this is no contact card", hint: "\"quloud contact\" prints one: copy the whole line")
+                .usage, "this is not a valid contact card", hint: "copy the whole line that `quloud contact` prints")
         case .forged:
             Failure(
-                .usage, "the signature of this contact card is wrong: it was changed on its way",
-                hint: "ask for it again, and compare its six words by phone")
+                .usage, "the contact card has an invalid signature: it was altered in transit",
+                hint: "ask for the card again, and compare its six verification words by phone")
         }
     }
 }

@@ -28,15 +28,16 @@ extension CustodyPlace: CustomStringConvertible {
     package var description: String {
         switch self {
         case .entry(let index, let byte):
-            "entry \(index) is not what was written" + (byte.map { ", from byte \($0) on" } ?? "")
-        case .gap(let index): "entry \(index) is not there"
-        case .leafHash(let index): "the hash that was noted of entry \(index) is not its hash"
+            "entry \(index) was modified" + (byte.map { ", starting at byte \($0)" } ?? "")
+        case .gap(let index): "entry \(index) is missing"
+        case .leafHash(let index): "the recorded hash of entry \(index) is wrong"
         case .subtree(let node):
-            "the hash that was noted of entries \(node.index << node.level) to "
-                + "\((node.index + 1) << node.level - 1) is not theirs"
-        case .frontier: "the log does not have the root that the catalog notes of it"
-        case .checkpoint(let byte): "the checkpoint is not what was signed, from byte \(byte) on"
-        case .pointer(let name, let version): "pointer \(version) of \(name) does not follow the one before it"
+            "the recorded hash of entries \(node.index << node.level) to \((node.index + 1) << node.level - 1) "
+                + "is wrong"
+        case .frontier: "its root hash does not match the one in the catalog"
+        case .checkpoint(let byte): "the signed checkpoint was modified, starting at byte \(byte)"
+        case .pointer(let name, let version):
+            "version \(version) of pointer \(name) does not follow the previous version"
         }
     }
 }
@@ -47,13 +48,12 @@ extension CustodyError: ExplainedError {
         case .damaged(let place):
             Failure(
                 .loss, "the custody log is damaged: \(place)",
-                hint: "stop this node and run quloud recover: what holders keep brings the log back")
+                hint: "stop the node and run `quloud recover` to fetch the log from the holders")
         case .unlearnt:
             Failure(
-                .partly, "some of the custody log could not be read since the recovery, and this needs all of it",
-                hint:
-                    "start the holders that keep it, then run quloud heal; if they are gone for good, quloud recover --without-list"
-            )
+                .partly, "this operation needs the whole custody log, and part of it has not been recovered yet",
+                hint: "start the holders that store it, then run `quloud heal`; if they are gone for good, run "
+                    + "`quloud recover --without-list`")
         }
     }
 }

@@ -24,7 +24,7 @@ extension CustodyRun {
         var hashes: [Bytes32] = []
         for text in texts {
             guard let hash = Bytes32(hex: text.lowercased()) else {
-                throw Failure(.usage, "\"\(text)\" is no hash", hint: "a hash has 64 hexadecimal digits")
+                throw Failure(.usage, "\"\(text)\" is not a valid hash", hint: "give all 64 hexadecimal digits")
             }
             hashes.append(hash)
         }

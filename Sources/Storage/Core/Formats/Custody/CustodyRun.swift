@@ -66,14 +66,14 @@ extension CustodyRun.Fault: ExplainedError {
     package var failure: Failure {
         let what =
             switch self {
-            case .foreign(let hash): "\(hash.hex) does not belong to it"
+            case .foreign(let hash): "\(hash.hex) is not in the sequence"
             case .repeated(let hash): "\(hash.hex) is given twice"
             case .swapped(let first, let second): "\(second.hex) comes before \(first.hex), not after it"
             case .missing(let hash, let before, let after):
                 "\(hash.hex) is missing between \(before.hex) and \(after.hex)"
             }
         return Failure(
-            .loss, "these hashes are no unbroken run: \(what)", hint: "quloud custody log shows what there is, in order"
-        )
+            .loss, "these hashes are not an unbroken sequence: \(what)",
+            hint: "run `quloud custody log` to see the entries in order")
     }
 }

@@ -10,14 +10,14 @@ extension EntryAttributes {
         if group != saved.group, saved.group != Self.anybody {
             found.append("group \(group) instead of \(saved.group)")
         }
-        if !hasSameTime(as: saved) { found.append("another time") }
+        if !hasSameTime(as: saved) { found.append("a different modification time") }
         let wanted = Dictionary(saved.xattrs.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })
         let here = Dictionary(xattrs.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })
         for name in wanted.keys.filter({ here[$0] != wanted[$0] }).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-            found.append("extended attribute \(String(decoding: name, as: UTF8.self))")
+            found.append("a missing or different extended attribute \(String(decoding: name, as: UTF8.self))")
         }
         for attribute in xattrs where wanted[attribute.name] == nil && attribute.isExact {
-            found.append("extended attribute \(String(decoding: attribute.name, as: UTF8.self)) besides")
+            found.append("an extra extended attribute \(String(decoding: attribute.name, as: UTF8.self))")
         }
         return found
     }

@@ -24,7 +24,7 @@ extension RawText: Codable {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         guard let bytes = PathText.bytes(try container.decode(String.self)) else {
-            throw DecodingError.dataCorruptedError(in: container, debugDescription: "quotes that nobody writes")
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: "invalid quoting in a path")
         }
         self.init(bytes: bytes)
     }

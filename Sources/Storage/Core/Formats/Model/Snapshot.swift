@@ -39,17 +39,18 @@ package struct SnapshotNotes: Sendable, Equatable {
 
     /// What keeps a text from being the name of a set, or a tag; nil for nothing.
     package static func complaint(aboutName text: String) -> String? {
-        guard !text.isEmpty, text.utf8.count <= nameMax else { return "is not 1 to \(nameMax) bytes long" }
+        guard !text.isEmpty, text.utf8.count <= nameMax else { return "must be 1 to \(nameMax) bytes long" }
+        guard text != "latest" else { return "is reserved; choose another name" }
         let isName =
-            text != "latest" && !text.hasPrefix("-") && text == text.plain(sizeMax: nameMax)
+            !text.hasPrefix("-") && text == text.plain(sizeMax: nameMax)
             && text.unicodeScalars.allSatisfy { !$0.properties.isDefaultIgnorableCodePoint }
             && !text.contains { "/@,".contains($0) || $0.isWhitespace }
-        return isName ? nil : "is no name; take letters, digits, dots and dashes"
+        return isName ? nil : "is not a valid name; use letters, digits, dots and dashes"
     }
 
     /// The same for all tags of a snapshot: a list of snapshots that no node can read again would be the end of them all.
     package static func complaint(aboutTags tags: [String]) -> String? {
-        guard tags.count <= tagsMax else { return "there are more than \(tagsMax) tags" }
+        guard tags.count <= tagsMax else { return "a snapshot can have at most \(tagsMax) tags" }
         return tags.lazy.compactMap { tag in complaint(aboutName: tag).map { "\"\(tag)\" \($0)" } }.first
     }
 }

@@ -15,7 +15,7 @@ extension Failure {
     /// Data that a later version wrote is not damage, and must not be repaired or given up.
     package static func needsNewerVersion(_ what: String) -> Failure {
         Failure(
-            .failed, "\(what) needs a newer version than quloud \(ProgramVersion.text)",
+            .failed, "\(what) requires a newer version of quloud than \(ProgramVersion.text)",
             hint: "upgrade quloud on this machine; nothing was changed")
     }
 
@@ -23,7 +23,7 @@ extension Failure {
     package static func firstRelease(_ what: String) -> Failure {
         Failure(
             .failed, "\(what) belongs to the first release of Quloud (format 1), which this version cannot open",
-            hint: "nothing was changed. Set up a new node with its own data_dir and broker, then import the snapshots: "
-                + "quloud migrate quloud-0.1 OLD.toml --program OLD-BINARY")
+            hint: "set up a new node with its own `data_dir` and broker, then import the snapshots with "
+                + "`quloud migrate quloud-0.1 OLD.toml --program OLD-BINARY`; nothing was changed")
     }
 }

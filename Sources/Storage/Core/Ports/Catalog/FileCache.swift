@@ -51,9 +51,8 @@ extension CatalogError: ExplainedError {
         case .damaged:
             Failure(
                 .failed, description,
-                hint:
-                    "nothing was changed; move owner.key and catalog.sqlite* out of the data directory and run quloud "
-                    + "recover with the 24 words")
+                hint: "move owner.key and catalog.sqlite* out of the data directory, then run `quloud recover` "
+                    + "with your recovery phrase; nothing was changed")
         case .foreign: .foreignDatabase(description)
         case .newerFormat: .newerDatabase(description)
         case .locked: .lockedDatabase(description)

@@ -16,7 +16,7 @@ struct PageStep: Sendable {
         let most = max(1, FileIntake.readSize / unit) * unit
         let count = Int(max(0, min(Int64(most), file.stamp.size - offset)))
         bytes = count == 0 ? [] : try await file.read(at: offset, count: count)
-        guard bytes.count == count else { throw TreeError(.failed, "read: the copy of the database ends early") }
+        guard bytes.count == count else { throw TreeError(.failed, "read: the copy of the database is truncated") }
         hashes = PageHashes.hashes(of: bytes, unit: unit)
         (self.offset, self.unit) = (offset, unit)
     }

@@ -81,7 +81,6 @@ struct SourceComparison {
     private static func differs(_ path: TreePath, in what: String) -> Failure {
         Failure(
             .failed, "verification failed: \(PathText.text(system(path))) differs from the source in its \(what)",
-            hint: "the snapshot was not recorded; check the source repository and this machine's memory, then try again"
-        )
+            hint: "check the source repository and this machine's memory, then try again; the snapshot was not saved")
     }
 }

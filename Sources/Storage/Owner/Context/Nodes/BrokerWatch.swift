@@ -61,7 +61,7 @@ package final class BrokerWatch: Sendable {
             guard state.told == nil, now - state.since >= Self.worthAWord else { return nil }
             // What could not be sent says nothing to people when nothing can.
             let reason = error.kind == .unreachable ? "" : ": \(error.description)"
-            state.told = Note(.brokerStuck, "\(Self.name(error.kind)), waiting\(reason)")
+            state.told = Note(.brokerStuck, "\(Self.name(error.kind))\(reason); waiting")
             return state.told
         }
     }
@@ -80,7 +80,7 @@ package final class BrokerWatch: Sendable {
             guard isMended || state.refused == 0 else { return nil }
             (state.told, state.since) = (nil, now)
             guard isMended, wasTold else { return nil }
-            return Note(.brokerWorking, "the broker works again, after \((now - since).components.seconds) s")
+            return Note(.brokerWorking, "the broker is working again after \((now - since).components.seconds) s")
         }
     }
 
@@ -92,9 +92,9 @@ package final class BrokerWatch: Sendable {
 
     private static func name(_ kind: FabricError.Kind) -> String {
         switch kind {
-        case .unable: "the broker cannot work"
-        case .full: "the broker has no room for more chunks"
-        default: "the broker is away"
+        case .unable: "the broker is not working"
+        case .full: "the broker has no space for more chunks"
+        default: "the broker is unreachable"
         }
     }
 }

@@ -61,7 +61,7 @@ package struct ClockIsOff: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     package var description: String {
-        let others = isBrokers ? "that of the broker, and nobody else answers" : "those of the others"
+        let others = isBrokers ? "the broker's (no peer answered)" : "its peers' clocks"
         return
             "this machine's clock is \(lead.components.seconds.magnitude) s \(lead > .zero ? "ahead of" : "behind") \(others)"
     }
@@ -70,9 +70,9 @@ package struct ClockIsOff: Error, Sendable, Equatable, CustomStringConvertible {
 extension ClockIsOff: ExplainedError {
     package var failure: Failure {
         Failure(
-            .failed, "\(self): nothing is placed, proved or judged",
+            .failed, "\(self), so uploads and audits are suspended",
             hint: isBrokers
-                ? "set the clock that is wrong, this machine's or the broker's (timedatectl set-ntp true), then run this again"
-                : "set the clock (timedatectl set-ntp true), then run this again")
+                ? "correct this machine's clock or the broker's with `timedatectl set-ntp true`, then try again"
+                : "correct the clock with `timedatectl set-ntp true`, then try again")
     }
 }

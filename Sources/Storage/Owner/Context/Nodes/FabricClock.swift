@@ -87,11 +87,12 @@ package final class FabricClock: TimeSource {
     func warning(_ what: String) -> Note? {
         guard case .own(let lead) = finding else {
             guard leadOverAll != nil, let difference else { return nil }
-            let advice = "set the one that is wrong (timedatectl set-ntp true)"
-            return Note(.clockOff, "\(difference): \(what) goes on by the holder's; \(advice)")
+            let advice = "correct the wrong clock with `timedatectl set-ntp true`"
+            return Note(.clockOff, "\(difference), so \(what) uses the holder's time; \(advice)")
         }
         return Note(
-            .clockOff, "\(ClockIsOff(lead: lead)): \(what) goes on by theirs; set it (timedatectl set-ntp true)")
+            .clockOff,
+            "\(ClockIsOff(lead: lead)), so \(what) uses their time; correct it with `timedatectl set-ntp true`")
     }
 
     /// Nodes whose clocks are off, or may be, and by how much they are ahead: they refuse what this owner asks.

@@ -34,7 +34,7 @@ package final class HolderSpace: Sendable {
         guard free.reduce(0, { $0 + min($1, share) }) < share * places else { return nil }
         return Note(
             .placingBehind,
-            "about \((bytes >> 20) + 1) MiB of new data may not fit: the fullest holder has "
-                + "\(Int64(min(free.min() ?? 0, 1e18)) >> 20) MiB left for this node")
+            "about \(Wording.bytes(bytes)) of new data may not fit: the fullest holder has "
+                + "\(Wording.bytes(Int64(min(free.min() ?? 0, 1e18)))) left for this node")
     }
 }

@@ -107,7 +107,7 @@ package struct PatientFabric: OwnerFabric {
                 try await time.sleep(for: pause)
             } catch {
                 watch.ends(at: time.uptime, isMended: false)
-                throw FabricError(.failed, "cancelled while the broker was waited for")
+                throw FabricError(.failed, "cancelled while waiting for the broker")
             }
             pause = min(pause * 2, .seconds(2))
         }

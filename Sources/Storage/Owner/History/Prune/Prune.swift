@@ -101,12 +101,16 @@ extension PruneError: ExplainedError {
         case .unknownRecord(let name): .needsNewerVersion("pruning a history with a \"\(name)\" record")
         case .unlearnt(let count):
             Failure(
-                .partly, "nobody knows yet which chunks \(count) of the snapshots need: nothing was let go",
-                hint: "start the holders that keep their manifests, then run quloud heal; or forget these snapshots")
+                .partly,
+                "cannot prune: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
+                    + "recovered yet; nothing was deleted",
+                hint: "start the holders that store their file lists and run `quloud heal`, or forget those snapshots")
         case .headUnkept(let copies, let wanted):
             Failure(
-                .partly, "\(copies) of \(wanted) holders have the newest catalog head: nothing was let go",
-                hint: "start more of the holders and prune again")
+                .partly,
+                "cannot prune: the newest catalog head is on only \(copies) of "
+                    + "\(Wording.count(wanted, "holder")); nothing was deleted",
+                hint: "start more holders and prune again")
         }
     }
 }

@@ -23,7 +23,7 @@ extension ChunkFetcher {
         try await gather(sources.filter { !$0.nodes.isEmpty }.bestFirst, .known, &search)
         if !search.isDone { try await gather(sources.bestFirst, .anywhere, &search, spare: sources.count) }
         guard search.isDone, let sealed = cutter.join(search.found) else {
-            let found = "\(search.found.count) of the \(search.needed) pieces that it takes were found"
+            let found = "found \(search.found.count) of the \(Wording.count(search.needed, "piece")) needed"
             throw ChunkUnavailable(chunk: chunk, attempts: [found] + Set(search.attempts).sorted())
         }
         return sealed

@@ -232,9 +232,9 @@ package struct ChunkFetcher: Sendable {
 
     private static func describe(_ error: any Error) -> String {
         switch error {
-        case RetrievalError.wrongBytes: "sent wrong bytes"
+        case RetrievalError.wrongBytes: "sent corrupt data"
         case RetrievalError.notHeld: "does not have it"
-        case RetrievalError.damaged: "says that its copy is damaged"
+        case RetrievalError.damaged: "reports that its copy is damaged"
         case RetrievalError.busy: "could not read it"
         case let error as FabricError: error.description
         default: "failed"
@@ -244,9 +244,9 @@ package struct ChunkFetcher: Sendable {
 
 extension ChunkUnavailable: ExplainedError {
     package var failure: Failure {
-        let reasons = attempts.isEmpty ? "none is known to have it" : attempts.joined(separator: "; ")
+        let reasons = attempts.isEmpty ? "no holder is known to have it" : attempts.joined(separator: "; ")
         return Failure(
-            .failed, "no holder gave back chunk \(chunk.short): \(reasons)",
-            hint: "start the holders that keep it and try again; quloud audit tells which they are")
+            .failed, "cannot fetch chunk \(chunk.short): \(reasons)",
+            hint: "start the holders that store it and try again; `quloud audit` shows which holders are offline")
     }
 }

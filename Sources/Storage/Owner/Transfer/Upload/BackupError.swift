@@ -17,23 +17,23 @@ extension BackupError: ExplainedError {
         switch self {
         case .unplaced(let chunks):
             Failure(
-                .partly, "no holder took \(chunks) of the chunks: the snapshots stay as they were",
+                .partly, "no holder accepted \(Wording.count(chunks, "chunk")); your snapshots are unchanged",
                 hint:
-                    "check that holders run and have room (quloud doctor), then try again: it goes on from here"
-            )
+                    "run `quloud doctor` to check that the holders are online and have space, then try again to resume")
         case .excluded(let path, let pattern):
             Failure(
                 .usage,
-                "the pattern \(PathText.text(pattern)) leaves out \(PathText.text(path)), which is to be backed up",
-                hint: "drop one of the two; patterns stand in [owner] excludes and in --exclude")
+                "cannot back up \(PathText.text(path)): the pattern \(PathText.text(pattern)) excludes it",
+                hint: "remove the path or the pattern; patterns come from `[owner] excludes`, the backup set and "
+                    + "--exclude")
         case .tooManyTags:
             Failure(
                 .failed, "no snapshot was made: a folder has shrunk, and the snapshot has too many tags to record that",
-                hint: "mount the disk, or give the backup fewer tags")
+                hint: "mount the disk, or use fewer tags")
         case .ownData(let path):
             Failure(
-                .usage, "\(PathText.text(path)) is this node's own data, which it does not back up",
-                hint: "what holders keep brings it back: quloud recover")
+                .usage, "cannot back up \(PathText.text(path)): it is this node's own data",
+                hint: "leave it out; `quloud recover` rebuilds the keys and the catalog from the holders")
         }
     }
 }

@@ -2,6 +2,13 @@ import QuloudCore
 
 /// Nobody is there to take chunks.
 package struct NoHolders: Error, Sendable {
+    /// Holders of this owner's data that did not answer. Here and below, with their labels.
+    var offline: [NodeID: String] = [:]
+    /// Holders that answered, but want data moved away.
+    var draining: [NodeID: String] = [:]
+    /// Holders that answered, but whose clocks differ from this machine's.
+    var outOfSync: [NodeID: String] = [:]
+
     package init() {}
 }
 
@@ -19,6 +26,8 @@ actor CandidateSearch {
     private let triesFull: Bool
     /// Of the last look, from holders without room.
     private var full: [Announcement] = []
+    /// All answers to the last look.
+    private var answered: [Announcement] = []
     /// A quorum of holders with room is here, and: all are that answer in time.
     private let (enough, everyone) = (Promise<Void>(), Promise<Void>())
     private var lastLook: Duration = .zero
@@ -69,13 +78,33 @@ actor CandidateSearch {
                 try await lookLonger(most: found.isEmpty || !isHere(known) ? 4 : 2)
             {}
             if found.isEmpty, !full.isEmpty { try await fallBackOnFullHolders() }
-            guard !found.isEmpty else { throw NoHolders() }
+            guard !found.isEmpty else { throw await noHolders() }
             guard found.count >= least else { throw TooFewHolders(found: found.count, needed: least) }
             for promise in [enough, everyone] { promise.fulfil(.success(())) }
         } catch {
             for promise in [enough, everyone] { promise.fulfil(.failure(error)) }
             throw error
         }
+    }
+
+    /// Says why no holder is a candidate, given that none is full.
+    private func noHolders() async -> NoHolders {
+        var error = NoHolders()
+        let off = context.clock.off
+        for answer in answered where context.mayUpload(to: answer.node) {
+            if off[answer.node] != nil {
+                error.outOfSync[answer.node] = answer.label
+            } else if answer.notice != nil {
+                error.draining[answer.node] = answer.label
+            }
+        }
+        let online = Set(answered.map(\.node))
+        let holding: Set<NodeID> = (try? await context.holdingNodes()) ?? []
+        let known: [KnownNode] = (try? await context.catalog.nodes()) ?? []
+        for node in known where holding.contains(node.id) && !online.contains(node.id) {
+            if context.mayUpload(to: node.id) { error.offline[node.id] = node.label }
+        }
+        return error
     }
 
     /// Holders take a few small chunks beyond a quota, so that a full owner can still forget snapshots. A backup uses
@@ -146,6 +175,7 @@ actor CandidateSearch {
         context.attendance.reinstate(Set(answers.map(\.node)), askedAt: askedAt)
         // They would take no ticket, or grant leases by a time of their own.
         let off = context.clock.off
+        answered = answers
         let all = answers.filter { off[$0.node] == nil }
         let permitted = all.filter { context.mayUpload(to: $0.node) }
         try await Greeting(context).greet(permitted)
@@ -163,15 +193,34 @@ extension TooFewHolders: ExplainedError {
     package var failure: Failure {
         Failure(
             .failed,
-            "a chunk needs \(needed) holders with free space to come back from its pieces, and \(found) answered: nothing was stored",
-            hint: "try again when more are there, or let fewer pieces suffice: [owner] pieces")
+            "erasure coding needs \(Wording.count(needed, "holder")) with free space, but only \(found) "
+                + "answered; nothing was stored",
+            hint: "try again when more holders are online, or require fewer pieces in `[owner] pieces`")
     }
 }
 
-extension NoHolders: ExplainedError {
-    package var failure: Failure {
-        Failure(
-            .partly, "no holder with free space answered: nothing was stored",
-            hint: "start quloud node on other machines with the same broker, then run this again")
+extension NoHolders: PeerError {
+    package func explain(naming name: (NodeID) -> String?) -> Failure {
+        let away = Self.names(of: offline, name)
+        if draining.isEmpty, outOfSync.isEmpty {
+            let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
+            return Failure(
+                .partly, "no peer is online to accept data\(who); nothing was stored",
+                hint: "start `quloud node` on another machine in this network, then try again")
+        }
+        var reasons: [String] = []
+        var hints: [String] = []
+        if !draining.isEmpty {
+            reasons.append("\(Wording.subject(Self.names(of: draining, name))) asking for data to be moved away")
+        }
+        if !outOfSync.isEmpty {
+            reasons.append("\(Wording.subject(Self.names(of: outOfSync, name))) out of sync with this machine's clock")
+            hints.append("correct the wrong clock with `timedatectl set-ntp true`")
+        }
+        if !away.isEmpty { reasons.append("\(Wording.subject(away)) offline") }
+        hints.append("start or invite another peer")
+        return Failure(
+            .partly, "no peer can accept data (\(reasons.joined(separator: "; "))); nothing was stored",
+            hint: "\(hints.joined(separator: ", or ")), then try again")
     }
 }

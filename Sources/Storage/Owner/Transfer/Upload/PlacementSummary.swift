@@ -22,14 +22,16 @@ package struct PlacementSummary: Sendable, Equatable {
             notes.append(
                 Note(
                     .receiptsVoid,
-                    "holders sent \(foreignReceipts) receipts that are for another owner or another run; they do not count"
+                    "ignored \(Wording.count(foreignReceipts, "receipt")) that holders issued for another owner "
+                        + "or another run"
                 ))
         }
         if endedReceipts > 0 {
             notes.append(
                 Note(
                     .receiptsVoid,
-                    "holders sent \(endedReceipts) receipts whose leases are over by this machine's clock; they do not count"
+                    "ignored \(Wording.count(endedReceipts, "receipt")) with a lease that has already expired by "
+                        + "this machine's clock"
                 ))
         }
         return notes

@@ -55,17 +55,13 @@ package struct HoldersFull: Error, Sendable, Equatable {
 
     /// - Parameter name: what the user calls a member, if anything.
     package func explain(naming name: (NodeID) -> String?) -> Failure {
-        let names = holders.map { node, label in
-            name(node) ?? (label.isEmpty ? "node \(node.short)" : "\(label) (node \(node.short))")
-        }
+        let names = Self.names(of: holders, name)
         return Failure(
             .partly,
-            "cannot store the data: \(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are") full",
-            hint: "ask for a larger quota (quloud grant there) and run this again, or back up less and drop what was "
-                + "uploaded so far: quloud prune --unfinished")
+            "cannot store the data: \(Wording.subject(names)) full",
+            hint: "ask the holder's operator to raise your quota with `quloud grant` and try again, or back up "
+                + "less and run `quloud prune --unfinished` to drop the partial upload")
     }
 }
 
-extension HoldersFull: ExplainedError {
-    package var failure: Failure { explain { _ in nil } }
-}
+extension HoldersFull: PeerError {}

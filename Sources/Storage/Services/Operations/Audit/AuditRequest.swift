@@ -51,8 +51,8 @@ package struct AuditRequest: Operation {
             throw Failure(
                 .failed,
                 matching.isEmpty
-                    ? "no holder is called \(prefix), and no id begins so" : "\(prefix) begins several holders' ids",
-                hint: "quloud status lists the holders")
+                    ? "no holder has the name or id \(prefix)" : "\(prefix) matches the ids of several holders",
+                hint: "run `quloud status` to list the holders")
         }
         return node
     }
@@ -64,24 +64,24 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var undecided: Int
     package var lost: [ReplicaReport]
     package var silent: [SilentNodeReport]
-    /// How long a node may be silent before its replicas are given up.
+    /// How long a holder may be offline before its copies are declared lost.
     package var graceSeconds: Double
-    /// Surplus that nodes let go which came back.
+    /// Excess copies that were released on holders that came back online.
     package var released: Int
-    /// Reference copies made from the owner's own files.
+    /// Chunks that were re-created from local files to check the proofs.
     package var fromSource: Int
-    /// Replicas that were proved by sums, for which no reference copy is needed.
+    /// Copies that were verified with an aggregate proof, which needs no local data.
     package var bySums: Int
-    /// Bytes that holders read to answer.
+    /// Bytes that holders read to answer the audit.
     package var provenBytes: Int64
-    /// The chance that this sample hits a node that lost 1 % of its replicas; nil when all were challenged.
+    /// The probability that this sample detects a holder that lost 1 % of its copies; nil if all were audited.
     package var detection: Double?
-    /// Chunks that have no copy left; only if there was nothing to challenge.
+    /// Chunks that have no copy left; present only if there was nothing to audit.
     package var chunksWithoutReplica: Int?
     package var seconds: Double
-    /// Nodes that take days for all that they keep: the running node goes on with them.
+    /// Holders whose full audit takes days. The daemon continues it in the background.
     package var slow: [SlowNodeReport] = []
-    /// Replicas whose holders did not answer or put the proof off; at most 10,000. `silent` has the full counts.
+    /// Copies whose holders did not answer or postponed the proof; at most 10,000. `silent` has the full counts.
     package var suspect: [ReplicaReport]?
     /// Always 0. It exists for scripts written against the first release.
     package var fromReplicas: Int? = 0
@@ -90,7 +90,7 @@ package struct AuditReport: Codable, Sendable, Equatable {
 package struct SlowNodeReport: Codable, Sendable, Equatable {
     package var node: String
     package var label: String
-    /// How much of it was gone through, 0 to 1.
+    /// The fraction of the full audit that is done, from 0 to 1.
     package var share: Double
     package var name: String?
 }
@@ -99,7 +99,7 @@ package struct ReplicaReport: Codable, Sendable, Equatable {
     package var chunk: String
     package var node: String
     package var label: String
-    /// In words: "its proof was wrong", "silent for 72 h", …
+    /// A description, such as "the holder's proof was wrong".
     package var reason: String
     package var name: String?
 }
@@ -108,14 +108,14 @@ package struct ReplicaReport: Codable, Sendable, Equatable {
 package struct SilentNodeReport: Codable, Sendable, Equatable {
     package var node: String
     package var label: String
-    /// Of its replicas those that were to be challenged.
+    /// The holder's copies that this audit would have checked.
     package var replicas: Int
     package var silentSeconds: Double
-    /// It answers other questions.
+    /// The holder is online, but does not answer audits.
     package var owesProof: Bool
-    /// By how much its clock is ahead, if that is why it proves nothing; negative when it is behind.
+    /// How far the holder's clock is ahead (negative if behind), if that prevents the audit.
     package var clockLeadSeconds: Double?
-    /// Replicas that were given up with it now.
+    /// The holder's copies that this audit declared lost.
     package var givenUp: Int
     package var name: String?
 }
@@ -148,7 +148,7 @@ extension AuditReport {
             })
         suspect = result.suspect.map { finding in
             var replica = ReplicaReport(finding, label: labels[finding.node] ?? "")
-            if case .suspect = finding.state {} else { replica.reason = "the node did not answer" }
+            if case .suspect = finding.state {} else { replica.reason = "the holder did not answer" }
             return replica
         }
     }
@@ -159,14 +159,14 @@ extension ReplicaReport {
         let reason =
             switch finding.state {
             case .valid: "valid"
-            case .unproved: "not proved yet"
-            case .suspect(_, let tries): "put off, challenged \(tries == 1 ? "once" : "\(tries) times")"
-            case .lost(.admitted, _): "the node says that it no longer has it"
-            case .lost(.damaged, _): "the node says that its copy is damaged"
-            case .lost(.refuted, _): "the node's proof was wrong"
-            case .lost(.silent, _): "the node did not answer for the whole grace period"
-            case .lost(.expired, _): "the lease ended, and the node says that it no longer has it"
-            case .lost(.withheld, _): "the node put the proof off for the whole grace period"
+            case .unproved: "not verified yet"
+            case .suspect(_, let tries): "the holder postponed the proof \(tries == 1 ? "once" : "\(tries) times")"
+            case .lost(.admitted, _): "the holder no longer has it"
+            case .lost(.damaged, _): "the holder reports that its copy is damaged"
+            case .lost(.refuted, _): "the holder's proof was wrong"
+            case .lost(.silent, _): "the holder was offline for the whole grace period"
+            case .lost(.expired, _): "the lease expired, and the holder no longer has it"
+            case .lost(.withheld, _): "the holder postponed the proof for the whole grace period"
             }
         self.init(chunk: finding.chunk.description, node: finding.node.description, label: label, reason: reason)
     }

@@ -17,7 +17,8 @@ package struct CardAuditRequest: Operation {
             card = try AuditCard(encoded: try await node.cards.read(file))
         } catch is WireError {
             throw Failure(
-                .failed, "\(file.text) is no audit card, or damaged", hint: "quloud audit --write-card makes one")
+                .failed, "\(file.text) is not an audit token, or is damaged",
+                hint: "ask the owner to create one with `quloud audit --write-card FILE`")
         }
         let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
         let outcomes = try await CardAudit(card, by: context).run()

@@ -8,10 +8,10 @@ package struct CardReport: Codable, Sendable, Equatable {
         package var name: String
         package var proved: Int
         package var lost: [String]
-        /// Copies that nothing was said of.
+        /// Copies for which the audit got no result.
         package var open: Int
     }
-    /// When the card was written.
+    /// When the audit token was created.
     package var issuedAt: Int64
     package var chunks: Int
     package var holders: [Holder]

@@ -30,14 +30,15 @@ package struct DrillRequest: Operation {
     private func chosen(_ owner: OwnerService) async throws -> [Snapshot] {
         let newest = try await owner.newestOfEachSet()
         guard !newest.isEmpty else {
-            throw Failure(.notFound, "there is no snapshot yet", hint: "quloud backup FOLDER makes one")
+            throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
         }
         return try sets.isEmpty
             ? newest
             : sets.map { name in
                 guard let snapshot = newest.first(where: { $0.notes.set == name }) else {
                     throw Failure(
-                        .notFound, "backup set \(name) has no snapshot", hint: "quloud snapshots shows them by set")
+                        .notFound, "backup set \(name) has no snapshots",
+                        hint: "run `quloud snapshots` to list the snapshots of each set")
                 }
                 return snapshot
             }
@@ -45,18 +46,18 @@ package struct DrillRequest: Operation {
 }
 
 package struct DrillReport: Codable, Sendable, Equatable {
-    /// Empty for the snapshots without one.
+    /// The backup set; empty for snapshots without one.
     package var set: String
     package var snapshot: String
     package var files: Int
     package var bytes: Int64
     /// Files that were compared byte by byte with those on this machine.
     package var compared: Int
-    /// That did not come back as they were.
+    /// Files that could not be restored correctly.
     package var failed: [RawText]
     package var firstFileSeconds: Double?
     package var seconds: Double
-    /// Folders that were empty or much smaller in this snapshot, so that the drill says little about them.
+    /// Folders that were empty or much smaller in this snapshot, so the drill says little about them.
     package var shrunk: [Recoverability.ShrunkFolder]?
 }
 

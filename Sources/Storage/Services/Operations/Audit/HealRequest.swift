@@ -36,14 +36,15 @@ package struct HealReport: Codable, Sendable, Equatable {
     package var replicasPlaced: Int
     package var stillBelow: Int
     package var unrecoverable: [String]
-    /// That came from holders to be placed again.
+    /// Bytes fetched from holders in order to upload them again.
     package var fetchedBytes: Int64 = 0
-    /// Paths that the unrecoverable chunks belong to.
+    /// Files that contain unrecoverable chunks.
     package var lostPaths: [String]
-    /// The owner knows, and does not want to hear of it again.
+    /// The losses have been accepted with `--accept-losses`, and are no longer reported.
     package var isAccepted: Bool
-    /// Copies that holders which are leaving were told to let go, and those that they keep yet.
+    /// Copies that were moved off holders that are being drained.
     package var moved = 0
+    /// Copies that are still on those holders.
     package var unmoved = 0
     package var seconds: Double
     /// Holders that did not answer. Their copies are replaced once `[audit] grace` is over.

@@ -59,9 +59,8 @@ package struct IfLostRequest: Operation {
         case Self.thisSite:
             guard try !node.owner().context.settings.site.isEmpty else {
                 throw Failure(
-                    .usage, "this machine has no label, so it is not known which holders share its site",
-                    hint:
-                        "set the same [node] label on all machines of this site")
+                    .usage, "cannot determine which holders are at this site: this machine has no label",
+                    hint: "set the same `[node] label` on all machines at this site")
             }
             return (holders.atThisSite, true)
         default:
@@ -73,19 +72,19 @@ package struct IfLostRequest: Operation {
 
 package struct IfLostReport: Codable, Sendable, Equatable {
     package struct Backup: Codable, Sendable, Equatable {
-        /// A set, or the folders of a backup without one.
+        /// The backup set, or the folders of a backup without one.
         package var name: String
         /// Its newest snapshot, or the last whole one if a folder has shrunk since.
         package var snapshot: String
         package var createdAt: Int64
-        /// The recovery words would no longer lead to it.
+        /// The snapshot could no longer be found with the recovery phrase.
         package var isIndexLost: Bool
         package var lostFiles = 0
         package var lostBytes: Int64 = 0
         /// The lost files; at most 100,000 in the whole report.
         package var paths: [RawText] = []
     }
-    /// As it was asked.
+    /// The argument of `--if-lost`.
     package var lost: String
     /// The holders that are assumed to be lost.
     package var holders: [String]

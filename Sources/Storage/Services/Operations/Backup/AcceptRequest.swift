@@ -29,9 +29,8 @@ package struct AcceptRequest: Operation {
         guard !newest.isEmpty else {
             throw Failure(
                 .notFound, "there is no backup of \(backup)",
-                hint:
-                    "name a set, or the absolute path of a folder that was backed up without one; quloud status lists them"
-            )
+                hint: "give a backup set, or the absolute path of a folder that was backed up without one; "
+                    + "`quloud status` lists them")
         }
         let marked = all.filter { !$0.notes.shrinkMarks.isEmpty && newest.contains(where: $0.isOfSeries) }
         return (marked, newest.flatMap { $0.baselines(among: all) })
@@ -40,6 +39,6 @@ package struct AcceptRequest: Operation {
 
 package struct AcceptReport: Codable, Sendable, Equatable {
     package var name: String
-    /// The snapshots that were kept because of it, and that retention may now forget.
+    /// Snapshots that were kept because a folder shrank, and that a retention policy may now forget.
     package var released: [SnapshotReport]
 }

@@ -70,7 +70,7 @@ package struct BackupRequest: Operation {
             return try await owner.work(of: owner.sets.named(set), forcesReading: forcesReading, label: label)
         }
         if let problem = SnapshotNotes.complaint(aboutTags: tags) {
-            throw Failure(.usage, "--tag: \(problem)", hint: "quloud help backup shows how tags are given")
+            throw Failure(.usage, "--tag: \(problem)", hint: "see `quloud help backup`")
         }
         var settings = owner.context.settings
         if inCopies { settings.pieces = nil }
@@ -121,7 +121,7 @@ package struct BackupStream: Codable, Sendable, Equatable {
     static func requireComplete(_ progress: BackupProgress) throws(Failure) {
         guard progress.problems == 0 else {
             throw Failure(
-                .failed, "no snapshot was made: the input broke off before its end", hint: "run the backup again")
+                .failed, "no snapshot was made: the input ended prematurely", hint: "run the backup again")
         }
         guard progress.bytes > 0 else {
             throw Failure(
@@ -132,7 +132,8 @@ package struct BackupStream: Codable, Sendable, Equatable {
 
     func open(in node: NodeServices) throws(Failure) -> any SourceTree {
         guard TreePath.isName(name.bytes) else {
-            throw Failure(.usage, "\(name) is no name for a file", hint: "write for example --stdin dump.sql")
+            throw Failure(
+                .usage, "\(name) is not a valid file name", hint: "give a plain file name, such as `--stdin dump.sql`")
         }
         return node.openStream(self)
     }
@@ -148,39 +149,41 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var readBytes: Int64
     package var newChunks: Int
     package var knownChunks: Int
-    /// Sealed bytes of the new chunks, one copy.
+    /// The encrypted size of the new chunks, for one copy.
     package var newSealedBytes: Int64
     package var problems: Int
-    /// Files and folders that patterns left out, and patterns that had no effect.
+    /// The number of excluded files and folders.
     package var excluded: Int
+    /// Exclude patterns that had no effect.
     package var idleExcludes: [RawText]
-    /// Nodes that a new chunk is wanted on, as copies or in pieces.
+    /// How many holders should store each new chunk, as copies or as pieces.
     package var quorum: Int
-    /// Chunks of files lie in pieces, on so many.
+    /// File contents are erasure-coded, with one piece on each of `quorum` holders.
     package var isInPieces = false
-    /// The fewest holders that any new chunk is on; equal to the quorum when all went well.
+    /// The smallest number of holders that store any new chunk; equal to `quorum` if all went well.
     package var fewestReplicas: Int
     package var replicasConfirmed: Int
     package var chunksBelowQuorum: Int
-    /// Holders that keep the new catalog head.
+    /// Holders that have the new catalog head.
     package var headCopies: Int
-    /// How many are to keep it, where that is not the quorum.
+    /// How many holders should have the catalog head, which can differ from `quorum`.
     package var headQuorum: Int?
-    /// Every chunk of the snapshot, manifest included, is on as many holders that answer as wanted, and so is the catalog head.
+    /// The snapshot's chunks, its manifest and the catalog head have the required number of copies on online holders.
     package var isProtected: Bool
-    /// Replicas of this owner that were vouched for, and not proved yet.
+    /// This owner's copies that have a receipt, but have not been verified yet.
     package var unproved: Int
     package var seconds: Double
-    /// Of a set: what its rule had forgotten, and its commands.
+    /// Snapshots that the set's retention policy forgot after this backup.
     package var forgotten = 0
+    /// The results of the set's `before` and `after` commands.
     package var commands: [CommandReport] = []
     /// How many more holders may fail before the snapshot cannot be recovered; negative if it cannot be now.
     package var spareHolders: Int?
     /// Holders that did not answer. Their copies do not count as protection.
     package var offlineHolders: [String]?
-    /// Some of it is only at this site, although a holder elsewhere could take it.
+    /// Some of the data is only at this site, although a holder elsewhere could store it.
     package var needsOffSiteCopies: Bool?
-    /// Some of it was erasure-coded earlier, with less redundancy than is wanted now.
+    /// Some of the data was erasure-coded earlier, with less redundancy than is required now.
     package var isTooWeak: Bool?
     /// How many of the problems are folders that are empty or much smaller than in their last whole snapshot.
     package var shrunk: Int?

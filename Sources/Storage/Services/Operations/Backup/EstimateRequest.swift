@@ -29,7 +29,7 @@ package struct EstimateReport: Codable, Sendable, Equatable {
     package var files: Int
     package var directories: Int
     package var bytes: Int64
-    /// Files that would be read: new ones, and those that have changed.
+    /// New and changed files, which the backup would read.
     package var changedFiles: Int
     package var changedBytes: Int64
 }

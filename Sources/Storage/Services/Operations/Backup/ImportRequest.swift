@@ -26,9 +26,9 @@ package struct ImportRequest: Operation {
 package struct ImportReport: Codable, Sendable, Equatable {
     package var chunks: Int
     package var bytes: Int64
-    /// That this node had already.
+    /// Chunks that this node already had.
     package var known: Int
-    /// This machine's own, or not to lie beside what is here.
+    /// Chunks that were skipped because they belong to this node's own backups.
     package var unwanted: Int
     package var damaged: Int
     package var seconds: Double

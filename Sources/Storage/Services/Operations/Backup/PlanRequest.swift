@@ -40,25 +40,25 @@ package struct PlanRequest: Operation {
 
 package struct PlanReport: Codable, Sendable, Equatable {
     package struct Way: Codable, Sendable, Equatable {
-        /// "4 of 8"; nil for copies.
+        /// The erasure coding, such as "4 of 8"; nil for whole copies.
         package var pieces: String?
         package var copies: Int?
-        /// Stored bytes for each byte.
+        /// Bytes stored for each byte of data.
         package var factor: Double
-        /// Nodes that may be lost.
+        /// How many holders may be lost.
         package var spare: Int
-        /// The chance that something is lost within a month in which nothing heals.
+        /// The probability of losing data within a month without repairs.
         package var loss: Double
-        /// The chance that not everything can be restored at some moment, with nodes away as they are now and then.
+        /// The probability that, at a given moment, some data cannot be restored because holders are offline.
         package var absence: Double?
         package var isBest: Bool
     }
     package var nodes: Int
     package var lostPercent: Double
-    /// The share of the last 30 days in which friends were there; nil when nobody has looked yet.
+    /// The fraction of the last 30 days in which peers were online; nil if it has not been measured yet.
     package var presence: Double?
     package var ways: [Way]
-    /// As it is configured.
+    /// The configured erasure coding; nil for whole copies.
     package var current: String?
     package var quorum: Int
 }

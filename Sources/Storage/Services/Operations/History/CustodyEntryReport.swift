@@ -3,10 +3,10 @@ import QuloudOwner
 
 /// An entry of the custody log. What an entry of its kind does not say is nil.
 package struct CustodyEntryReport: Codable, Sendable, Equatable {
-    /// Counted from 0; nil while it waits for the next head.
+    /// The entry's number, starting at 0; nil until it is written with the next catalog head.
     package var number: UInt64?
     package var at: Int64
-    /// Such as "snapshot.made".
+    /// The kind of entry, such as "snapshot.made".
     package var kind: String
     package var about: String
     package var hash: String?
@@ -15,16 +15,16 @@ package struct CustodyEntryReport: Codable, Sendable, Equatable {
     package var bytes: UInt64?
     package var failed: UInt64?
     package var node: String?
-    /// Of a pointer, of a vault's keys; of trustees, how many are needed.
+    /// The version of a pointer or of a vault's keys; for trustees, how many are needed.
     package var version: UInt64?
-    /// SHA-256 of what a pointer leads to.
+    /// The SHA-256 of the content that a pointer refers to.
     package var sha256: String?
-    /// The numbers of events.
+    /// The number of the first event in a batch.
     package var firstEvent: UInt64?
     package var lastEvent: UInt64?
-    /// Of a share, or an entitlement.
+    /// The recipient of a share or an entitlement.
     package var recipient: String?
-    /// That an entitlement is to.
+    /// The vault that an entitlement is for.
     package var vault: String?
 
     init(_ entry: CustodyEntry, _ leaf: CustodyLeaf?) {

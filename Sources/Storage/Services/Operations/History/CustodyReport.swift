@@ -4,7 +4,7 @@ import QuloudOwner
 package struct CustodyReport: Codable, Sendable, Equatable {
     package struct Chain: Codable, Sendable, Equatable {
         package var name: String
-        /// Where the hashes are, counted from 1.
+        /// The position of the first given hash in the sequence, starting at 1.
         package var first: Int
         package var count: Int
         package var of: Int
@@ -12,9 +12,9 @@ package struct CustodyReport: Codable, Sendable, Equatable {
 
     package var entries: UInt64
     package var root: String
-    /// As programs that check logs take it.
+    /// The signed checkpoint, in the C2SP tlog-checkpoint format.
     package var checkpoint: String
-    /// What is not as it was written.
+    /// Descriptions of damaged or modified places.
     package var damage: [String]
     package var chain: Chain?
 

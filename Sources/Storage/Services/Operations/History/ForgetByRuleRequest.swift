@@ -38,10 +38,9 @@ package struct ForgetByRuleRequest: Operation {
         let ruled = owner.sets.all.filter { !$0.keep.isEmpty }
         guard !ruled.isEmpty else {
             throw Failure(
-                .usage, "no backup set has a rule for what to keep",
-                hint:
-                    "give one to a set of the configuration, for example: keep = { daily = 7, weekly = 4, monthly = 12 }"
-            )
+                .usage, "no backup set has a retention policy",
+                hint: "add one to a `[[backup]]` in the configuration, such as "
+                    + "`keep = { daily = 7, weekly = 4, monthly = 12 }`")
         }
         return ruled
     }
@@ -50,7 +49,7 @@ package struct ForgetByRuleRequest: Operation {
 package struct ForgetByRuleReport: Codable, Sendable, Equatable {
     package struct Judged: Codable, Sendable, Equatable {
         package var snapshot: SnapshotReport
-        /// Why it stays; empty when it goes.
+        /// Why the snapshot is kept; empty if it is forgotten.
         package var reasons: [String]
     }
     package struct Ruled: Codable, Sendable, Equatable {
@@ -60,6 +59,6 @@ package struct ForgetByRuleReport: Codable, Sendable, Equatable {
     package var isDry: Bool
     package var sets: [Ruled]
     package var quorum: Int
-    /// Holders that know what was forgotten; nil when nothing was.
+    /// Holders that have the updated catalog head; nil if nothing was forgotten.
     package var headCopies: Int?
 }

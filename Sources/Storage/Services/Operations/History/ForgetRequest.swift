@@ -30,8 +30,8 @@ package struct ForgetRequest: Operation {
             let snapshot = try SnapshotChoice.named(selector, among: all)
             guard !snapshot.notes.isPinned else {
                 throw Failure(
-                    .usage, "snapshot \(snapshot.id.short) is pinned, and stays",
-                    hint: "quloud snapshots unpin \(snapshot.id.short) lets it go")
+                    .usage, "cannot forget snapshot \(snapshot.id.short): it is pinned",
+                    hint: "run `quloud snapshots unpin \(snapshot.id.short)` first")
             }
             if !chosen.contains(snapshot) { chosen.append(snapshot) }
         }
@@ -41,7 +41,7 @@ package struct ForgetRequest: Operation {
 
 package struct ForgetReport: Codable, Sendable, Equatable {
     package var forgotten: [SnapshotReport]
-    /// Holders that know it.
+    /// Holders that have the updated catalog head.
     package var headCopies: Int
     package var quorum: Int
 }

@@ -5,14 +5,14 @@ package struct PointerReport: Codable, Sendable, Equatable {
     package var name: String
     package var version: UInt64
     package var movedAt: Int64
-    /// SHA-256 of the plain bytes.
+    /// The SHA-256 of the unencrypted content.
     package var sha256: String
-    /// Of a set's snapshot, the manifest's first chunk.
+    /// For a set's snapshot, the id of the manifest's root chunk.
     package var content: String
-    /// Of its entry in the log.
+    /// The hash of the pointer's entry in the custody log.
     package var hash: String
     package var entry: UInt64
-    /// The hash of the entry that moved it before; nil for the first.
+    /// The hash of the pointer's previous entry; nil for the first version.
     package var previous: String?
 
     init?(_ entry: CustodyEntry, _ leaf: CustodyLeaf) {

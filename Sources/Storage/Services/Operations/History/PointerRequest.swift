@@ -23,8 +23,9 @@ package struct PointerRequest: Operation {
         var known: [String] = []
         for kind in kinds { known += try await catalog.subjects(of: kind) }
         return Failure(
-            .notFound, "the custody log has no pointer called \(name)",
+            .notFound, "the custody log has no pointer named \(name)",
             hint: known.isEmpty
-                ? "the first backup of a set makes one" : "there are: " + known.prefix(20).joined(separator: ", "))
+                ? "back up a set first, which creates its pointer"
+                : "use one of: " + known.prefix(20).joined(separator: ", "))
     }
 }

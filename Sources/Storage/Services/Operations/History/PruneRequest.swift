@@ -46,22 +46,22 @@ package struct PruneReport: Codable, Sendable, Equatable {
     package struct Holder: Codable, Sendable, Equatable {
         package var node: String
         package var label: String
-        /// Copies that are not wanted any more, and what they take.
+        /// Copies on this holder that are no longer needed.
         package var copies: Int
         package var bytes: Int64
-        /// Of these and earlier ones, what it still has: it is away, or keeps them guarded.
+        /// Copies from this and earlier prunes that the holder still has, because it is offline or they are locked.
         package var pendingCopies: Int
         package var pendingBytes: Int64
         package var name: String?
     }
     package var isDry: Bool
     package var chunks: Int
-    /// One copy of each.
+    /// The encrypted size of the pruned chunks, for one copy.
     package var sealedBytes: Int64
     package var holders: [Holder]
-    /// Copies that holders let go now, earlier ones included.
+    /// Copies that holders released now, including those from earlier prunes.
     package var released: Int
-    /// For how long after they were last renewed holders keep copies whoever asks.
+    /// The deletion lock: how long after a renewal holders refuse to delete a copy.
     package var guardSeconds: Double
     package var seconds: Double
 }

@@ -23,13 +23,13 @@ package struct SnapshotReport: Codable, Sendable, Equatable {
     package var createdAt: Int64
     package var label: String
     package var host: String
-    /// Absolute paths.
+    /// The absolute paths that were backed up.
     package var roots: [RawText]
     package var files: Int
     package var directories: Int
     package var bytes: Int64
     package var problems: Int
-    /// The backup set that it belongs to; empty for none.
+    /// The backup set; empty if there is none.
     package var set = ""
     package var tags: [String] = []
     package var isPinned = false

@@ -30,9 +30,11 @@ package struct StatisticsRequest: Operation {
 package struct StatisticsReport: Codable, Sendable, Equatable {
     package struct Row: Codable, Sendable, Equatable {
         package var snapshot: SnapshotReport
-        /// Chunks that no earlier snapshot has: before they were compressed and sealed, and one copy of each afterwards.
+        /// Chunks that no earlier snapshot has.
         package var newChunks: Int
+        /// Their size before compression and encryption.
         package var newBytes: Int64
+        /// Their size after compression and encryption, for one copy.
         package var newSealedBytes: Int64
     }
     package struct Holder: Codable, Sendable, Equatable {
@@ -41,7 +43,7 @@ package struct StatisticsReport: Codable, Sendable, Equatable {
         package var sealedBytes: Int64
         package var name: String?
     }
-    /// In order.
+    /// The snapshots, oldest first.
     package var snapshots: [Row]
     package var holders: [Holder]
 }

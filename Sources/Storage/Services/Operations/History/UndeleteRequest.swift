@@ -25,19 +25,22 @@ package struct UndeleteRequest: Operation {
             return UndeleteReport(snapshot: SnapshotReport(snapshot), missingChunks: missing)
         } catch is ChunkUnavailable {
             throw Failure(
-                .notFound, "no holder that answers has the list of files of snapshot \(snapshot.id.short) any more",
-                hint: "start holders that are away and try again; what holders deleted for good cannot come back")
+                .notFound, "cannot undelete snapshot \(snapshot.id.short): no online holder has its file list",
+                hint: "start any offline holders and try again; data that holders have already deleted cannot be "
+                    + "recovered")
         }
     }
 
     private func chosen(of owner: OwnerService) async throws -> Snapshot {
         let forgotten = try await owner.context.catalog.forgotten().map(\.snapshot)
         guard !forgotten.isEmpty else {
-            throw Failure(.notFound, "no snapshot was forgotten", hint: "quloud snapshots lists those that are there")
+            throw Failure(
+                .notFound, "there are no forgotten snapshots", hint: "run `quloud snapshots` to list the current ones")
         }
         guard !snapshot.isEmpty, snapshot != "latest" else {
             throw Failure(
-                .notFound, "undelete needs the id of a snapshot", hint: "quloud snapshots --forgotten lists them")
+                .notFound, "`quloud undelete` needs a snapshot id",
+                hint: "run `quloud snapshots --forgotten` to list the ids")
         }
         return try SnapshotChoice.named(snapshot, among: forgotten, listing: "quloud snapshots --forgotten")
     }
@@ -45,6 +48,6 @@ package struct UndeleteRequest: Operation {
 
 package struct UndeleteReport: Codable, Sendable, Equatable {
     package var snapshot: SnapshotReport
-    /// Chunks of it that are gone for good.
+    /// Chunks of the snapshot that are permanently lost.
     package var missingChunks: Int
 }

@@ -13,7 +13,7 @@ package struct CreateVaultRequest: Operation {
         let owner = try node.owner()
         try owner.requireRight()
         guard try await owner.context.vaults.all().current(vault) == nil else {
-            throw Failure(.failed, "there is a vault \(vault) already", hint: "quloud vault list shows them")
+            throw Failure(.failed, "vault \(vault) already exists", hint: "run `quloud vault list` to see the vaults")
         }
         _ = try await owner.context.vaults.current(vault)
         return VaultReport(name: vault, epochs: 1, begunAt: owner.context.time.now.milliseconds)

@@ -7,7 +7,7 @@ package struct EntitlementReport: Codable, Sendable, Equatable {
     package var vault: String
     package var person: String
     package var from: Int64
-    /// nil: for good.
+    /// When the access ends; nil if it does not.
     package var until: Int64?
     package var delaySeconds: Double
     package var isTransferable: Bool

@@ -4,10 +4,10 @@ import QuloudOwner
 package struct RotateReport: Codable, Sendable, Equatable {
     package var vault: String
     package var reseals: Bool
-    /// What was moved.
+    /// Snapshots that were re-encrypted.
     package var snapshots: Int
     package var chunks: Int
-    /// What could not be moved: nobody has it any more.
+    /// Chunks that could not be re-encrypted because neither this machine nor any holder returned them.
     package var missingChunks: Int
     package var seconds: Double
 }

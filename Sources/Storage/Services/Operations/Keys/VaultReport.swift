@@ -4,11 +4,11 @@ import QuloudOwner
 package struct VaultReport: Codable, Sendable, Equatable {
     package var name: String
     package var epochs: Int
-    /// When its newest keys were made.
+    /// When the vault's newest keys were created.
     package var begunAt: Int64
-    /// How many trustees open it together; 0 where others have no key to it.
+    /// How many trustees are needed to disclose the key; 0 if the vault has none.
     package var needed = 0
-    /// Names of friends, or ids.
+    /// The trustees' names or ids.
     package var trustees: [String] = []
     package var readers: [EntitlementReport] = []
 

@@ -16,9 +16,12 @@ package struct AwaitGuestRequest: Operation {
         case .guessed:
             throw Failure(
                 .wrongKey,
-                "somebody came with a wrong code, and the invitation is void: perhaps a slip, perhaps a stranger",
-                hint: "invite again, and tell the new code to your friend alone")
-        case .ended: throw Failure(.partly, "the invitation has ended, and nobody came", hint: "invite again")
+                "the invitation was cancelled because a wrong code was entered, by mistake or by a stranger",
+                hint: "run `quloud invite` again, and give the new code only to the person you are inviting")
+        case .ended:
+            throw Failure(
+                .partly, "the invitation expired or was withdrawn before it was used", hint: "run `quloud invite` again"
+            )
         }
     }
 }

@@ -18,8 +18,8 @@ package struct DeclareLostRequest: Operation {
         let gone = named.subtracting(try await owner.lookAround().present)
         guard !gone.isEmpty, !gone.contains(node.node) else {
             throw Failure(
-                .usage, "\(holder) is online, so it is not lost",
-                hint: "quloud audit checks whether it still has your data")
+                .usage, "cannot declare \(holder) lost: it is online",
+                hint: "run `quloud audit` to check whether it still has your data")
         }
         return DeclareLostReport(name: holder, copies: try await owner.giveUp(gone))
     }
@@ -27,6 +27,6 @@ package struct DeclareLostRequest: Operation {
 
 package struct DeclareLostReport: Codable, Sendable, Equatable {
     package var name: String
-    /// Copies that no longer count.
+    /// Copies that were declared lost.
     package var copies: Int
 }

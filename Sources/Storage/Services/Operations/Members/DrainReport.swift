@@ -2,11 +2,11 @@ import QuloudCore
 import QuloudHolder
 
 package struct DrainReport: Codable, Sendable, Equatable {
-    /// When the node is to be empty; nil when it stays.
+    /// The deadline of the drain; nil if the node is not being drained.
     package var leavesAt: Int64?
-    /// Chunks that owners have not moved away yet.
+    /// Chunks that their owners have not moved yet.
     package var needed: Int
-    /// Chunks that were deleted now.
+    /// Chunks that this command deleted.
     package var removed: Int
 }
 

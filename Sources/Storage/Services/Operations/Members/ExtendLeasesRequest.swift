@@ -18,14 +18,17 @@ package struct ExtendLeasesRequest: Operation {
         let holder = try node.requiredHolder()
         guard seconds > 0, seconds <= Limits.leaseMax.inSeconds else {
             throw Failure(
-                .usage, "a lease lasts at most \(Limits.leaseMax.components.seconds / 86_400) days",
-                hint: "choose a shorter time, and extend again before it ends")
+                .usage,
+                "a lease must be longer than zero and at most \(Limits.leaseMax.components.seconds / 86_400) days",
+                hint: "choose a time in that range, and extend again before it ends")
         }
         let end = holder.context.time.now.advanced(by: .seconds(seconds))
         let chunks = try await OverrideTerms(holder.context, member: try await node.tag(of: member))
             .extendLeases(until: end)
         holder.logger.tell(
-            .leasesExtended, "extended the leases of \(member)",
+            .leasesExtended,
+            "extended the leases on \(Wording.count(chunks, "chunk")) of \(member) to "
+                + "\(DurationText.text(.seconds(seconds))) from now",
             [.friend: .string(member), .chunks: .integer(chunks), .until: .integer(Int(end.milliseconds))])
         return ExtensionReport(member: member, chunks: chunks, until: end.milliseconds)
     }
@@ -33,7 +36,7 @@ package struct ExtendLeasesRequest: Operation {
 
 package struct ExtensionReport: Codable, Sendable, Equatable {
     package var member: String
-    /// Those whose leases would have ended earlier.
+    /// Chunks whose leases were extended.
     package var chunks: Int
     package var until: Int64
 }

@@ -5,18 +5,19 @@ import QuloudOwner
 package struct FriendReport: Codable, Sendable, Equatable {
     package var name: String
     package var node: String
-    /// nil for whoever runs the broker.
+    /// When the member joined; nil for the broker host.
     package var joinedAt: Int64?
     package var knowsNextAddress: Bool?
-    /// What this node keeps for it, and how much it may fill at most.
+    /// The space that the member uses on this node.
     package var keptHereBytes: Int64?
+    /// The member's quota on this node.
     package var grantBytes: Int64?
-    /// By when it is to have moved away what is over.
+    /// The deadline for the member to move data that exceeds its quota.
     package var returnBy: Int64?
     package var keepsForUsBytes: Int64?
-    /// Copies of this node's chunks that it had when it was let go.
+    /// Copies of this node's data that the member had when it was removed.
     package var copiesGivenUp: Int?
-    /// How it did in the last 30 days.
+    /// The member's reliability over the last 30 days.
     package var record: OwnerStatus.Record?
 
     package init(name: String, node: String, joinedAt: Int64?) {

@@ -4,11 +4,11 @@ import QuloudOwner
 
 package struct FriendsReport: Codable, Sendable, Equatable {
     package var friends: [FriendReport]
-    /// This node, where somebody else runs the broker.
+    /// This node's id, if another node is the broker host.
     package var isHere: String?
-    /// Where the broker will be reached.
+    /// The address that the broker is moving to.
     package var nextAddress: String?
-    /// Invitations that nobody has taken up yet.
+    /// Invitations that have not been used yet.
     package var invited: [Invited]?
 
     package struct Invited: Codable, Sendable, Equatable {

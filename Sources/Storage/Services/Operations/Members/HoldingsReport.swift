@@ -7,21 +7,21 @@ package struct HoldingsReport: Codable, Sendable, Equatable {
         package var bytes: Int64
     }
     package var stored: Kept
-    /// Let go by their owners, and not deleted yet.
+    /// Chunks that their owners have released, and that have not been deleted yet.
     package var trashed: Kept
     package var damaged: Kept
     package var missing: Int
-    /// Backups that they came with.
+    /// The number of backup runs that the chunks came from.
     package var runs: Int
     package var oldestAt: Int64?
     package var newestAt: Int64?
     package var firstLeaseEndsAt: Int64?
     package var lastLeaseEndsAt: Int64?
-    /// Since the node started.
+    /// Chunks proved in audits since the daemon started.
     package var proved: Int
     package var retrieved: Int
     package var lastProvedAt: Int64?
-    /// When the node is to be empty; nil when it stays.
+    /// The deadline of a drain; nil if the node is not being drained.
     package var leavesAt: Int64?
     package var capacityBytes: Int64
     package var freeBytes: Int64

@@ -6,7 +6,7 @@ package struct InviteReport: Codable, Sendable, Equatable {
     package var number: UInt16
     package var code: String
     package var isTicket: Bool
-    /// Of the broker, as others reach it: `host:port`.
+    /// The broker's address for other members, as `host:port`.
     package var address: String
     package var expiresAt: Int64
 

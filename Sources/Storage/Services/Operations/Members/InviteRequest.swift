@@ -39,8 +39,8 @@ package struct InviteRequest: Operation {
             let online = try? await Discovery(context).holders(expecting: [member], isForThem: true), !online.isEmpty
         else { return }
         let text =
-            "is online. When the guest joins, it is locked out and the copies on it are lost; "
-            + "quloud status --if-lost \(friend) lists what depends on them"
+            "this member is online; when its replacement joins, it will be locked out and the copies on it will "
+            + "be lost; `quloud status --if-lost \(friend)` lists the files that depend on them"
         emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
     }
 }

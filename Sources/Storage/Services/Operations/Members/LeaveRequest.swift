@@ -17,18 +17,19 @@ package struct LeaveRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LeaveReport {
         guard node.hub == nil else {
             throw Failure(
-                .usage, "this node runs the broker itself",
-                hint: "quloud friends remove lets a friend go; quloud hub move takes the broker elsewhere")
+                .usage, "cannot leave: this node is the broker host",
+                hint: "use `quloud friends remove` to remove a member, or `quloud hub move` to move the broker")
         }
         if !isForced, node.keepsOwner, (try? node.owner()) == nil {
             throw Failure(
-                .partly, "this node's owner is not at work, and may have backups with these friends and nowhere else",
-                hint: "see quloud status; --force leaves them behind, until their leases end")
+                .partly, "cannot leave: the owner role is not running, and its backups may exist only in this network",
+                hint: "check `quloud status`, or add --force to abandon the backups, which holders store until "
+                    + "their leases expire")
         }
         guard let sayFarewell = node.sayFarewell else {
             throw Failure(
-                .notFound, "this node did not join anybody by an invitation, or does not run",
-                hint: "start it with quloud node; else ask whoever runs the broker to end its login")
+                .notFound, "cannot leave: the daemon is not running, or this node did not join by invitation",
+                hint: "start the daemon with `quloud node`, or ask the broker's operator to remove this node's login")
         }
         if !isForced {
             if let holder = node.holder?.context { try await check(holder) }
@@ -46,16 +47,19 @@ package struct LeaveRequest: Operation {
         if holder.departure.end == nil { try holder.departure.set(holder.time.now.advanced(by: Self.notice)) }
         throw Failure(
             .partly,
-            "friends still need \(needed) of the chunks that this node keeps; their nodes are told to move them away",
-            hint: "leave it running, and run this again once quloud holdings tells of none; --force leaves now")
+            "cannot leave yet: peers still need \(Wording.count(needed, "chunk")) stored on this node, and are "
+                + "being asked to move their data",
+            hint: "keep the daemon running and try again when `quloud holdings` shows no stored chunks, or add "
+                + "--force to leave now")
     }
 
     private func check(_ owner: OwnerService) async throws {
         let count = try await owner.context.catalog.snapshots().count
         guard count > 0 else { return }
         throw Failure(
-            .partly, "\(count) snapshots of this node are with these friends, and nowhere else",
-            hint: "restore what you need, or back it up elsewhere; --force leaves them behind, until their leases end")
+            .partly, "cannot leave: this node has \(Wording.count(count, "snapshot")) stored only in this network",
+            hint: "restore what you need or back it up elsewhere, then add --force to abandon the snapshots, "
+                + "which holders store until their leases expire")
     }
 }
 

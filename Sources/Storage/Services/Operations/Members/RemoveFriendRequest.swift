@@ -24,11 +24,10 @@ package struct RemoveFriendRequest: Operation {
             guard stranded == 0 else {
                 throw Failure(
                     .partly,
-                    "\(friend) was not removed: \(stranded) of your chunks could not be restored without it, and no other "
-                        + "holder took them",
-                    hint:
-                        "invite another friend first; quloud status --if-lost \(friend) lists the files, and --force removes "
-                        + "\(friend) anyway")
+                    "cannot remove \(friend): \(Wording.count(stranded, "chunk")) of your data could not be "
+                        + "restored without it, and no other holder accepted a copy",
+                    hint: "invite another peer first, or add --force to remove \(friend) anyway; "
+                        + "`quloud status --if-lost \(friend)` lists the affected files")
             }
         }
         let member = try await hub.remove(friend)

@@ -17,16 +17,19 @@ package struct RetireRequest: Operation {
         let needed = summary.chunks[.stored, default: 0]
         guard needed == 0 || isForced else {
             throw Failure(
-                .partly, "owners still need \(needed) of the chunks that this node keeps",
+                .partly, "cannot retire: peers still need \(Wording.count(needed, "chunk")) stored on this node",
                 hint: holder.departure.end == nil
-                    ? "quloud node drain asks them to move away first"
-                    : "leave it running until quloud holdings tells of none; --force gives them up now")
+                    ? "run `quloud node drain` first, so that the peers move their data"
+                    : "keep the daemon running until `quloud holdings` shows no stored chunks, or add --force "
+                        + "to delete them now")
         }
         if let end = summary.trashEnds, end > holder.time.now, !isForced {
             let days = Int((end.since(holder.time.now).inSeconds / 86_400).rounded(.up))
             throw Failure(
-                .partly, "owners may take back what they let go here for another \(days) d",
-                hint: "the node deletes it by itself then; --force deletes it now")
+                .partly,
+                "cannot retire yet: peers can still reclaim chunks from the trash for "
+                    + "\(Wording.count(days, "more day"))",
+                hint: "wait until the node empties the trash, or add --force to delete it now")
         }
         if holder.departure.end == nil { try holder.departure.set(holder.time.now) }
         return try await DrainReport(holder, removed: Retire(holder, takesAll: isForced).run())

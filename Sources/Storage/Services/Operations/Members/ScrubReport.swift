@@ -3,7 +3,7 @@ import QuloudHolder
 
 package struct ScrubReport: Codable, Sendable, Equatable {
     package var chunks: Int
-    /// Found damaged or gone now.
+    /// Chunks newly found to be damaged or missing.
     package var damaged: Int
     package var seconds: Double
 }

@@ -22,7 +22,7 @@ extension NodeServices {
     func requiredHolder() throws(Failure) -> HolderService {
         if let holder { return holder }
         throw Failure(
-            .notFound, "no node is running here that keeps chunks for others",
-            hint: "quloud node runs it; [holder] enabled says whether it keeps any")
+            .notFound, "the daemon is not running, or does not have the holder role",
+            hint: "check that `[holder] enabled` is true, and start the daemon with `quloud node`")
     }
 }

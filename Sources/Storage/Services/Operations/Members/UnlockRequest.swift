@@ -23,7 +23,7 @@ package struct UnlockRequest: Operation {
 
 package struct UnlockReport: Codable, Sendable, Equatable {
     package var member: String
-    /// From the trash.
+    /// Chunks that were deleted from the trash.
     package var deletedChunks: Int
     package var until: Int64
 }
@@ -39,8 +39,9 @@ extension NodeServices {
         guard let one = found.first, found.count == 1 else {
             throw Failure(
                 .notFound,
-                found.isEmpty ? "this node stores nothing for \(member)" : "several members' ids begin with \(member)",
-                hint: "quloud holdings lists the members that have chunks here")
+                found.isEmpty
+                    ? "this node stores nothing for \(member)" : "\(member) matches the ids of several members",
+                hint: "run `quloud holdings` to list the members that store data here")
         }
         return one.tag
     }

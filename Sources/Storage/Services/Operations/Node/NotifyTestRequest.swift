@@ -14,8 +14,8 @@ package struct NotifyTestRequest: Operation {
         let known = node.notifying
         guard !known.isEmpty else {
             throw Failure(
-                .notFound, "nobody is to be told anything",
-                hint: "write a [[notify]] into the configuration, as node.example.toml shows, and then: quloud reload")
+                .notFound, "no notifications are configured",
+                hint: "add a `[[notify]]` to the configuration (see node.example.toml), then run `quloud reload`")
         }
         let chosen =
             try names.isEmpty
@@ -23,8 +23,9 @@ package struct NotifyTestRequest: Operation {
             : names.map { name in
                 guard let hook = known.first(where: { $0.name == name }) else {
                     throw Failure(
-                        .notFound, "there is no [[notify]] called \(name)",
-                        hint: "there are \(known.map(\.name).joined(separator: ", ")); after a change: quloud reload")
+                        .notFound, "there is no `[[notify]]` named \(name)",
+                        hint: "use one of: \(known.map(\.name).joined(separator: ", ")); if you have edited the "
+                            + "configuration, run `quloud reload`")
                 }
                 return hook
             }
@@ -36,7 +37,7 @@ package struct NotifyTestRequest: Operation {
 
 package struct NotifyTestReport: Codable, Sendable, Equatable {
     package var name: String
-    /// Why it did not get through; nil when it did.
+    /// Why the test message was not delivered; nil if it was.
     package var problem: String?
     package var hint: String?
 

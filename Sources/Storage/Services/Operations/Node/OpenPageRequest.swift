@@ -10,23 +10,23 @@ package struct OpenPageRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PageInvitation {
         guard node.isRunning else {
             throw Failure(
-                .notFound, "no node is running here, and only a running one serves the page",
-                hint: "quloud node runs it in the foreground, systemctl start quloud as a service")
+                .notFound, "cannot open the web UI: the daemon is not running",
+                hint: "start it with `systemctl start quloud`, or in the foreground with `quloud node`")
         }
         guard let openPage = node.openPage else {
             throw Failure(
-                .notFound, "this node serves no page",
-                hint: "set [page] enabled = true, run quloud reload, and look into the log of the node")
+                .notFound, "this node is not serving the web UI",
+                hint: "set `[page] enabled = true`, run `quloud reload`, and check the daemon log")
         }
         return openPage()
     }
 }
 
 package struct PageInvitation: Codable, Sendable, Equatable {
-    /// Where the page is, without a code; nil when it is served on the Unix socket only.
+    /// The web UI's address, without the code; nil if it is served only on the Unix socket.
     package var address: String?
     package var socket: String?
-    /// Good once.
+    /// A one-time login code.
     package var code: String
     package var goodForSeconds: Double
 

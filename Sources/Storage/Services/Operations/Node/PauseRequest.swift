@@ -17,8 +17,8 @@ package struct PauseRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PauseReport {
         guard node.isRunning else {
             throw Failure(
-                .notFound, "no node is running here, so nothing happens by itself",
-                hint: "quloud node runs it in the foreground, systemctl start quloud as a service")
+                .notFound, "the daemon is not running, so there is no background work to pause or resume",
+                hint: "start it with `systemctl start quloud`, or in the foreground with `quloud node`")
         }
         let owner = try node.owner()
         if let seconds {
@@ -26,10 +26,11 @@ package struct PauseRequest: Operation {
             let end = owner.context.time.now.advanced(by: pause)
             owner.background.pause(until: end)
             owner.logger.tell(
-                .nodePaused, "the node does nothing by itself for a while", [.until: .integer(Int(end.milliseconds))])
+                .nodePaused, "paused background work for \(DurationText.text(pause))",
+                [.until: .integer(Int(end.milliseconds))])
         } else {
             owner.background.resume()
-            owner.logger.tell(.nodeResumed, "the node works by itself again")
+            owner.logger.tell(.nodeResumed, "resumed background work")
         }
         return PauseReport(hold: owner.background.hold)
     }

@@ -10,7 +10,8 @@ package struct ReloadRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ReloadReport {
         guard let reload = node.reload else {
             throw Failure(
-                .notFound, "no node is running here", hint: "what starts next reads the configuration anyway")
+                .notFound, "cannot reload: the daemon is not running",
+                hint: "start it with `quloud node`; it reads the configuration when it starts")
         }
         try reload()
         return ReloadReport()

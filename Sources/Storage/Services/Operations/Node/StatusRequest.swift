@@ -30,15 +30,15 @@ package struct StatusReport: Codable, Sendable, Equatable {
     package var node: String
     package var dataDirectory: String
     package var isRunning: Bool
-    /// What the running node waits for before it serves, in words; nil when it does not.
+    /// What the daemon is waiting for before it can start; nil if it is not waiting.
     package var waiting: String?
     package var owner: OwnerStatus?
     package var holder: HolderStatus?
     package var machine: MachineStatus
-    /// The last of each kind of work that came to its end, as far as the journal goes back.
+    /// The last finished run of each kind of work, as far back as the journal goes.
     package var runs: [RunReport] = []
-    /// Whose messages do not get through.
+    /// Notification channels that are failing.
     package var hookProblems: [HookProblem] = []
-    /// What all of this amounts to, the worst first; made where it is shown.
+    /// The findings, most severe first.
     package var findings: [Finding] = []
 }

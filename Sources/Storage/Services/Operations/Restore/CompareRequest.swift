@@ -41,8 +41,8 @@ package struct CompareReport: Codable, Sendable, Equatable {
     package var to: SnapshotReport
     package var added = 0
     package var removed = 0
-    /// With other content.
+    /// Entries whose content changed.
     package var changed = 0
-    /// With other attributes only.
+    /// Entries of which only the attributes changed.
     package var touched = 0
 }

@@ -26,7 +26,9 @@ package struct FindRequest: Operation {
         let owner = try node.owner()
         let wanted = try patterns.map { text in
             guard let pattern = SearchPattern(text.bytes) else {
-                throw Failure(.usage, "\(text) is no pattern", hint: "put a name in quotes, for example: 'IMG_*.jpg'")
+                throw Failure(
+                    .usage, "\(text) is not a valid pattern",
+                    hint: "give a file name pattern in quotes, such as 'IMG_*.jpg'")
             }
             return pattern
         }
@@ -53,6 +55,6 @@ package struct FindRequest: Operation {
 
 package struct FindReport: Codable, Sendable, Equatable {
     package var entries: Int
-    /// Those that were searched.
+    /// The number of snapshots searched.
     package var snapshots: Int
 }

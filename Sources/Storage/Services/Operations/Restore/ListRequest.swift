@@ -73,22 +73,24 @@ package struct EntryReport: Codable, Sendable, Equatable {
         case file, directory, symlink, hardLink, fifo, socket, characterDevice, blockDevice
     }
     package var kind: Kind
-    /// Absolute: where it was when it was backed up.
+    /// The absolute path at the time of the backup.
     package var path: RawText
     package var mode: Int
     package var user: Int
     package var group: Int
     package var size: Int64
     package var modified: Int64
-    /// Where a link points.
+    /// The target of a link.
     package var target: RawText?
-    /// Of a device: "8:1".
+    /// A device's major and minor numbers, such as "8:1".
     package var device: String?
-    /// Where several snapshots were searched: the first and the last that have it like this, and how many do.
+    /// In a search: the first snapshot that has this version of the entry.
     package var firstSnapshot: String?
+    /// In a search: the last snapshot that has this version.
     package var lastSnapshot: String?
+    /// In a search: how many snapshots have this version.
     package var snapshots: Int?
-    /// Where two were compared.
+    /// In a comparison: how the entry changed.
     package var change: Change?
 
     package enum Change: String, Codable, Sendable { case added, removed, content, attributes }

@@ -61,7 +61,9 @@ extension RestoreRequest {
     ) async throws -> Result<RestoreReport, Failure> {
         do {
             let report = try await run(in: node, among: snapshots, emit: emit)
-            let text = "\(report.files) files are in \(report.target); the rest of the catalog follows"
+            let text =
+                "restored \(Wording.count(report.files, "file")) to \(report.target); recovering the rest of the "
+                + "catalog"
             emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
             return .success(report)
         } catch {
@@ -69,7 +71,9 @@ extension RestoreRequest {
             let failure = Failure(explaining: error)
             emit(
                 .note(
-                    NoteReport(isWarning: true, isNews: true, text: "--first: \(failure.message); the recovery goes on")
+                    NoteReport(
+                        isWarning: true, isNews: true, text: "--first: \(failure.message); continuing with the recovery"
+                    )
                 ))
             return .failure(failure)
         }
@@ -110,9 +114,9 @@ private struct HolderWait: Sendable {
     func untilAnotherCame(orUntil retry: Duration? = nil) async throws -> Bool {
         guard context.time.uptime < end else { return false }
         switch here.count {
-        case 0: tell("no holder is here yet; waiting for them")
-        case 1: tell("1 holder is here; waiting for more")
-        default: tell("\(here.count) holders are here; waiting for more")
+        case 0: tell("no holder is online yet; waiting")
+        case 1: tell("1 holder is online; waiting for more")
+        default: tell("\(here.count) holders are online; waiting for more")
         }
         while context.time.uptime < end {
             if let retry, context.time.uptime >= retry { return true }
@@ -120,7 +124,7 @@ private struct HolderWait: Sendable {
             guard new.isEmpty else {
                 for holder in new {
                     let label = holder.label.isEmpty ? holder.node.short : holder.label
-                    tell("\(friends.name(of: holder.node) ?? "holder \(label)") is here")
+                    tell("\(friends.name(of: holder.node) ?? "holder \(label)") is now online")
                 }
                 return true
             }
@@ -139,17 +143,17 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var missingChunks: Int
     package var replicas: Int
     package var seconds: Double
-    /// Snapshots whose manifests no holder that answered has: their chunks are not looked after yet.
+    /// Snapshots whose file lists no online holder has. Their chunks are not audited or renewed yet.
     package var unlearntSnapshots: Int
-    /// No holder has the list of snapshots any more.
+    /// No holder has the snapshot list any more.
     package var listLost: Bool
-    /// What was restored before the rest of the catalog was there.
+    /// The result of the `--first` restore.
     package var first: RestoreReport?
-    /// Why that was not restored.
+    /// Why the `--first` restore failed.
     package var firstProblem: String?
-    /// When the first lease ends, unless the node renews it.
+    /// When the first lease expires, unless the node renews it.
     package var keptUntil: Int64?
-    /// nil when no settings were found, or the configuration has them already.
+    /// The recovered settings; nil if none were found, or the configuration already has them.
     package var settings: RestoredSettings?
 }
 
@@ -163,15 +167,15 @@ package struct RestoredSettings: Codable, Sendable, Equatable {
     package var keys: [String] = []
     /// Shell commands of the sets and notifications.
     package var commands: [String] = []
-    /// Files that they name and this machine lacks.
+    /// Files that the settings refer to and that do not exist on this machine.
     package var missingFiles: [String] = []
-    /// Sets whose schedules wait until they are restored.
+    /// Sets whose scheduled backups are on hold until the sets are restored.
     package var heldSets: [String] = []
     /// Keys for which this machine's own values were kept.
     package var kept: [String] = []
-    /// A file with all of the settings, where not all were written into the configuration.
+    /// A file with all recovered settings, if some were not written to the configuration.
     package var copy: String?
-    /// Why none were.
+    /// Why no settings were written.
     package var problem: String?
 
     package init(file: String) { self.file = file }

@@ -135,7 +135,7 @@ package struct RestoreRequest: Operation {
             } catch let stopped as RestoreStopped {
                 throw Failure(
                     .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",
-                    hint: "make room on the disk of \(target) and run it again: it goes on from where it was")
+                    hint: "free some space in \(target), then run the restore again to resume")
             }
         }
         let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && done.problems == 0)
@@ -155,7 +155,8 @@ package struct RestoreRequest: Operation {
             return try node.openTarget(.normalised(target.bytes), overwrite)
         } catch {
             throw Failure(
-                .failed, "cannot restore into \(target): \(error.description)", hint: "name a folder you can write to")
+                .failed, "cannot restore to \(target): \(error.description)",
+                hint: "choose a folder that you can write to")
         }
     }
 }
@@ -163,26 +164,26 @@ package struct RestoreRequest: Operation {
 package struct RestoreReport: Codable, Sendable, Equatable {
     package var snapshot: String
     package var takenAt: Int64
-    /// Newer snapshots, which do not have what was asked for.
+    /// The number of newer snapshots, which do not contain the requested paths.
     package var newer: Int
     package var target: RawText
-    /// Regular files, as a backup counts them.
+    /// Regular files, counted as in a backup.
     package var files: Int
-    /// Those of them that were there already.
+    /// Files that were already in place.
     package var unchanged: Int
     package var bytes: Int64
-    /// What was not restored.
+    /// Entries that were not restored.
     package var problems: Int
-    /// What is there, though not in all as it was saved.
+    /// Entries that were restored, but differ from the backup in some respect, such as their owner.
     package var incomplete: Int
-    /// What the backup could not read, or not as it was at one moment.
+    /// Entries that the backup could not read, or not consistently.
     package var missed: Int
     package var seconds: Double
     /// Backup sets that were restored completely.
     package var wholeSets: [String]?
-    /// For "latest": the other sets and folders, which that snapshot does not have.
+    /// For "latest": the other sets and folders, which that snapshot does not contain.
     package var leftOut: [String]?
-    /// With `all`: each snapshot that was restored. The counts above are their sums.
+    /// With `--all`: each snapshot that was restored. The counts above are their totals.
     package var parts: [Part]?
     /// Folders that were empty or much smaller than before when the snapshot was made.
     package var shrunk: [Recoverability.ShrunkFolder]?
@@ -199,7 +200,7 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     }
 
     package struct Part: Codable, Sendable, Equatable {
-        /// The set, or else the folders.
+        /// The backup set, or the folders of a backup without one.
         package var name: String
         package var snapshot: String
         package var takenAt: Int64

@@ -1,0 +1,44 @@
+/// Counts and sizes as they appear in messages.
+package enum Wording {
+    /// "1,234,567"
+    package static func number(_ number: some BinaryInteger) -> String {
+        let digits = String(number.magnitude)
+        var text = number < 0 ? "-" : ""
+        for (index, digit) in digits.enumerated() {
+            if index > 0, (digits.count - index).isMultiple(of: 3) { text += "," }
+            text.append(digit)
+        }
+        return text
+    }
+
+    /// "1 chunk", "1,234 chunks"
+    /// - Parameter many: the plural, if it is not `one` with an "s".
+    package static func count(_ count: some BinaryInteger, _ one: String, _ many: String? = nil) -> String {
+        let plural = many ?? one + "s"
+        return "\(number(count)) \(count == 1 ? one : plural)"
+    }
+
+    /// "999 B", "1.50 KiB", "12.3 GiB", "123 MiB"
+    package static func bytes(_ count: some BinaryInteger) -> String {
+        let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]
+        var value = Double(count.magnitude)
+        guard value >= 1024 else { return "\(count) B" }
+        var unit = 0
+        // 999.5 would be shown with four digits.
+        while value >= 999.5, unit < units.count - 1 {
+            value /= 1024
+            unit += 1
+        }
+        let factor: Int = value < 9.995 ? 100 : value < 99.95 ? 10 : 1
+        let scaled = Int((value * Double(factor)).rounded())
+        // Adding the factor keeps leading zeros.
+        let fraction = String(scaled % factor + factor).dropFirst()
+        let digits = fraction.isEmpty ? "\(scaled)" : "\(scaled / factor).\(fraction)"
+        return "\(count < 0 ? "-" : "")\(digits) \(units[unit])"
+    }
+
+    /// "garden is", "attic, garden are"
+    package static func subject(_ names: [String]) -> String {
+        "\(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are")"
+    }
+}
