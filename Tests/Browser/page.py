@@ -93,7 +93,7 @@ def play(household):
 def strangers_see(browser, address):
     browser.open(address)
     text = browser.text()
-    check("Everything is on 3 friends" in text, "the first sentence says that everything is safe")
+    check("Everything is on 3 peers" in text, "the first sentence says that everything is safe")
     check(all(name in text for name in ("photos", "documents", "mira", "jonas", "lena")), "sets and friends are there")
     check(not any(word in text for word in ("Pictures", "letter", "Back up now")), "strangers see no files, and cannot act")
     check(browser.ask("document.querySelectorAll('.strip rect').length") == 90, "each friend has thirty days")
@@ -106,13 +106,14 @@ def strangers_see(browser, address):
     time.sleep(0.5)
     browser.send("Emulation.setScriptExecutionDisabled", value=False)
     headline = browser.until("document.querySelector('h1')?.innerText", "the page is there again")
-    check("Everything is on 3 friends" in headline, "it can be read without a script")
+    check("Everything is on 3 peers" in headline, "it can be read without a script")
 
 
 def names_that_lead_here(browser, port):
     browser.open(f"http://evil.example:{port}/")
     text = browser.text()
-    check("not served under the name" in text and "photos" not in text, "a name of somebody else's shows nothing")
+    check("does not accept the host name" in text and "photos" not in text,
+          "a name of somebody else's shows nothing")
 
 
 def friends_are_let_in(browser, address, code):
@@ -120,15 +121,15 @@ def friends_are_let_in(browser, address, code):
     browser.until("document.querySelector('#browser table')", "the files are there")
     check(browser.ask("location.hash") == "", "the code is gone from the address")
     browser.click("[data-set=photos]")
-    browser.until("/Backup of photos, .* files are safe/s.test(document.querySelector('#work').innerText)",
+    browser.until("/Backup of photos, .*Backed up [0-9]+ files/s.test(document.querySelector('#work').innerText)",
                   "a backup is made, and the page says so by itself")
     check(True, "a button makes a backup, and the page says by itself what came of it")
     browser.click("[data-do=audit]")
-    browser.until("/Audit, .*hallenged/s.test(document.querySelector('#work').innerText)", "friends have proved")
+    browser.until("/Audit, .*Audited/s.test(document.querySelector('#work').innerText)", "friends have proved")
     browser.click("[data-do=pause]")
-    browser.until("/does nothing by itself until/.test(document.body.innerText)", "the node pauses")
+    browser.until("/Background work is paused until/.test(document.body.innerText)", "the node pauses")
     browser.click("[data-do=resume]")
-    browser.until("!/does nothing by itself until/.test(document.body.innerText)", "the node goes on")
+    browser.until("!/Background work is paused until/.test(document.body.innerText)", "the node goes on")
     check(True, "audit, pause and resume do what they say")
 
 
@@ -165,14 +166,16 @@ def typing_goes_on(browser):
 
 def two_nodes_do_not_mind(browser, household):
     """Cookies would be shared by all ports of a machine: one page would end the other."""
-    check("the port of the page is taken" in (household.folder / "mira.log").read_text(), "a second node takes another port, and says so")
+    check("is in use; the web UI uses" in (household.folder / "mira.log").read_text(),
+          "a second node takes another port, and says so")
     ada = browser.ask("location.href")
     browser.open(re.search(r"\S+#code=\S+", household.run(household.command("mira", "page")))[0])
     browser.until("document.querySelector('main[data-visitor=letIn]')", "a friend's page is open")
     browser.open(ada)
     browser.until("document.querySelector('#browser table')", "Ada's still is")
     household.stop("ada")
-    browser.until("/does not answer/.test(document.querySelector('#notice').innerText)", "the page says that the node is gone")
+    browser.until("/is not responding/.test(document.querySelector('#notice').innerText)",
+                  "the page says that the node is gone")
     household.serve("ada")
     browser.until("document.querySelector('main[data-visitor=stranger]') && !document.querySelector('#notice').innerText",
                   "it comes back by itself, for a stranger")

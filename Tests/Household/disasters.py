@@ -42,7 +42,7 @@ def follow(lines, new, words, host):
         line = re.sub(rf"{CODE}|CODE", inviting.shows(rf"({CODE})\s")[1], first(lines, "quloud join"))
     else:
         line = first(lines, "quloud recover")
-    new.begin(line).answer("word 1 on: ", " ".join(words)).ends()
+    new.begin(line).answer("starting at word 1: ", " ".join(words)).ends()
     if inviting:
         inviting.ends()
     last = max(number for number, line in enumerate(lines) if is_begin(line))

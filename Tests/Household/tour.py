@@ -12,7 +12,7 @@ from story import eventually, expect
 
 SHOP = "/home/ada/shop/shop.db"
 PAPERS = "/home/ada/papers"
-NOT_THE_HOST = "runs no broker"
+NOT_THE_HOST = "is not a broker host"
 
 
 def story(internet):
@@ -62,7 +62,7 @@ class Tour:
         expect("snapshots" in self.garden.path("~/completions").read_text(), "commands are completed")
 
     def a_second_node_is_refused(self):
-        self.sudo("quloud init", 1).says("there is a node")
+        self.sudo("quloud init", 1).says("a node already exists")
         self.sudo("quloud node", 11).says("in use")
 
     def the_broker_is_reached_over_tls(self):
@@ -213,7 +213,7 @@ class Tour:
     def the_custody_log_records_it_all(self):
         kinds = {entry["kind"] for entry in self.json("quloud custody log --last 1000")}
         expect("log.batch" in kinds and any(kind.startswith("snapshot.") for kind in kinds), f"it has both: {kinds}")
-        self.sudo("quloud custody verify").says("as it was written")
+        self.sudo("quloud custody verify").says("the custody log is intact")
         expect(self.json("quloud pointer show documents")[0]["version"] >= 2, "the set has moved on")
 
     def the_node_is_paused_and_resumed(self):
@@ -285,7 +285,7 @@ class Tour:
         expect(readme.words_in(shown) == self.words, "the words are those that join showed")
         splitting = self._asks_for_words("quloud key split --need 2 --of 3")
         for number in 1, 2, 3:
-            shown = splitting.shows(rf"(?s)Part {number} of 3(.*?)press Enter[^:]*: ")[1]
+            shown = splitting.shows(rf"(?s)Recovery share {number} of 3(.*?)press Enter[^:]*: ")[1]
             self.garden.write(f"~/part{number}", " ".join(re.findall(r"\d+\. ([a-z]+)", shown)))
             self.sudo(f"chown quloud part{number}")
             splitting.type("")
@@ -314,7 +314,7 @@ class Tour:
         rotating = self.garden.begin("quloud key rotate --root")
         shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
         words = readme.words_in(shown)
-        rotating.type(words[int(number) - 1]).ends().says("The new words are in force")
+        rotating.type(words[int(number) - 1]).ends().says("The new recovery phrase is active")
         expect(words != self.words, "the words are new")
         for file in self.garden.path("/var/lib/quloud").glob("catalog.sqlite*"):
             file.unlink()

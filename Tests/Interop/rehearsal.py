@@ -108,7 +108,7 @@ def play(fabric):
         check(True, f"Python as an owner: {line}")
     words = fabric.python("backup", str(files)).splitlines()[-1]
     check(is_in(fabric.recover_swift("phoenix", words)), "Python backed up, and a new Swift node recovered it")
-    new, known = re.search(r"(\d+) new .* (\d+) known", fabric.swift("phoenix", "backup", str(files))).groups()
+    new, known = re.search(r"(\d+) new .* (\d+) already stored", fabric.swift("phoenix", "backup", str(files))).groups()
     check(int(new) <= 3 < int(known), f"backing up again, it knew all {known} chunks of files: both cut and seal alike")
 
 

@@ -170,14 +170,14 @@ def each_error_has_its_own_message():
         name = (source.program, source.path)
         owner.extra = {key: value for key, value in source.environment.items() if key != password}
         refused(owner, 12, "needs a password", *name)
-        refused(owner, 12, "password is wrong", *name, **{password: "another one"})
+        refused(owner, 12, "wrong repository password", *name, **{password: "another one"})
         if kind is sources.Restic:
             refused(owner, 12, "cannot get the repository's password", *name, RESTIC_PASSWORD_FILE="/nonexistent")
         owner.extra = source.environment
-        refused(owner, 10, "no repository", source.program, f"{root}/nowhere")
+        refused(owner, 10, "repository not found", source.program, f"{root}/nowhere")
         refused(owner, 10, "is not installed", *name, PATH="/nowhere")
         owner.extra = source.environment
-        refused(owner, 10, "is not a program", *name, "--program", root)
+        refused(owner, 10, "is not an executable file", *name, "--program", root)
         locker = lock(source)
         refused(owner, 11, "is locked", *name)
         source.run(*locker)

@@ -121,7 +121,7 @@ class Machine:
         """The words are typed on a terminal, once they are asked for."""
         command = self.typed(line, meant)
         command[-1] = f"exec script --quiet --return --command '{command[-1]}' /dev/null"
-        self.network.start(f"{self.name}: {line}", command, until="word 1 on: ")
+        self.network.start(f"{self.name}: {line}", command, until="starting at word 1: ")
         recovering = self.network.running[f"{self.name}: {line}"]
         recovering.communicate(f"{words}\n".encode(), timeout=60)
         if recovering.returncode != 0:
@@ -193,7 +193,7 @@ def broker_moves(hub, tower, friends):
     for friend in friends:      # they ask when they start, and then every five minutes
         friend.ends("quloud node")
         friend.runs_node()
-    while "everybody knows" not in hub.does("quloud friends"):
+    while "all members have the new address" not in hub.does("quloud friends"):
         time.sleep(0.5)
     hub.ends("quloud node")
     hub.network.run(["cp", "-a", hub.root / "home", tower.root])

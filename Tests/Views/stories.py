@@ -80,7 +80,7 @@ def archives():
     for number, (path, member) in enumerate([(SOURCE, "/source"), ("/", SOURCE), (f"{SOURCE}/inner", "/inner")]):
         expected = restored(SOURCE if path == "/" else path, f"restored-{number}")
         dump = quloud("dump", "latest", path)
-        assert (expected.pop("socket", None) is not None) == (b"left out 1 socket" in dump.stderr), dump.stderr
+        assert (expected.pop("socket", None) is not None) == (b"skipped 1 socket" in dump.stderr), dump.stderr
         for tool in [GNU_TAR, ["bsdtar", "-xp", "--xattrs"]]:
             target = new_folder(f"{tool[0]}-{number}")
             done = subprocess.run(

@@ -70,7 +70,7 @@ def container(root, network, *words):
 
 def try_out(root, network, start, health):
     made = run(*container(root, network, start[0], "init", "--listen", "127.0.0.1:4222", "--quorum", "1"))
-    if "24 recovery words" not in made:
+    if "Your recovery phrase:" not in made:
         raise Failed(f"no words were shown:\n{made}")
     with open(root.with_suffix(".log"), "wb") as log:
         node = subprocess.Popen(container(root, network, *start), stdout=log, stderr=log, stdin=subprocess.DEVNULL)
