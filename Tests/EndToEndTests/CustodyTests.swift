@@ -28,7 +28,7 @@ import Testing
 
             let log = try await owner.run("custody", "log")
             #expect(log.exit == .code(0), "\(log)")
-            for words in ["of docs was made: 1 file", "files of snapshot", "pointer docs moved to version 3"] {
+            for words in ["of docs was created: 1 file", "files from snapshot", "pointer docs moved to version 3"] {
                 #expect(log.text.contains(words), "\(log)")
             }
             func verify(_ arguments: String...) async throws -> Outcome {
@@ -43,7 +43,7 @@ import Testing
                 #expect(outcome.exit == .code(4) && outcome.text.contains(said), "\(outcome)")
             }
             let foreign = String(repeating: "a", count: 64)
-            #expect(try await verify("docs", foreign).text.contains("does not belong to it"))
+            #expect(try await verify("docs", foreign).text.contains("is not in the sequence"))
             #expect(try await verify("letters").exit == .code(10))
 
             // Somebody rewrites what was done.
@@ -60,7 +60,7 @@ import Testing
             #expect(changed.exit == .code(0), "\(changed)")
             let found = try await verify()
             #expect(
-                found.exit == .code(4) && found.text.contains("entry 2 is not what was written, from byte 20 on"),
+                found.exit == .code(4) && found.text.contains("entry 2 was modified, starting at byte 20"),
                 "\(found)")
         }
     }

@@ -100,7 +100,7 @@ import Testing
                     [:])
             }
             let wrong = try await fleet.owner.run("database", "add", folder + "/letter")
-            #expect(wrong.exit == .code(2) && wrong.text.contains("no SQLite database"), "\(wrong)")
+            #expect(wrong.exit == .code(2) && wrong.text.contains("not an SQLite database"), "\(wrong)")
             let add = try await fleet.owner.run("database", "add", folder + "/state.db", "--every", "15m")
             #expect(add.exit == .code(0), "\(add)")
             try await eventually("the node backs it up by itself") {
@@ -116,7 +116,7 @@ import Testing
             let place = fleet.folder.path + "/back.db"
             let restore = ["database", "restore", "state.db", "--to", place]
             let restored = try await fleet.owner.run(restore)
-            #expect(restored.exit == .code(0) && restored.text.contains("it opens"), "\(restored)")
+            #expect(restored.exit == .code(0) && restored.text.contains(", verified"), "\(restored)")
             let check = try await Program.shell(
                 "python3 '\(Self.script)' check '\(place)'; sha256sum '\(place)'", home: fleet.folder.path, [:])
             #expect(check.text.hasPrefix("ok "), "\(check)")
@@ -142,7 +142,7 @@ import Testing
 
             let drill = try await fleet.owner.run("database", "drill")
             #expect(drill.exit == .code(0), "\(drill)")
-            #expect(try await fleet.owner.run("status").text.contains("2 databases came back"))
+            #expect(try await fleet.owner.run("status").text.contains("2 databases restored and checked"))
             #expect(try FileManager.default.contentsOfDirectory(atPath: fleet.owner.data + "/copies").isEmpty)
         }
     }
@@ -166,7 +166,7 @@ import Testing
                 try file.write([UInt8](repeating: 0xAB, count: 4096), from: 0, count: 4096, at: Int64(page * 4096))
             }
             let backup = try await fleet.owner.run("backup", folder)
-            #expect(backup.exit == .code(3) && backup.text.contains("the last good one stays"), "\(backup)")
+            #expect(backup.exit == .code(3) && backup.text.contains("the snapshot has the last good one"), "\(backup)")
             let target = fleet.folder.path + "/restored"
             #expect(try await fleet.owner.run("restore", "latest", "--to", target).exit == .code(0))
             // SQLite counts changes of the copy in a header of 100 bytes.

@@ -18,7 +18,7 @@ import Testing
         let folder = try TestFolder()
         let receiver = try await Receiver(in: folder.path)
         let node = try await node(in: folder, notifying: "ping = \"\(receiver.address)/check\"")
-        for (body, reason) in [("OK (not found)", "no check at this address"), ("OK (rate limited)", "too often")] {
+        for (body, reason) in [("OK (not found)", "no check at this URL"), ("OK (rate limited)", "too often")] {
             try receiver.answer("200 \(body)")
             let ignored = try await node.run("notify", "test")
             #expect(ignored.exit == .code(1) && ignored.text.contains(reason), "\(ignored)")

@@ -34,7 +34,7 @@ import Testing
         let unseen = try await node.make()
         try node.configuration.write(toFile: node.data + "/init", atomically: true, encoding: .utf8)
         let status = try await node.run("status")
-        #expect(status.exit == .code(10) && status.text.contains("run quloud init again"), "\(status)")
+        #expect(status.exit == .code(10) && status.text.contains("run `quloud init` again"), "\(status)")
         let words = try await node.make()
         #expect(words.count == 24 && words != unseen)
         #expect(try await node.run("status").exit == .code(0))
@@ -82,7 +82,7 @@ import Testing
                 if not data:
                     break
                 seen += data
-                if not typed and b"to see them:" in seen:
+                if not typed and b"to continue:" in seen:
                     os.write(terminal, line.encode() + b"\\n")
                     typed = True
             sys.stdout.write(seen.decode())
@@ -114,7 +114,7 @@ import Testing
             let refused = try await run(node, arguments, typing: line)
             #expect(refused.exit != .code(0), "\(refused)")
             #expect(!refused.text.contains("1. \(words[0])"), "the words are shown to whoever asks")
-            if line == nil { #expect(refused.text.contains("on a terminal only"), "\(refused)") }
+            if line == nil { #expect(refused.text.contains("run it on a terminal"), "\(refused)") }
         }
     }
 
@@ -133,7 +133,7 @@ import Testing
             try folder.write("part-\(index + 1)", listed.joined(separator: " "))
         }
         let few = try await node.run("key", "join", folder.path + "/part-3", "--to", folder.path + "/words")
-        #expect(few.exit == .code(1) && few.text.contains("1 part is missing"), "\(few)")
+        #expect(few.exit == .code(1) && few.text.contains("1 more recovery share is needed"), "\(few)")
         let join = try await node.run(
             "key", "join", folder.path + "/part-3", folder.path + "/part-1", "--to", folder.path + "/words")
         #expect(join.exit == .code(0), "\(join)")

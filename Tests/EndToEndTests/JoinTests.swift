@@ -47,7 +47,9 @@ import Testing
             let garden = Node("garden", in: folder, Self.everywhere)
             let joined = try await garden.run(
                 "join", invitation.address, invitation.code, "--data-dir", garden.data, "--quorum", "1")
-            #expect(joined.exit == .code(0) && joined.text.contains("24 recovery words"), "\(joined)")
+            #expect(
+                joined.exit == .code(0) && joined.text.contains("Your recovery phrase")
+                    && joined.text.contains("24 words"), "\(joined)")
             #expect(await inviting.outcome().exit == .code(0))
             try await garden.start()
             let documents = try Documents(at: folder.path + "/documents", megabytes: 1)
@@ -62,13 +64,13 @@ import Testing
             let card = folder.path + "/card"
             #expect(try await hub.run("audit", "--write-card", card).exit == .code(0))
             let proved = try await garden.run("audit", "--card", card)
-            #expect(proved.exit == .code(0) && proved.text.contains("as they were"), "\(proved)")
+            #expect(proved.exit == .code(0) && proved.text.contains("from an audit token written"), "\(proved)")
             // What it may fill is counted, and it hears of its own limit only.
             #expect(
                 try await hub.run("friends", "--json").object(FriendsReport.self).friends[0].keptHereBytes ?? 0 > 1
                     << 20)
             let grant = try await hub.run("grant", "garden", "1MiB")
-            #expect(grant.exit == .code(0) && grant.text.contains("What is over stays"), "\(grant)")
+            #expect(grant.exit == .code(0) && grant.text.contains("The excess stays"), "\(grant)")
             try documents.write("more", (0..<200_000).map { UInt8(truncatingIfNeeded: $0 &* $0 >> 7) })
             let over = try await garden.run("backup", documents.path)
             #expect(over.exit == .code(3), "\(over)")
@@ -77,16 +79,16 @@ import Testing
             // An invitation that nobody takes up is taken back.
             _ = try await invite("nobody", at: hub)
             #expect(try await hub.run("friends").text.contains("nobody is invited until"))
-            #expect(try await hub.run("friends", "remove", "nobody").text.contains("taken back"))
+            #expect(try await hub.run("friends", "remove", "nobody").text.contains("cancelled the invitation"))
             // Whoever has friends does not go away by mistake.
             let away = try await hub.run("join", "127.0.0.1:4222", "7-river-ladder")
             #expect(away.exit == .code(2) && away.text.contains("runs the broker for garden"), "\(away)")
             // It is let go: its login ends, what it had counts no longer, and the others go on.
             let removed = try await hub.run("friends", "remove", "garden", "--force")
-            #expect(removed.exit == .code(0) && removed.text.contains("of yours"), "\(removed)")
-            try await eventually("it is out") { garden.log.contains("the link to the broker is lost") }
+            #expect(removed.exit == .code(0) && removed.text.contains("of your chunks"), "\(removed)")
+            try await eventually("it is out") { garden.log.contains("lost the connection to the broker") }
             await garden.stop()
-            #expect(try await hub.run("friends").text.contains("nobody has joined"))
+            #expect(try await hub.run("friends").text.contains("no members have joined"))
         }
     }
 
@@ -98,12 +100,12 @@ import Testing
                 try await garden.run("join", invitation.address, code, "--data-dir", garden.data)
             }
             let wrong = try await join("\(invitation.number)-zoo-abandon")
-            #expect(wrong.exit == .code(12) && wrong.text.contains("the words are not those"), "\(wrong)")
+            #expect(wrong.exit == .code(12) && wrong.text.contains("the invite code is wrong"), "\(wrong)")
             #expect(!FileManager.default.fileExists(atPath: garden.data + "/node.key"))
             let told = await inviting.outcome()
-            #expect(told.exit == .code(12) && told.text.contains("somebody came with a wrong code"), "\(told)")
+            #expect(told.exit == .code(12) && told.text.contains("a wrong code was entered"), "\(told)")
             let late = try await join(invitation.code)
-            #expect(late.exit == .code(10) && late.text.contains("no such invitation is open"), "\(late)")
+            #expect(late.exit == .code(10) && late.text.contains("this invite code is not valid"), "\(late)")
             // Nobody joins a broker that is for this machine alone.
             #expect(try await join("7-river").exit == .code(2))
         }
@@ -118,7 +120,7 @@ import Testing
             let before = try await garden.run("status", "--json").object(StatusReport.self).node
             let invitation = try await invite("garden", at: hub)
             let joined = try await garden.run("join", invitation.address, invitation.code)
-            #expect(joined.exit == .code(0) && !joined.text.contains("recovery words"), "\(joined)")
+            #expect(joined.exit == .code(0) && !joined.text.contains("recovery phrase"), "\(joined)")
             try folder.write("text", "text")
             let backup = try await garden.run("backup", folder.path + "/text")
             #expect(backup.exit == .code(0), "\(backup)")
@@ -213,10 +215,12 @@ import Testing
             try folder.write("text", "text")
             #expect(try await hub.run("backup", folder.path + "/text").exit == .code(0))
             let needed = try await garden.run("leave")
-            #expect(needed.exit == .code(3) && needed.text.contains("friends still need"), "\(needed)")
+            #expect(needed.exit == .code(3) && needed.text.contains("peers still need"), "\(needed)")
             let left = try await garden.run("leave", "--force")
-            #expect(left.exit == .code(0) && left.text.contains("has left"), "\(left)")
-            try await eventually("nobody is there") { try await hub.run("friends").text.contains("nobody has joined") }
+            #expect(left.exit == .code(0) && left.text.contains("left the network"), "\(left)")
+            try await eventually("nobody is there") {
+                try await hub.run("friends").text.contains("no members have joined")
+            }
             let again = try await garden.run("leave")
             #expect(again.exit == .code(10), "\(again)")
             await garden.stop()
@@ -246,7 +250,7 @@ import Testing
             #expect(try await hub.run("friends", "remove", "garden", "--force").exit == .code(0))
             let (our, their) = (await ours.outcome(), await theirs.outcome())
             #expect(our.exit == .code(0), "\(our)")
-            #expect(their.exit == .code(20) && their.text.contains("does not let this node in"), "\(their)")
+            #expect(their.exit == .code(20) && their.text.contains("no longer accepts this node"), "\(their)")
             // What only the garden had by then is placed anew: by itself in a moment, and now for those who do not want to wait.
             let heal = try await hub.run("heal")
             #expect(heal.exit == .code(0), "\(heal)")

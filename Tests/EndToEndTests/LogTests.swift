@@ -19,10 +19,10 @@ import Testing
             fleet in
             let owner = fleet.owner
             let first = try await owner.run("log", "append", "house", #"{"door":"garage","open":true,"n":1}"#)
-            #expect(first.exit == .code(0) && first.text == "event 1 is in log house\n", "\(first)")
+            #expect(first.exit == .code(0) && first.text == "appended event 1 to log house\n", "\(first)")
             let lines = try await piping(
                 "seq 2 2500 | sed 's/.*/{\"n\":&,\"ts\":1600000&}/'", to: "append house", owner)
-            #expect(lines.exit == .code(0) && lines.text == "events 2 to 2500 are in log house\n", "\(lines)")
+            #expect(lines.exit == .code(0) && lines.text == "appended events 2 to 2500 to log house\n", "\(lines)")
 
             let waited = try await owner.run("log", "append", "house", #"{"n":2501}"#, "--send", "--json")
             #expect(waited.exit == .code(0), "\(waited)")
@@ -79,7 +79,7 @@ import Testing
         let all = try await other.run("log", "query", "house", "--json")
         #expect(all.lines(Line.self).map(\.number) == Array(1...2501), "\(all)")
         let next = try await other.run("log", "append", "house", #"{"n":2502}"#)
-        #expect(next.text == "event 2502 is in log house\n", "\(next)")
+        #expect(next.text == "appended event 2502 to log house\n", "\(next)")
     }
 
     @Test(.timeLimit(.minutes(10))) func whatCannotBeTakenIsNamed() async throws {
@@ -89,9 +89,9 @@ import Testing
             #expect(bad.exit == .code(2) && bad.text.contains("line 3"), "\(bad)")
             #expect(try await owner.run("log", "query", "a", "--json").lines(Line.self).map(\.number) == [1, 2])
             let text = try await piping("printf 'hello\\n{\"n\":4}'", to: "append a --text", owner)
-            #expect(text.text == "events 3 to 4 are in log a\n", "\(text)")
+            #expect(text.text == "appended events 3 to 4 to log a\n", "\(text)")
             let long = try await piping("head -c 400000 /dev/zero | tr '\\0' x", to: "append a", owner)
-            #expect(long.exit == .code(2) && long.text.contains("longer than 256 KiB"), "\(long)")
+            #expect(long.exit == .code(2) && long.text.contains("size limit of 256 KiB is exceeded"), "\(long)")
             for arguments in [
                 ["append", "a b", "{}"], ["append", "a", "{"], ["query", "a", "--from", "soon"],
                 ["query", "a", "--where", "x"], ["prove", "a", "0"], ["append", "a", "{}", "--limit", "3"],

@@ -43,7 +43,7 @@ import Testing
         let garden = Node("garden", in: folder, ["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true"])
         let joined = try await garden.run(
             "join", "127.0.0.1:\(await broker.port)", invitation.code, "--data-dir", garden.data)
-        #expect(joined.exit == .code(12) && joined.text.contains("the words are not those"), "\(joined)")
+        #expect(joined.exit == .code(12) && joined.text.contains("the invite code is wrong"), "\(joined)")
         let told = await inviting.outcome()
         #expect(told.exit == .code(12), "\(told)")
         relay.cancel()

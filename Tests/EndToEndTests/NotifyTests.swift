@@ -60,13 +60,14 @@ import Testing
         var mails = ""
         try await eventually("the end is mailed") {
             mails = try String(contentsOfFile: folder.path + "/mails", encoding: .utf8)
-            return mails.contains("over: the last backup of docs failed")
+            return mails.contains("resolved: the last backup of docs failed")
         }
         // After each kill one may come again.
         let subjects = mails.split(separator: "\n").filter { $0.hasPrefix("Subject: ") }
         #expect(Set(subjects).count == 3 && subjects.count <= 5, "\(mails)")
         #expect(
-            mails.contains("the last backup of docs failed") && mails.contains("over: the last backup of docs failed"))
+            mails.contains("the last backup of docs failed")
+                && mails.contains("resolved: the last backup of docs failed"))
         // One hook hangs all the time, and the node ends at once.
         let start = ContinuousClock.now
         #expect(await node.stop() == .code(0))

@@ -102,8 +102,8 @@ import Testing
         let outcome = await command.outcome()
         // One that only stands still may be taken for slow.
         if outage == .killed {
-            #expect(outcome.text.contains("the broker is away, waiting"), "\(outcome)")
-            #expect(outcome.text.contains("the broker works again"), "\(outcome)")
+            #expect(outcome.text.contains("the broker is unreachable; waiting"), "\(outcome)")
+            #expect(outcome.text.contains("the broker is working again"), "\(outcome)")
         }
         return outcome
     }

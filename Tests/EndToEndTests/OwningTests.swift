@@ -66,11 +66,12 @@ import Testing
                 "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
                 third.data, "--read-only", "--first", documents.path + "/nowhere", "--to", third.folder + "/first")
             #expect(
-                other.exit == .code(3) && other.text.contains("what was to come first was not restored"), "\(other)")
+                other.exit == .code(3) && other.text.contains("the files named with --first were not restored"),
+                "\(other)")
             #expect(try await third.run("snapshots", "--json").lines(SnapshotReport.self).count == 1)
 
             let backup = try await second.run("backup", documents.path)
-            #expect(backup.exit == .code(2) && backup.text.contains("only reads"), "\(backup)")
+            #expect(backup.exit == .code(2) && backup.text.contains("this node is read-only"), "\(backup)")
             try documents.write("new", [1])
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
             try await second.start()
@@ -90,7 +91,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func aPauseHoldsWhatTheNodeDoesByItself() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let pause = try await fleet.owner.run("pause", "1h")
-            #expect(pause.exit == .code(0) && pause.text.contains("does nothing by itself until"), "\(pause)")
+            #expect(pause.exit == .code(0) && pause.text.contains("background work is paused until"), "\(pause)")
             #expect(try await fleet.status().hold?.until != nil)
             try fleet.folder.write("docs", "text")
             #expect(try await fleet.owner.run("backup", fleet.folder.path + "/docs").exit == .code(0))

@@ -13,9 +13,9 @@ import Testing
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 6)
             let original = try description(of: documents.path)
             let backup = try await fleet.owner.run("backup", documents.path)
-            #expect(backup.exit == .code(0) && backup.text.contains("on all that they are wanted on"), "\(backup)")
+            #expect(backup.exit == .code(0) && backup.text.contains("all pieces of the new data"), "\(backup)")
             let status = try await fleet.owner.run("status")
-            #expect(status.text.contains("in pieces"), "\(status)")
+            #expect(status.text.contains("erasure-coded"), "\(status)")
             let plan = try await fleet.owner.run("plan")
             #expect(plan.exit == .code(0) && plan.text.contains("pieces"), "\(plan)")
 
@@ -29,7 +29,7 @@ import Testing
             #expect(try await fleet.owner.run("audit").exit == .code(4))
             let others = [try await fleet.join(6), try await fleet.join(7)]
             let healed = try await fleet.owner.run("heal")
-            #expect(healed.exit == .code(0) && healed.text.contains("came from holders"), "\(healed)")
+            #expect(healed.exit == .code(0) && healed.text.contains("; downloaded "), "\(healed)")
             #expect(try await fleet.owner.run("audit").exit == .code(0))
             #expect(try await fleet.status().chunksBelowQuorum == 0)
 

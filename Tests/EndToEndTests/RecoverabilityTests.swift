@@ -145,7 +145,7 @@ import Testing
                 pieces = "2 of 4"
                 """)
             #expect(try await fleet.owner.run("backup", "cheap").exit == .code(0))
-            #expect(try await fleet.owner.run("status").text.hasPrefix("safe is not backed up yet"))
+            #expect(try await fleet.owner.run("status").text.hasPrefix("safe has not been backed up yet"))
             let safe = try await fleet.owner.run("backup", "safe", "--json").object(BackupReport.self)
             #expect(safe.isProtected && safe.spareHolders == 2)
             // The weaker set writes the list of snapshots last.

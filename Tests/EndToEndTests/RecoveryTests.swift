@@ -252,14 +252,14 @@ import Testing
         await homes.host.stop()
         var said = try await homes.rotate()
         // On a slow machine the friend may reconnect too late for the command, which then has to say so.
-        if said.contains("Do NOT destroy") {
+        if said.contains("do NOT destroy") {
             try await homes.host.start()
             try await eventually("the friend keeps the key") { try await homes.host.gaps() == [] }
         }
         #expect(try await homes.host.gaps() == [])
         try await homes.loseHost()
         said = try await homes.recoverHost()
-        #expect(said.contains("a friend brought the key") && said.contains("1 snapshot"), "\(said)")
+        #expect(said.contains("a member returned the broker's key") && said.contains("1 snapshot"), "\(said)")
         // The friend is still reconnecting.
         try await homes.host.start()
         try await homes.host.succeeds("restore", "--all", "--to", homes.host.folder + "/out")

@@ -61,7 +61,8 @@ import Testing
             // New files elsewhere make up for the missing ones.
             try fill(root + "/new", files: 31)
             let backup = try await fleet.owner.run("backup", root)
-            #expect(backup.exit == .code(3) && backup.text.contains("srv/media/disk: has no files"), "\(backup)")
+            #expect(
+                backup.exit == .code(3) && backup.text.contains("srv/media/disk: the folder has no files"), "\(backup)")
             try FileManager.default.removeItem(atPath: root + "/media/disk")
             for _ in 0..<2 { #expect(try await fleet.owner.run("backup", root).exit == .code(3)) }
             let forecast = try await fleet.owner.run("status", "--if-lost", "holder1")

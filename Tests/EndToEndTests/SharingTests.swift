@@ -50,15 +50,15 @@ import Testing
         var wrong = words
         wrong[6] = "quloud"
         let typo = try await mia.run(["open"] + wrong + ["--to", folder + "/no"])
-        #expect(typo.exit != .code(0) && typo.text.contains("word 7 is not in the list"), "\(typo)")
+        #expect(typo.exit != .code(0) && typo.text.contains("word 7 is not in the word list"), "\(typo)")
         let other = "legal winner thank year wave sausage worth useful legal winner thank yellow".split(separator: " ")
         let unknown = try await mia.run(["open"] + other.map(String.init) + ["--to", folder + "/no"])
-        #expect(unknown.exit == .code(10) && unknown.text.contains("nobody here keeps"), "\(unknown)")
+        #expect(unknown.exit == .code(10) && unknown.text.contains("no online holder has a share"), "\(unknown)")
 
         let listed = try await owner.run("shares")
-        #expect(listed.text.contains("Mia") && listed.text.contains("keys"), "\(listed)")
+        #expect(listed.text.contains("Mia") && listed.text.contains("  no\n"), "\(listed)")
         let ended = try await owner.run("share", "end", String(report.share.id.prefix(6)))
-        #expect(ended.exit == .code(0) && ended.text.contains("has ended"), "\(ended)")
+        #expect(ended.exit == .code(0) && ended.text.contains("ended share"), "\(ended)")
         #expect(try await mia.run(["open"] + words + ["--to", folder + "/again"]).exit != .code(0))
         #expect(try await owner.run("custody", "log").text.contains("was ended"))
     }
@@ -75,7 +75,7 @@ import Testing
         let (there, here) = (folder + "/one/7", folder + "/docs/many/7")
         #expect(FileManager.default.contentsEqual(atPath: there, andPath: here))
         let stranger = try await owner.run("open", folder + "/for-mia", "--to", folder + "/two")
-        #expect(stranger.text.contains("somebody else's card"), "\(stranger)")
-        #expect(try await owner.run("shares").text.contains("a copy"))
+        #expect(stranger.text.contains("a different contact card"), "\(stranger)")
+        #expect(try await owner.run("shares").text.contains("  yes\n"))
     }
 }

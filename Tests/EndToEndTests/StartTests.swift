@@ -39,7 +39,7 @@ import Testing
             try require(text.contains("waiting for its broker"), text)
             let backup = try await fleet.owner.run("backup", documents.path)
             try require(backup.exit == .code(20), "\(backup)")
-            try require(backup.text.contains("the node waits for its broker"), "\(backup)")
+            try require(backup.text.contains("the node is waiting for its broker"), "\(backup)")
             // What needs no broker is done meanwhile.
             let snapshots = try await fleet.owner.run("snapshots")
             try require(snapshots.exit == .code(0) && snapshots.text.contains("documents"), "\(snapshots)")
@@ -102,7 +102,7 @@ import Testing
 
             let second = try await twin.run("node")
             try require(second.exit == .code(11), "\(second)")
-            try require(second.text.contains("another process works as node"), "\(second)")
+            try require(second.text.contains("another process is running as node"), "\(second)")
             try require(second.text.contains("quloud init"), "it does not say what to do: \(second)")
             try require(first.isAlive, "the first has ended: \(first.log)")
             try require(try await fleet.owner.run("audit").exit == .code(0), "the first does not work any more")

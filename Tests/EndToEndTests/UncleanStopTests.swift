@@ -21,11 +21,11 @@ import Testing
             let holder = fleet.holders[0]
             await holder.stop(SIGKILL)
             try await restart(holder)
-            #expect(holder.log.contains("checked after a stop that was not clean"), "\(holder.log)")
+            #expect(holder.log.contains("after an unclean shutdown; no errors found"), "\(holder.log)")
             await holder.stop(SIGKILL)
             for suffix in ["", "-wal", "-shm"] { unlink(holder.data + "/index.sqlite" + suffix) }
             try await restart(holder)
-            #expect(holder.log.contains("made anew from the blobs"), "\(holder.log)")
+            #expect(holder.log.contains("rebuilt the index from the blobs"), "\(holder.log)")
             let audit = try await fleet.owner.run("audit")
             #expect(audit.exit == .code(0), "\(audit)")
             // It alone gives everything back.
@@ -53,7 +53,7 @@ import Testing
             let refused = try await fleet.owner.run("backup", documents.path, "--json")
             #expect(refused.exit == .code(13), "\(refused)")
             let complaint = try refused.object(Complaint.self)
-            #expect(complaint.error.contains("head 2") && complaint.error.contains("is 1"), "\(refused)")
+            #expect(complaint.error.contains("head 2") && complaint.error.contains("this machine has 1"), "\(refused)")
             #expect(complaint.hint?.contains("quloud recover") ?? false, "\(refused)")
 
             try await restart(fleet.owner)

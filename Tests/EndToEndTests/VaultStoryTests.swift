@@ -48,12 +48,12 @@ import Testing
         #expect(early.exit == .code(10) && early.text.contains("quloud vault trust photos"), "\(early)")
         let trust = try await owner.run("vault", "trust", "photos", "holder1", "--name", "Ada")
         #expect(trust.exit == .code(0) && trust.text.contains("1 of 1 trustee"), "\(trust)")
-        #expect(try await mia.run("vault", "request").text.contains("no node that answered"))
+        #expect(try await mia.run("vault", "request").text.contains("none of the peers that responded"))
         #expect(try await owner.run("vault", "entitle", "photos", folder + "/mia.card").exit == .code(0))
         let offer = try await mia.run("vault", "request", "photos", "--of", "Ada")
-        #expect(offer.exit == .code(0) && offer.text.contains("the key is there"), "\(offer)")
+        #expect(offer.exit == .code(0) && offer.text.contains("the key is available"), "\(offer)")
         let opened = try await mia.run("vault", "open", "photos", "--to", folder + "/mias")
-        #expect(opened.exit == .code(0) && opened.text.contains("holders keep this data until"), "\(opened)")
+        #expect(opened.exit == .code(0) && opened.text.contains("peers will keep this data until"), "\(opened)")
         #expect(Self.files(folder + "/mias") == ["beach.txt", "forest.txt"])
 
         // What comes later is hers, too.
@@ -94,7 +94,7 @@ import Testing
         #expect(Self.files(folder + "/together").count == 3)
         await fleet.holders[1].stop()
         let alone = try await mia.run("vault", "open", "photos", "--to", folder + "/alone")
-        #expect(alone.exit == .code(3) && alone.text.contains("1 of 2 trustees"), "\(alone)")
+        #expect(alone.exit == .code(3) && alone.text.contains("1 of 2 required trustees"), "\(alone)")
         let releases = try await owner.run("releases")
         #expect(releases.exit == .code(3) && releases.text.contains("may be incomplete"), "\(releases)")
         for holder in fleet.holders.prefix(2) { try await holder.start() }
@@ -150,13 +150,13 @@ import Testing
             "vault", "entitle", "photos", folder + "/mia.card", "--delay", "1h", "--transferable")
         #expect(entitled.exit == .code(0), "\(entitled)")
         let asked = try await mia.run("vault", "open", "photos", "--to", folder + "/early")
-        #expect(asked.exit == .code(3) && asked.text.contains("unless its owner says no"), "\(asked)")
+        #expect(asked.exit == .code(3) && asked.text.contains("unless the owner vetoes the request"), "\(asked)")
         let requests = try await owner.run("requests", "--json")
         let request = try requests.object(KeyRequestReport.self)
         #expect(request.person == "Mia" && request.given == 0 && request.readyAt != nil)
-        #expect(try await owner.run("status").text.contains("Mia asks for the key"))
+        #expect(try await owner.run("status").text.contains("Mia has requested the key"))
         #expect(try await owner.run("requests", "veto", String(request.id.prefix(6))).exit == .code(0))
-        #expect(try await owner.run("requests").text.contains("nobody asks"))
+        #expect(try await owner.run("requests").text.contains("no key requests"))
 
         // She hands her right on to the owner of another card.
         let ben = try await owner.run("contact", "--name", "Ben", "--json").object(ContactReport.self)
@@ -170,7 +170,7 @@ import Testing
 
     private func theVaultAnswersQuestions(_ owner: Node) async throws {
         #expect(try await owner.run("vault", "ask", "photos", "forest").exit == .code(10))
-        #expect(try await owner.run("vault", "index", "photos").text.contains("3 texts"))
+        #expect(try await owner.run("vault", "index", "photos").text.contains("3 text files"))
         let found = try await owner.run("vault", "ask", "photos", "Which picture shows the forest?")
         #expect(found.text.contains("forest.txt"), "\(found)")
         // The program sees the passages, and no network.

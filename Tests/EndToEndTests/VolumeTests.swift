@@ -57,7 +57,7 @@ import Testing
         try await afterBackup { fleet, holder, documents, blobs in
             await holder.stop()
             try move(blobs, holder.folder + "/volume")
-            try await requireRefusal(holder, blobs, "is not there")
+            try await requireRefusal(holder, blobs, "does not exist")
             mkdir(blobs, 0o700)
             try await requireRefusal(holder, blobs, "is empty")
             // What stood at the beginning of the damage: somebody asks meanwhile.
@@ -124,7 +124,7 @@ import Testing
             await other.stop()
             try move(blobs, holder.folder + "/volume")
             try move(other.data + "/blobs", blobs)
-            try await requireRefusal(holder, blobs, "holds store")
+            try await requireRefusal(holder, blobs, "contains store")
             try move(blobs, other.data + "/blobs")
             // As the hint says.
             for name in ["index.sqlite", "index.sqlite-wal", "index.sqlite-shm", "store.id"] {

@@ -9,21 +9,21 @@ import Testing
     private static let long = String(repeating: "a", count: 300)
     /// Arguments, the exit status, and what the error says. In the folder of the test are `file`, `folder` and no node.
     private static let mistakes: [([String], Int32, String)] = [
-        ([], 2, "no command"), (["frob"], 2, "unknown command"), (["status", "more"], 2, "does not take"),
-        (["backup"], 2, "a PATH, or --all"), (["backup", ""], 2, "is empty"),
+        ([], 2, "no command"), (["frob"], 2, "unknown command"), (["status", "more"], 2, "unexpected argument"),
+        (["backup"], 2, "a PATH or --all"), (["backup", ""], 2, "is empty"),
         (["backup", "--exclude", ""], 2, "needs a value"),
         (["restore", "latest"], 2, "needs --to"), (["audit", "--sample", "0"], 2, "from 1"),
-        (["audit", "--all", "--sample", "1"], 2, "exclude each other"),
-        (["-q", "-v", "status"], 2, "exclude each other"),
+        (["audit", "--all", "--sample", "1"], 2, "cannot be combined"),
+        (["-q", "-v", "status"], 2, "cannot be combined"),
         (["status", "--config", "nothing"], 10, "does not exist"),
         (["status", "--config", "folder"], 1, "not a regular file"),
         (["status", "--config", "file/inside"], 1, "not a directory"),
         (["status", "--config", long], 1, "too long"),
         (["init", "--config", "new.toml", "--quorum", "99"], 2, "out of range"),
         (["init", "--config", "new.toml", "--broker", "http://x"], 2, "nats://"),
-        (["init", "--config", "new.toml", "--data-dir", "file"], 1, "something else is there"),
-        (["init", "--config", "new.toml", "--data-dir", "file/inside"], 1, "cannot make directory"),
-        (["init", "--config", "new.toml", "--data-dir", long], 1, "cannot make directory"),
+        (["init", "--config", "new.toml", "--data-dir", "file"], 1, "a file with that name exists"),
+        (["init", "--config", "new.toml", "--data-dir", "file/inside"], 1, "cannot create folder"),
+        (["init", "--config", "new.toml", "--data-dir", long], 1, "cannot create folder"),
         (["recover", "--config", "new.toml", "--words-file", "nothing"], 1, "cannot read"),
         (["recover", "--config", "new.toml", "--words-file", "folder"], 1, "not a regular file"),
     ]

@@ -47,7 +47,8 @@ extension ForceOnData {
                     let refused = try await ledger.begin(fleet.owner).outcome()
                     try require(refused.exit == .code(1), "\(refused)")
                     let complaint: Complaint = try refused.object()
-                    try require(complaint.hint?.contains("room") == true, "it does not say what to do: \(refused)")
+                    try require(
+                        complaint.hint?.contains("free some space") == true, "it does not say what to do: \(refused)")
                     try require(fleet.owner.isAlive, "the daemon ended: \(fleet.owner.log)")
                     // What is there can still be had.
                     try await ledger.checkNewest(fleet.owner)
@@ -83,7 +84,8 @@ extension ForceOnData {
                         answer = try await append(taken + 1)
                     }
                     let complaint: Complaint = try answer.object()
-                    try require(complaint.hint?.contains("room") == true, "it does not say what to do: \(answer)")
+                    try require(
+                        complaint.hint?.contains("free some space") == true, "it does not say what to do: \(answer)")
                     try require(owner.isAlive, "the daemon ended: \(owner.log)")
                     disk.makeRoom()
                     try require(try await append(taken + 1).exit == .code(0), "there is room, and it is not taken")
@@ -107,7 +109,7 @@ extension ForceOnData {
                     let refused = try await fleet.owner.run("restore", "latest", "--to", target, "--json")
                     try require(refused.exit == .code(1) || refused.exit == .code(3), "\(refused)")
                     try require(refused.text.contains("no space left"), "it does not say why: \(refused)")
-                    try require(refused.text.contains("room"), "it does not say what to do: \(refused)")
+                    try require(refused.text.contains("free some space"), "it does not say what to do: \(refused)")
                     try require(refused.text.contains(disk.path), "it does not say where: \(refused)")
                     disk.makeRoom()
                     let again = try await fleet.owner.run("restore", "latest", "--to", target, "--json")
