@@ -120,79 +120,85 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "no command given", "quloud help lists the commands"),
-        ("--json", "no command given", "quloud help lists the commands"),
+        ("", "no command given", "run `quloud help` to list the commands"),
+        ("--json", "no command given", "run `quloud help` to list the commands"),
         ("bakcup x", "unknown command \"bakcup\"", "did you mean \"backup\"?"),
-        ("frobnicate", "unknown command \"frobnicate\"", "quloud help lists the commands"),
+        ("frobnicate", "unknown command \"frobnicate\"", "run `quloud help` to list the commands"),
         ("help bakcup", "unknown command \"bakcup\"", "did you mean \"backup\"?"),
-        ("backup", "backup needs the name of a set, a PATH, or --all", "quloud help backup shows how to call it"),
+        ("backup", "backup needs a backup set, a PATH or --all", "run `quloud help backup` for usage"),
         (
-            "backup --all a", "--all backs up the sets, and no paths", "back up paths with a command of their own"
+            "backup --all a", "--all cannot be combined with set names, paths or --files-from",
+            "remove --all, or back up the paths with a separate command"
         ),
-        ("restore", "restore needs SNAPSHOT", "quloud help restore shows how to call it"),
-        ("key", "key needs ACTION", "quloud help key shows how to call it"),
-        ("key frob", "key does not know \"frob\"", "quloud help key shows what it does"),
-        ("key list --reseal", "--reseal belongs to key rotate", "quloud help key shows how to call it"),
+        ("restore", "restore needs SNAPSHOT", "run `quloud help restore` for usage"),
+        ("key", "key needs ACTION", "run `quloud help key` for usage"),
+        ("key frob", "key: unknown action \"frob\"", "run `quloud help key` for usage"),
+        ("key list --reseal", "--reseal applies only to `quloud key rotate`", "run `quloud help key` for usage"),
         (
-            "key rotate a --root", "--root makes new keys for all vaults",
-            "run quloud key rotate VAULT --reseal afterwards"
-        ),
-        (
-            "log trim door --before 6m", #"--before: "6m" could mean minutes or months: write "6min" or "6mo""#,
-            "nothing was trimmed"
+            "key rotate a --root",
+            "--root rotates the keys of all vaults and cannot be combined with VAULT or --reseal",
+            "run `quloud key rotate --root` first, then `quloud key rotate VAULT --reseal`"
         ),
         (
-            "join 7-river-ladder --no-owner --no-holder", "--no-owner and --no-holder leave the node nothing to do",
-            "drop one of them"
+            "log trim door --before 6m",
+            #"--before: "6m" could mean minutes or months: write "6min" or "6mo"; nothing was trimmed"#,
+            "run `quloud help log` for usage"
+        ),
+        (
+            "join 7-river-ladder --no-owner --no-holder",
+            "--no-owner and --no-holder together leave the node with no role",
+            "use only one of them"
         ),
         ("restore latest", "restore needs --to", "add --to DIR"),
-        ("restore latest --to", "--to needs a value", "write --to DIR"),
-        ("restore latest --to --overwrite", "--to needs a value", "write --to DIR"),
-        ("restore latest --to=", "--to needs a value", "write --to DIR"),
-        ("restore latest --to a --to b", "--to is given more than once", "keep one of them"),
+        ("restore latest --to", "--to needs a value", "use --to DIR"),
+        ("restore latest --to --overwrite", "--to needs a value", "use --to DIR"),
+        ("restore latest --to=", "--to needs a value", "use --to DIR"),
+        ("restore latest --to a --to b", "--to was given more than once", "give it only once"),
         ("restore latest --overwite --to a", "unknown option --overwite", "did you mean --overwrite?"),
-        ("restore latest --zzzz", "unknown option --zzzz", "quloud help restore shows the options"),
-        ("--zzzz", "unknown option --zzzz", "quloud help shows the options"),
-        ("status -x", "unknown option -x", "quloud help status shows the options"),
-        ("status --quorum 3", "status has no option --quorum", "quloud help status shows the options"),
-        ("status -l", "status has no option --long", "quloud help status shows the options"),
-        ("status --json=yes", "--json takes no value", "write only --json"),
-        ("status --json --json", "--json is given more than once", "keep one of them"),
-        ("status -q -v", "--quiet and --verbose exclude each other", "keep one of them"),
-        ("status now", "status does not take \"now\"", "quloud help status shows how to call it"),
-        ("ls latest a b", "ls does not take \"b\"", "quloud help ls shows how to call it"),
-        ("init --quorum 9", "--quorum: 9 is out of range; allowed are 1 to 8", "quloud help init shows how to call it"),
-        ("init --quorum three", "--quorum: \"three\" is not a whole number", "quloud help init shows how to call it"),
+        ("restore latest --zzzz", "unknown option --zzzz", "run `quloud help restore` to list the options"),
+        ("--zzzz", "unknown option --zzzz", "run `quloud help` to list the options"),
+        ("status -x", "unknown option -x", "run `quloud help status` to list the options"),
+        ("status --quorum 3", "status has no option --quorum", "run `quloud help status` to list the options"),
+        ("status -l", "status has no option --long", "run `quloud help status` to list the options"),
+        ("status --json=yes", "--json takes no value", "use --json without a value"),
+        ("status --json --json", "--json was given more than once", "give it only once"),
+        ("status -q -v", "--quiet and --verbose cannot be combined", "use only one of them"),
+        ("status now", "status: unexpected argument \"now\"", "run `quloud help status` for usage"),
+        ("ls latest a b", "ls: unexpected argument \"b\"", "run `quloud help ls` for usage"),
+        ("init --quorum 9", "--quorum: 9 is out of range; use 1 to 8", "run `quloud help init` for usage"),
+        ("init --quorum three", "--quorum: \"three\" is not a whole number", "run `quloud help init` for usage"),
         (
             "init --broker nas",
-            "--broker: \"nas\" is neither \"embedded\" nor an address; write for example \"nats://nas.example:4222\"",
-            "quloud help init shows how to call it"
+            "--broker: \"nas\" is neither \"embedded\" nor a URL; use a value such as \"nats://nas.example:4222\"",
+            "run `quloud help init` for usage"
         ),
         (
             "init --broker nats://a --listen 127.0.0.1:1",
-            "--listen is for the embedded broker, but --broker names another one", "drop one of them"
+            "--listen applies only to the embedded broker, but --broker names an external one", "use only one of them"
         ),
         (
-            "init --broker nats://a --no-owner --no-holder", "--no-owner and --no-holder leave the node nothing to do",
-            "drop one of them"
+            "init --broker nats://a --no-owner --no-holder",
+            "--no-owner and --no-holder together leave the node with no role",
+            "use only one of them"
         ),
         (
             "backup a --chunking rolling", "--chunking: \"rolling\" is not one of \"content\", \"fixed\"",
-            "quloud help backup shows how to call it"
+            "run `quloud help backup` for usage"
         ),
         (
             "audit --sample 0", "--sample: \"0\" is not a number from 1 to 1000000000",
-            "quloud help audit shows how to call it"
+            "run `quloud help audit` for usage"
         ),
-        ("audit --all --sample 5", "--all and --sample exclude each other", "keep one of them"),
-        ("status --version", "status has no option --version", "quloud help status shows the options"),
+        ("audit --all --sample 5", "--all and --sample cannot be combined", "use only one of them"),
+        ("status --version", "status has no option --version", "run `quloud help status` to list the options"),
     ])
     func wrongCommandLinesAreRefusedWithAHint(line: String, message: String, hint: String) {
         #expect(refusal(words(line)) == UsageError(message, hint: hint))
     }
 
     @Test func emptyArgumentsAreRefused() {
-        let expected = UsageError("backup: PATH is empty", hint: "quloud help backup shows how to call it")
+        let expected = UsageError(
+            "backup: expected PATH, but the argument is empty", hint: "run `quloud help backup` for usage")
         #expect(refusal(["backup", "a", ""]) == expected)
     }
 

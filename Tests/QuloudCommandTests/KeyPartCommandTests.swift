@@ -14,7 +14,7 @@ import Testing
         try KeySplitCommand.show(parts, needed: 2) { screens.append($0) }
         #expect(screens.count == 4)
         #expect(screens.allSatisfy { $0.hasPrefix("\u{1b}[2J\u{1b}[3J\u{1b}[H") })
-        #expect(screens[1].contains("Part 2 of 3") && screens[1].contains("30. \(parts[1][29])"))
+        #expect(screens[1].contains("Recovery share 2 of 3") && screens[1].contains("30. \(parts[1][29])"))
         #expect(!screens[3].contains("30. "))
     }
 
@@ -30,9 +30,9 @@ import Testing
             return typed.removeFirst()
         }
         #expect(found == words && typed.isEmpty)
-        #expect(questions[0] == "part 1, from word 1 on: ")
-        #expect(questions[1].hasPrefix("all words exist, but the checksum does not match"))
-        #expect(questions[4].hasPrefix("part 1 was given twice"))
+        #expect(questions[0] == "recovery share 1, starting at word 1: ")
+        #expect(questions[1].hasPrefix("the checksum does not match"))
+        #expect(questions[4].hasPrefix("recovery share 1 was entered twice"))
     }
 
     @Test func numbersThatMakeNoSenseAreRefused() throws {

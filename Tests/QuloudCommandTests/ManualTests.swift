@@ -39,7 +39,7 @@ import Testing
         let page = try #require(CommandDefinition.named("node")).page
         #expect(page.actions == ["drain", "retire"])
         #expect(page.sections.map(\.title) == ["", "Options", "Examples"])
-        #expect(page.summary(of: Option("by", value: "DURATION")) == "drain: until when the node should be empty")
+        #expect(page.summary(of: Option("by", value: "DURATION")) == "drain: how long peers have to move their data")
     }
 
     /// The shell itself is asked what it would offer.

@@ -44,8 +44,8 @@ import Testing
             return try next(&answers)
         }
         #expect(got == words)
-        #expect(questions.map { $0.contains("word 1 ") } == [true, false, false])
-        #expect(questions[2] == "recovery words, from word 6 on: ")
+        #expect(questions.map { $0.contains("word 1:") } == [true, false, false])
+        #expect(questions[2] == "recovery phrase, starting at word 6: ")
     }
 
     @Test func aWordThatIsNoneIsAskedForAgain() throws {
@@ -59,7 +59,8 @@ import Testing
         }
         #expect(got == words)
         #expect(questions.count == 3)
-        #expect(questions.dropFirst().allSatisfy { $0.hasPrefix("word 3 is not in the list (abandon") })
+        #expect(
+            questions.dropFirst().allSatisfy { $0.hasPrefix("word 3 is not in the word list (did you mean abandon") })
     }
 
     @Test func tooManyWordsAreLeftToTheNode() throws {

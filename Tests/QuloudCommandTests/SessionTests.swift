@@ -29,7 +29,7 @@ import Testing
         let session = session(GlobalOptions(config: "n.toml"))
         let failure = #expect(throws: Failure.self) { try session.existingNode() }
         #expect(failure?.kind == .notFound)
-        #expect(failure?.messages == ["there is no node here: /nowhere/here/n.toml does not exist"])
+        #expect(failure?.messages == ["the configuration file /nowhere/here/n.toml does not exist"])
         #expect(failure?.hint?.contains("quloud init --config /nowhere/here/n.toml") == true)
     }
 
@@ -56,20 +56,20 @@ import Testing
     @Test func aNewOwnerSeesWordsAndWhatToDoNext() {
         let node = NewNode(configuration: "/c", dataDirectory: "/d", words: ["zoo", "able"])
         let text = node.text(flag: " --config /c", start: "quloud node --config /c")
-        #expect(text.hasPrefix("configuration   /c\ndata directory  /d\n\nYour 24 recovery words:\n\n   1. zoo   "))
-        #expect(text.contains("without them nobody can"))
+        #expect(text.hasPrefix("configuration   /c\ndata directory  /d\n\nYour recovery phrase:\n\n   1. zoo   "))
+        #expect(text.contains("the phrase is the only way to restore your backups"))
         #expect(
             text.hasSuffix(
                 """
 
                 Next:
-                  quloud node --config /c           run the node
-                  quloud backup FOLDER --config /c  make the first backup
+                  quloud node --config /c           start the node
+                  quloud backup FOLDER --config /c  make your first backup
 
                 """))
         let holder = NewNode(configuration: "/c", dataDirectory: "/d", words: nil)
         #expect(
             holder.text(flag: "", start: "quloud node")
-                == "configuration   /c\ndata directory  /d\n\nNext:\n  quloud node  run the node\n")
+                == "configuration   /c\ndata directory  /d\n\nNext:\n  quloud node  start the node\n")
     }
 }

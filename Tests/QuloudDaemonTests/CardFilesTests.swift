@@ -26,7 +26,7 @@ struct CardFilesTests {
         let file = RawText(folder.path + "/card")
         try await CardFiles.onDisk.write(file, [1])
         let failure = await complaint { try await CardFiles.onDisk.write(file, [2]) }
-        #expect(failure?.message.contains("is there already") == true && failure?.hint != nil)
+        #expect(failure?.message.contains("already exists") == true && failure?.hint != nil)
         #expect(try await CardFiles.onDisk.read(file) == [1])
     }
 

@@ -13,7 +13,7 @@ struct DiscoveryTests {
             kinds.append(nil)
         } catch {
             kinds.append(error.kind)
-            #expect(error.description.hasSuffix("give the address, as quloud invite shows it"))
+            #expect(error.description.hasSuffix("specify the address that `quloud invite` shows"))
         }
         do throws(DiscoveryError) {
             _ = try await InvitationBeacon(number: 7, port: 4222)

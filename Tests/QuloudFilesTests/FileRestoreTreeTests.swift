@@ -272,7 +272,7 @@ import Testing
                 #expect(restored.permissions == 0o755)
                 #expect(restored.modifiedSeconds == 1_000_000)
                 #expect(notes.contains { $0.contains("user 0 and group 0") })
-                #expect(notes.contains { $0.contains("set-uid") })
+                #expect(notes.contains { $0.contains("setuid") })
                 #expect(notes.contains { $0.contains("trusted.x") })
                 // Attributes of a file that its own mode closes to its owner, in a folder closed to writing.
                 try await tree.makeDirectory(.of("d"))

@@ -72,7 +72,7 @@ import Testing
             #expect(try await source.entry(at: folder["link"]).kind == .symlink(target: Array("real".utf8)))
             #expect(try await source.resolve(folder["link/file"]) == folder["real/file"])
             #expect(try await source.resolve(Array("/".utf8)).isEmpty)
-            await #expect(throws: TreeError(.vanished, "there is no such file or folder")) {
+            await #expect(throws: TreeError(.vanished, "no such file or folder")) {
                 try await source.resolve(folder["gone"])
             }
         }

@@ -41,7 +41,7 @@ struct FabricBrokerTests {
             try await JetStreamHolderFabric.connect(to: await Self.settings(server), as: .test(1))
         }
         #expect(error?.kind == .unsuitable)
-        #expect(error?.description.contains("max_payload is 65536 bytes, Quloud needs 987136") == true)
+        #expect(error?.description.contains("max_payload is 65536 bytes, but Quloud needs 987136") == true)
         await server.stop()
     }
 

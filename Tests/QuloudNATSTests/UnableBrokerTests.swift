@@ -9,8 +9,9 @@ import Testing
 @Suite(.timeLimit(.minutes(5)))
 struct UnableBrokerTests {
     @Test(arguments: [
-        (10077, "no space left on device", "disk is full"), (10047, "insufficient storage", "store is used up"),
-        (10023, "insufficient resources", "store is used up"), (10118, "stream is offline", "too few servers"),
+        (10077, "no space left on device", "disk is full"),
+        (10047, "insufficient storage", "reached its storage limit"),
+        (10023, "insufficient resources", "reached its storage limit"), (10118, "stream is offline", "too few servers"),
         (10008, "JetStream system temporarily unavailable", "too few servers"),
     ])
     func whatTheServerSaysBecomesWords(_ code: Int, _ detail: String, _ words: String) {
@@ -45,7 +46,7 @@ struct UnableBrokerTests {
             }
         }
         #expect(found?.kind == .unable, "\(found.map { "\($0)" } ?? "nothing was refused")")
-        #expect(found?.description.contains("store is used up") == true, "\(found.map { "\($0)" } ?? "")")
+        #expect(found?.description.contains("reached its storage limit") == true, "\(found.map { "\($0)" } ?? "")")
         await owner.shutDown()
         await server.stop()
     }

@@ -121,7 +121,7 @@ private struct StartingNode: OperationRunner {
         let key = try #require(access.session(for: access.newCode()))
         let page = await ask(.get, "/", key: key).text
         #expect(page.contains("<td>\(Self.secret)</td>"))
-        #expect(page.contains("<tr><td>diary</td><td>7</td>") && page.contains("<td>2, since "))
+        #expect(page.contains("<tr><td>diary</td><td>7</td>") && page.contains("<td>2, the oldest from "))
     }
 
     @Test(arguments: ["backup", "audit", "pause", "resume", "restore", "download", "leave", "unknown"])

@@ -29,14 +29,14 @@ import Testing
         #expect(lines.first == .init(.good, "all 1,234 chunks are on 3 holders"))
         #expect(
             lines.contains { $0.text.contains("backup of mail: 1.00 GiB of 4.00 GiB (25.0 %), 81.1 MiB/s, 33 s left") })
-        #expect(lines.contains { $0.text.contains("nas") } && lines.contains(.init(.title, "Last events")))
+        #expect(lines.contains { $0.text.contains("nas") } && lines.contains(.init(.title, "Recent events")))
         #expect(lines.count == 24 && lines.last?.text.contains("Ctrl-C") == true)
     }
 
     @Test func whatIsWrongStandsFirstWithWhatToDo() {
         let lines = dashboard { $0.chunksWithoutReplica = 3 }.lines(width: 80, height: 24)
-        #expect(lines[0] == .init(.loss, "3 chunks are on no holder"))
-        #expect(lines[2].text.hasPrefix("  quloud heal makes them anew"))
+        #expect(lines[0] == .init(.loss, "some data has no copy left (3 chunks)"))
+        #expect(lines[2].text.hasPrefix("  run `quloud heal` to upload it again"))
     }
 
     @Test(arguments: [(80, 24), (40, 10), (20, 50), (7, 3), (1, 1), (0, 0), (200, 5)])

@@ -30,21 +30,24 @@ import Testing
             report {
                 $0.quorum = 1; $0.chunks = 1
             }.verdict == "the only chunk is on 1 holder")
-        #expect(report { $0.chunks = 0 }.verdict == "nothing is backed up yet")
+        #expect(report { $0.chunks = 0 }.verdict == "nothing has been backed up yet")
         #expect(
-            report { $0.chunksUnplaced = 17 }.verdict.hasPrefix("all 1,217 chunks are on 3 holders; 17 more on none"))
+            report { $0.chunksUnplaced = 17 }.verdict.hasPrefix(
+                "all 1,217 chunks are on 3 holders, not counting 17 accepted as lost"))
     }
 
     @Test func aForkThatAWitnessShowedNeedsAttention() {
         let fork = OwnerStatus.Fork(node: Samples.id, foundAt: 0, own: "one", other: "another")
         let (severity, verdict) = worst { $0.witnessing.forks = [fork] }
-        #expect(severity == .attention && verdict.contains("another machine uses the same words"))
+        #expect(severity == .attention && verdict.contains("another machine is using this recovery phrase"))
     }
 
     @Test func aBackupThatMissedSomethingNeedsAttention() {
         let set = SetReport(name: "state", snapshots: 1, isRunning: false, missed: 1)
         #expect(
-            worst { $0.sets = [set] } == (.attention, "the last backup of state had trouble with 1 file or database"))
+            worst { $0.sets = [set] } == (
+                .attention, "the last backup of state could not fully save 1 file or database"
+            ))
     }
 
     /// It may take days, and is no reason to wake anybody.
@@ -55,8 +58,8 @@ import Testing
                 ($0.snapshots, $0.chunks, $0.work) = (0, chunks, [work])
             }
             #expect(report.findings.map(\.severity) == [.note])
-            #expect(report.verdict == "nothing can be restored yet: a backup is under way")
-            #expect(report.headline(time) == "The first backup is under way.")
+            #expect(report.verdict == "nothing can be restored yet: the first backup is still running")
+            #expect(report.headline(time) == "The first backup is running.")
         }
     }
 
@@ -64,7 +67,7 @@ import Testing
         let set = SetReport(
             name: "mail", schedule: "daily 02:30", snapshots: 0, isRunning: false, problem: "it is gone")
         let hint = report { $0.sets = [set] }.findings.first?.hint
-        #expect(hint == "quloud backup mail tries again at once; there is no good one yet")
+        #expect(hint == "run `quloud backup mail` to retry now; no backup has succeeded yet")
     }
 
     @Test func aBrokerThatIsAwayIsOneThing() {
@@ -81,12 +84,12 @@ import Testing
             $0.chunksWithoutReplica = 1
         }
         #expect(all.findings.map(\.severity) == [.loss, .attention, .attention, .note])
-        #expect(all.verdict == "1 chunk is on no holder")
+        #expect(all.verdict == "some data has no copy left (1 chunk)")
         #expect(all.findings.shortfall?.kind == .loss)
         // What is only worth knowing is told below.
         let calm = report { $0.unproved = 12 }
         #expect(calm.verdict == "all 1,234 chunks are on 3 holders")
-        #expect(calm.text(time).contains("12 replicas are not proved yet"))
+        #expect(calm.text(time).contains("12 copies on 3f9c0a1b2c3d are stored but not audited yet"))
         #expect(calm.findings.shortfall == nil)
     }
 
@@ -96,12 +99,12 @@ import Testing
             ("old catalog", { $0.historyProblem = "an old catalog" }),
             ("is off", { $0.clockProblem = "the clock is off" }),
             ("away", { $0.brokerProblem = "the broker is away" }),
-            ("cannot be looked after", { $0.unlearntSnapshots = 1 }),
-            ("fewer than 3 holders", { $0.chunksBelowQuorum = 1 }), ("lease has ended", { $0.endedLeases = 1 }),
-            ("no other node keeps it", { $0.headCopies = 0 }),
+            ("cannot be audited or repaired", { $0.unlearntSnapshots = 1 }),
+            ("fewer copies than required", { $0.chunksBelowQuorum = 1 }), ("lease has expired", { $0.endedLeases = 1 }),
+            ("no peer stores it", { $0.headCopies = 0 }),
             ("its proofs do not count", { $0.holders[0].clockLeadSeconds = 600 }),
-            ("nas does not answer; it last did 2 min ago", { $0.holders[0].silentSeconds = 172_800 }),
-            ("too many holders are away", { ($0.spare, $0.holders[0].silentSeconds) = (0, 60) }),
+            ("nas is offline (last seen 2 minutes ago)", { $0.holders[0].silentSeconds = 172_800 }),
+            ("too many holders are offline", { ($0.spare, $0.holders[0].silentSeconds) = (0, 60) }),
             ("nothing can be restored", { $0.snapshots = 0 }),
             ("every 1 d", { $0.lastSnapshotAt = Samples.now - 4 * day }),
         ]
@@ -135,7 +138,7 @@ import Testing
         }
         #expect(certificate(31).isEmpty)
         #expect(certificate(20).worst == .note && certificate(5).worst == .attention)
-        #expect(certificate(-3).first?.text == "the certificate in /c ended 3 d ago: nodes refuse the connection")
+        #expect(certificate(-3).first?.text == "the certificate in /c expired 3 days ago: nodes refuse to connect")
         #expect(findings { ($0.freeBytes, $0.totalBytes) = (1 << 31, 1 << 40) }.isEmpty)
         #expect(findings { ($0.freeBytes, $0.totalBytes) = (1 << 29, 1 << 40) }.worst == .attention)
         #expect(findings { $0.isBrokerAway = true }.worst == .attention)

@@ -17,11 +17,11 @@ import Testing
     @Test func aSetThatWasNeverBackedUpIsNotEverything() {
         let report = status { $0.sets = [SetReport(name: "mail", snapshots: 0, isRunning: false)] }
         #expect(report.findings.map(\.name) == [.setUnsaved] && !report.headline(time).contains("Everything"))
-        #expect(report.headline(time) == "The set mail is not backed up yet.")
+        #expect(report.headline(time) == "The set mail has not been backed up yet.")
         let due = status { $0.sets = [SetReport(name: "mail", schedule: "hourly", snapshots: 0, isRunning: false)] }
         #expect(due.findings.worst == .attention)
         let running = status { $0.sets = [SetReport(name: "mail", snapshots: 0, isRunning: true)] }
-        #expect(running.findings.worst == .note && running.headline(time) == "The first backup of mail is under way.")
+        #expect(running.findings.worst == .note && running.headline(time) == "The first backup of mail is running.")
     }
 
     @Test func aKeyThatNobodyCouldObtainNeedsAttention() {

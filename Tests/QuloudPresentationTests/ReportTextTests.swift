@@ -10,8 +10,9 @@ import Testing
             Samples.backup.text == """
                 snapshot  3f9c0a1b2c3d
                 read      1,234 files in 56 folders, 3.00 GiB in 10 s (102 MiB/s); 1,100 unchanged
-                chunks    412 new (300 MiB sealed), 2,100 known
-                holders   new chunks on 3 of 3, 1,236 receipts, catalog head on 5
+                chunks    412 new (300 MiB encrypted), 2,100 already stored
+                stored    3 of 3 copies of the new data
+                recovery  catalog head on 5 peers
 
                 """)
         let nothingNew = with(Samples.backup) {
@@ -25,8 +26,9 @@ import Testing
             nothingNew.text.hasSuffix(
                 """
                 3.00 GiB in 0 ms; 1,100 unchanged
-                chunks    0 new (0 B sealed), 2,100 known
-                holders   0 receipts, catalog head on 5
+                chunks    0 new (0 B encrypted), 2,100 already stored
+                stored    no new data
+                recovery  catalog head on 5 peers
 
                 """))
     }
@@ -43,8 +45,9 @@ import Testing
         }
         #expect(
             again.text(TimeText(now: Samples.now, isUTC: true))
-                == "restored 3 files (2 of them there already), 10.0 MiB, from snapshot 3f9c0a1b2c3d of "
-                + "2023-11-14 22:13 into /srv/r in 2.0 s (5.00 MiB/s); 1 newer snapshot does not have it")
+                == "restored 3 files (2 already present), 10.0 MiB, from snapshot 3f9c0a1b2c3d of 2023-11-14 22:13 "
+                + "into /srv/r in 2.0 s (5.00 MiB/s); 1 newer snapshot does not contain the requested paths"
+        )
     }
 
     @Test func anAuditNamesWhatIsLostAndWhoIsSilent() {
@@ -57,28 +60,30 @@ import Testing
         }
         #expect(
             report.text == """
-                challenged 3,600 replicas: 3,598 valid, 0 undecided, 41 lost
-                proved 12.0 GiB in 30 s; 10 chunks compared with own files, 2 replicas checked without any
-                released 1 replica on nodes that came back: others hold them now
-                a holder that lost 1 % of its replicas is caught by such a sample in 99.0 % of cases
-                node 8b1f00112233 (nas) does not answer: silent for 5 h of 3 d, after which its replicas are given up; not challenged: 1,200 replicas
-                node 8b1f00112233 (nas) does not answer, and was given up with 40 replicas
+                audited 3,600 copies: 3,598 valid, 0 undecided, 41 lost
+                verified 12.0 GiB in 30 s; 10 chunks compared with local files, 2 copies checked by aggregate proof
+                released 1 excess copy on peers that are back online
+                a sample of this size has a 99.0 % chance of catching a peer that has lost 1 % of its copies
+                node 8b1f00112233 (nas) is offline; its copies will be replaced after 3 d (5 h so far); \
+                1,200 copies not audited
+                node 8b1f00112233 (nas) is offline; declared lost, with 40 copies
 
-                state  chunk         node          label      reason
+                state  chunk         peer          label      reason
                 lost   3f9c0a1b2c3d  8b1f00112233  nas\\u{1b}  the node's proof was wrong
 
                 """)
-        #expect(with(Samples.audit) { $0.challenged = 0 }.text == "no replica to challenge")
+        #expect(with(Samples.audit) { $0.challenged = 0 }.text == "no copies to audit")
         let slow = with(Samples.audit) { $0.slow = [.init(node: Samples.other, label: "nas", share: 0.0123)] }
         #expect(
             slow.text.hasSuffix(
-                "node 8b1f00112233 (nas) takes days for all that it keeps, and came to 1.2 % of it; the running node goes on with that\n"
+                "node 8b1f00112233 (nas) needs days for a full audit and has reached 1.2 %; "
+                    + "the running node will continue it\n"
             ))
         #expect(slow.loss?.kind == .partly && Samples.audit.loss == nil)
     }
 
     @Test func healingNamesWhatIsGone() {
-        #expect(Samples.heal.text == "healed 14 of 14 chunks: 15 replicas placed in 3.0 s")
+        #expect(Samples.heal.text == "repaired 14 of 14 chunks: uploaded 15 copies in 3.0 s")
         let gone = with(Samples.heal) {
             $0.healed = 13
             $0.unrecoverable = [Samples.id]
@@ -86,14 +91,14 @@ import Testing
         }
         #expect(
             gone.text == """
-                healed 13 of 14 chunks: 15 replicas placed in 3.0 s
+                repaired 13 of 14 chunks: uploaded 15 copies in 3.0 s
                 no copy found: chunk 3f9c0a1b2c3d
                 no copy found: /home/a\\u{a}b
                 """)
         #expect(gone.shortfall?.kind == .partly)
         #expect(with(gone) { $0.isAccepted = true }.shortfall == nil)
         let idle = with(Samples.heal) { ($0.chunks, $0.replicasPlaced) = (0, 0) }
-        #expect(idle.text == "nothing to heal: every chunk has its quorum")
+        #expect(idle.text == "nothing to repair: every chunk has the required number of copies")
         #expect(with(idle) { $0.offlineHolders = ["garden"] }.text.hasPrefix("garden is offline"))
     }
 
@@ -119,10 +124,12 @@ import Testing
             headSequence: 12, snapshots: 5, chunks: 1234, missingChunks: 0, replicas: 3702, seconds: 4,
             unlearntSnapshots: 0, listLost: false)
         #expect(
-            report.text(TimeText(now: 0)) == "recovered head 12: 5 snapshots, 1,234 chunks, 3,702 replicas in 4.0 s")
+            report.text(TimeText(now: 0))
+                == "recovered catalog head 12: 5 snapshots, 1,234 chunks, 3,702 copies in 4.0 s")
         #expect(report.shortfall == nil)
         #expect(with(report) { $0.listLost = true }.shortfall?.kind == .partly)
-        #expect(with(report) { $0.missingChunks = 1 }.shortfall?.messages == ["1 chunk is on no holder that answered"])
+        #expect(
+            with(report) { $0.missingChunks = 1 }.shortfall?.messages == ["1 chunk is not on any peer that answered"])
     }
 
     @Test func findingsAreAlignedAndCarryTheirHints() {

@@ -21,25 +21,25 @@ import Testing
         #expect(below.shortfall?.kind == .partly)
         #expect(
             below.shortfall?.messages == [
-                "2 of 3: 1,412 chunks are below the quorum of 3; they are completed when another holder joins"
+                "2 of 3 copies stored; no other peer could store more (1,412 chunks affected)"
             ])
         let old = with(below) {
             $0.fewestReplicas = 3
             $0.chunksBelowQuorum = 1
         }
-        #expect(old.shortfall?.messages == ["1 chunk is below the quorum of 3, left from earlier"])
+        #expect(old.shortfall?.messages == ["1 chunk from earlier backups has fewer than 3 copies"])
         let headless = with(old) {
             $0.chunksBelowQuorum = 0
             $0.headCopies = 0
         }
         #expect(
             headless.shortfall?.messages == [
-                "recovering from the words needs the new catalog head, and no other node keeps it yet"
+                "the catalog head, which a recovery needs to find this snapshot, is on 0 of 3 peers"
             ])
         let thin = with(headless) { $0.headCopies = 2 }
         #expect(
             thin.shortfall?.messages == [
-                "recovering from the words needs the new catalog head, and only 2 of 3 other nodes keep it yet"
+                "the catalog head, which a recovery needs to find this snapshot, is on 2 of 3 peers"
             ])
     }
 
@@ -49,7 +49,7 @@ import Testing
             report.shortfall
                 == Failure(
                     .partly, "2 files or folders could not be read",
-                    hint: "the warnings name them; everything else is backed up"))
+                    hint: "see the warnings for the paths; everything else was backed up"))
         let both = with(report) { $0.isProtected = false }
         #expect(both.shortfall?.messages.count == 2)
     }
@@ -65,19 +65,19 @@ import Testing
         #expect(with(Samples.audit) { $0.silent = [Samples.silent] }.loss?.kind == .partly)
         #expect(with(Samples.audit) { $0.silent = [with(Samples.silent) { $0.givenUp = 1 }] }.loss != nil)
         let loss = with(Samples.audit) { $0.lost = [Samples.replica("gone")] }.loss
-        #expect(loss == Failure(.loss, "1 replica is lost", hint: "run \"quloud heal\" to replace it"))
+        #expect(loss == Failure(.loss, "1 copy is lost", hint: "run `quloud heal` to replace it"))
     }
 
     @Test func whatCannotBeHealedIsPartlyDone() {
         #expect(Samples.heal.shortfall == nil)
         let below = with(Samples.heal) { $0.stillBelow = 2 }.shortfall
         #expect(below?.kind == .partly)
-        #expect(below?.messages == ["2 chunks are still below the quorum: too few willing holders"])
+        #expect(below?.messages == ["2 chunks still have too few copies: no other peer could store more"])
         let gone = with(Samples.heal) {
             $0.unrecoverable = [Samples.id]
             $0.lostPaths = ["/a", "/b"]
         }.shortfall
-        #expect(gone?.messages == ["1 chunk has no copy left to heal from, 2 paths affected"])
-        #expect(gone?.hint?.contains("quloud backup stores them again") == true)
+        #expect(gone?.messages == ["cannot repair 1 chunk: no copy was found (2 paths affected)"])
+        #expect(gone?.hint?.contains("run `quloud backup` to store them again") == true)
     }
 }

@@ -16,21 +16,21 @@ import Testing
             report.text(time) == """
                 all 1,234 chunks are on 3 holders
 
-                snapshots   12, the last 3 h ago
-                chunks      1,234, 4.00 GiB sealed
-                recovery    3 other nodes keep the catalog head
-                replicas    3,702 valid, 0 unproved, 0 suspect, 0 lost, 0 pending
-                last audit  2 h ago: 460 challenged, 458 valid, 1 suspect, 1 lost
+                snapshots   12, latest 3 h ago
+                chunks      1,234 (4.00 GiB encrypted)
+                recovery    catalog head on 3 peers
+                copies      3,702 valid, 0 unproved, 0 suspect, 0 lost, 0 pending
+                last audit  2 h ago: 460 audited, 458 valid, 1 suspect, 1 lost
                 next audit  in 22 h
 
-                holder        label  last seen  valid  unproved  suspect  lost      size  oldest proof
+                peer          label  last seen  valid  unproved  suspect  lost      size  oldest proof
                 8b1f00112233  nas    2 min ago  1,234         0        0     0  4.00 GiB  3 d ago
                 3f9c0a1b2c3d         now            0         7        2     1       0 B  never
 
-                for others  1,024 chunks, 3.00 GiB, 12 more in the trash
-                room left   97.0 GiB of 100 GiB
-                damage      none
-                dropped     3 malformed, 1 expired, 1 replayed
+                for peers         1,024 chunks, 3.00 GiB, 12 more in the trash
+                free space        97.0 GiB of 100 GiB
+                damage            none
+                dropped messages  3 malformed, 1 expired, 1 replayed
 
                 node  8b1f00112233, running, data in /d
 
@@ -49,14 +49,15 @@ import Testing
         ).examined(time)
         #expect(
             report.text(time) == """
-                the node is not running: nothing is proved, healed or renewed meanwhile
-                hint: start it with quloud node, or systemctl start quloud
+                the node is not running: audits, repairs and lease renewals are suspended
+                hint: start it with `systemctl start quloud` or `quloud node`
 
-                note       store  1 chunk of others went bad here; their owners replace them
-                           hint: if the number grows, check the disk: smartctl -a
+                note       store  some data stored here for peers is damaged or missing (1 chunk); \
+                its owners will replace it
+                           hint: if the number grows, check the disk with `smartctl -a`
 
-                for others  1,024 chunks, 3.00 GiB
-                room left   97.0 GiB of 100 GiB
+                for peers   1,024 chunks, 3.00 GiB
+                free space  97.0 GiB of 100 GiB
                 damage      1 chunk damaged
 
                 node  8b1f00112233, not running, data in /d
@@ -75,14 +76,15 @@ import Testing
         let lines = owner.facts(time).text.split(separator: "\n")
         #expect(
             lines[5]
-                == "audit now   8b1f00112233 is at 34.5 % of what it keeps, about 2 h 10 min left; anna is at 0.0 % of what it keeps"
+                == "auditing    8b1f00112233 at 34.5 %, about 2 h 10 min left; anna at 0.0 %"
         )
-        #expect(lines.last == "covered     every copy within 30 d")
+        #expect(lines.last == "coverage    every copy is audited within 30 d")
         let sampled = with(owner) { $0.coverage?.sampledPerDay = 1380 }
         let more = with(sampled) { $0.coverage?.detection = 0.9902 }.facts(time).text
         #expect(
             more.hasSuffix(
-                "every copy within 30 d, and 1,380 drawn at random each day: they catch a holder that lost 1 % in 99.0 % of cases\n"
+                "every copy is audited within 30 d, plus 1,380 at random each day "
+                    + "(a 99.0 % chance of catching a peer that has lost 1 %)\n"
             ))
     }
 

@@ -61,7 +61,7 @@ import Testing
                 name: today.name, applicationID: today.applicationID, steps: [.init(format: 2, "CREATE TABLE a (x);")])
             try Database.open(at: path, schema: first).close()
             let error = #expect(throws: DatabaseError.self) { try Database.open(at: path, schema: today) }
-            #expect(error?.description.contains("first release") == true)
+            #expect(error?.description.contains("from Quloud 0.1") == true)
         }
     }
 }

@@ -20,6 +20,6 @@ import Testing
             LogPart(log: try LogName("door"), key: 1, texts: [try EventText("{}".utf8)]))
         #expect(try await owner.status().logProblem == nil)
         time.pass(.seconds(2 * 86_400))
-        #expect(try await owner.status().logProblem?.contains("events of door are overdue") == true)
+        #expect(try await owner.status().logProblem?.contains("events in door are overdue") == true)
     }
 }

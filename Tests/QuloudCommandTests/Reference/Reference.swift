@@ -8,10 +8,12 @@ import QuloudSharing
 
 @testable import quloud
 
-/// The documents in docs/reference, made from what the program itself goes by.
+/// Generates the documents in docs/reference from the program's own definitions.
 enum Reference {
     static func commands() -> String {
-        var text = header("Commands", "`quloud help` shows the same, and so do the manual pages: `man quloud-backup`.")
+        var text = header(
+            "Commands",
+            "The same text is available from `quloud help` and in the manual pages, such as `man quloud-backup`.")
         text += "```\n" + HelpCommand.text(on: nil) + "```\n"
         for definition in CommandDefinition.all {
             text += "\n## quloud \(definition.name)\n\n```\n\(definition.help)\n```\n"
@@ -20,20 +22,20 @@ enum Reference {
     }
 
     static func exitCodes() -> String {
-        var text = header("Exit codes", "What the status says with which a command ends.")
-        text += "| code | meaning | when, and what helps |\n|---|---|---|\n"
-        for status in ExitStatus.all { text += "| \(status.code) | \(status.meaning) | \(plain(status.details)) |\n" }
+        var text = header("Exit codes", "Every command exits with one of these codes.")
+        text += "| Code | Meaning | Causes and remedies |\n|---|---|---|\n"
+        for status in ExitStatus.all { text += "| \(status.code) | \(status.meaning) | \(cell(status.details)) |\n" }
         return text
     }
 
     static func configuration() -> String {
-        var text = header("Configuration", plain(ConfigurationTemplate.introduction))
+        var text = header("Configuration", markdown(ConfigurationTemplate.introduction))
         for section in ConfigurationKey.sections {
-            text += "## [\(section.name)]\n\n\(plain(section.documentation))\n\n"
+            text += "## [\(section.name)]\n\n\(markdown(section.documentation))\n\n"
             text += table(ConfigurationKey.all.filter { $0.section == section.name }, withEnvironment: true)
         }
         for list in ConfigurationList.all {
-            text += "## [[\(list.section)]]\n\n\(plain(list.documentation))\n\n"
+            text += "## [[\(list.section)]]\n\n\(markdown(list.documentation))\n\n"
             text += table(list.keys, withEnvironment: false)
         }
         return text
@@ -42,15 +44,16 @@ enum Reference {
     private static func table(_ keys: [ConfigurationKey], withEnvironment: Bool) -> String {
         var text =
             withEnvironment
-            ? "| key, default, variable | meaning |\n|---|---|\n" : "| key, default | meaning |\n|---|---|\n"
+            ? "| Key, default and environment variable | Description |\n|---|---|\n"
+            : "| Key and default | Description |\n|---|---|\n"
         for key in keys {
             let variable = withEnvironment ? "<br>`\(key.environmentName)`" : ""
-            text += "| `\(key.name) = \(key.text(key.defaultValue))`\(variable) | \(plain(key.documentation)) |\n"
+            text += "| `\(key.name) = \(key.text(key.defaultValue))`\(variable) | \(cell(key.documentation)) |\n"
         }
         return text + "\n"
     }
 
-    /// What each command answers with `--json`.
+    /// The reports that each command prints with `--json`.
     static let answers: [(command: String, reports: [Any.Type])] = [
         ("init", [NewNode.self]), ("recover", [RecoverReport.self]), ("key list", [VaultReport.self]),
         ("key rotate", [RotateReport.self]), ("invite", [InviteReport.self, FriendReport.self]),
@@ -90,19 +93,21 @@ enum Reference {
         ("requests", [KeyRequestReport.self]), ("requests veto", [TrustReport.self]),
         ("releases", [KeyReleaseReport.self]),
     ]
-    /// Those that answer with what they were asked for, and no report.
+    /// Commands that print the requested content instead of a report.
     static let withoutReport: Set = ["dump", "mount", "metrics", "version", "completions", "help"]
 
     static func json(_ fields: ReportFields) -> String {
         var text = header(
             "JSON output",
             """
-            With `--json` a command writes its result to standard output, one object on each line, and errors to standard error: \
-            `{"error", "hint", "code"}`, where the code is the [exit status](exit-codes.md). Names that end with `At` are milliseconds since \
-            1970, those with `Seconds` and `Bytes` say what they count. Fields marked with ? may be missing. New versions add \
-            fields: skip those that you do not know.
+            With `--json`, a command writes its result to standard output, one JSON object per line. Errors go to \
+            standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md).
+
+            Fields whose names end in `At` are times in milliseconds since 1970-01-01 UTC. Names that end in \
+            `Seconds` or `Bytes` give the unit. Fields marked with ? may be missing. Later versions may add fields, \
+            so ignore any that you do not recognize.
             """)
-        text += "| command | answers with |\n|---|---|\n"
+        text += "| Command | Output |\n|---|---|\n"
         var shown: [ReportFields.Report] = []
         for (command, types) in answers {
             let names = types.map { "\($0)" }
@@ -112,19 +117,25 @@ enum Reference {
         for report in shown {
             text += "\n## \(report.name)\n\n"
             if report.fields.isEmpty {
-                text += "No fields: it was done.\n"
+                text += "This report has no fields; it only confirms success.\n"
             } else {
-                text += "| field | | meaning |\n|---|---|---|\n"
+                text += "| Field | Type | Description |\n|---|---|---|\n"
             }
             for field in report.fields {
                 let type = fields.resolved(field.type, in: report.name).map(link) ?? kind(of: field.type)
                 let isList = field.type.hasPrefix("[") && !field.type.contains(":")
                 let mark = field.type.hasSuffix("?") ? "?" : ""
-                text +=
-                    "| `\(field.name)`\(mark) | \(isList ? "list of " : "")\(type) | \(plain(field.meaning).replacing("nil", with: "missing")) |\n"
+                let meaning = cell(description(of: field))
+                text += "| `\(field.name)`\(mark) | \(isList ? "array of " : "")\(type) | \(meaning) |\n"
             }
         }
         return text
+    }
+
+    /// The field's comment in JSON terms: a nil property is left out of the object.
+    private static func description(of field: ReportFields.Field) -> String {
+        let text = field.meaning.replacing("`nil`", with: "nil").replacing("nil", with: "missing")
+        return field.meaning.hasPrefix("nil") || field.meaning.hasPrefix("`nil`") ? "M" + text.dropFirst() : text
     }
 
     private static func link(_ report: String) -> String {
@@ -134,27 +145,47 @@ enum Reference {
     private static func kind(of type: String) -> String {
         switch type.filter({ !"[]?".contains($0) }) {
         case "Int", "Int64", "Int32", "UInt32", "UInt64", "Double": "number"
-        case "Bool": "true or false"
+        case "Bool": "boolean"
         case let type where type.contains(":"): "object"
-        default: "text"
+        default: "string"
         }
     }
 
-    private static func header(_ title: String, _ words: String) -> String {
+    private static func header(_ title: String, _ introduction: String) -> String {
         """
-        <!-- Made by ReferenceTests: QULOUD_WRITE_REFERENCE=1 scripts/test ReferenceTests -->
+        <!-- Generated by ReferenceTests: QULOUD_WRITE_REFERENCE=1 scripts/test ReferenceTests -->
         # \(title)
 
-        \(words)
+        \(introduction)
 
 
         """
     }
 
-    /// Text in which no character means anything to Markdown.
-    private static func plain(_ text: String) -> String {
+    /// Keeps code spans and escapes everything else that Markdown would interpret, including an unpaired backtick.
+    private static func markdown(_ text: String) -> String {
+        let parts = text.split(separator: "`", omittingEmptySubsequences: false)
+        var result = ""
+        for (index, part) in parts.enumerated() {
+            if index.isMultiple(of: 2) {
+                result += escaped(part)
+            } else if index + 1 < parts.count {
+                result += "`\(part)`"
+            } else {
+                result += "\\`" + escaped(part)
+            }
+        }
+        return result
+    }
+
+    /// In a table, "|" ends the cell even inside a code span.
+    private static func cell(_ text: String) -> String {
+        markdown(text).replacing("|", with: "\\|")
+    }
+
+    private static func escaped(_ text: Substring) -> String {
         text.reduce(into: "") { result, character in
-            if "\\*_<>[]|`#".contains(character) { result.append("\\") }
+            if "\\*_<>[]#".contains(character) { result.append("\\") }
             result.append(character)
         }
     }

@@ -8,7 +8,7 @@ import Testing
     private func notes(_ body: (BrokerWatch) -> Void) -> [String] {
         let watch = BrokerWatch()
         let told = Shared<[String]>([])
-        _ = watch.listen { note in told.withLock { $0.append(String(note.text.prefix(22))) } }
+        _ = watch.listen { note in told.withLock { $0.append(String(note.text.prefix(27))) } }
         body(watch)
         return told.value
     }
@@ -16,8 +16,8 @@ import Testing
 
     @Test func aReasonStandsWhereItHelps() {
         for (error, text) in [
-            (FabricError(.unreachable, "publish to a.b.c"), "the broker is away, waiting"),
-            (FabricError(.unable, "its disk is full"), "the broker cannot work, waiting: its disk is full"),
+            (FabricError(.unreachable, "publish to a.b.c"), "the broker is unreachable; waiting"),
+            (FabricError(.unable, "its disk is full"), "the broker is not working: its disk is full; waiting"),
         ] {
             let watch = BrokerWatch()
             watch.begins(at: .seconds(1))
@@ -36,7 +36,7 @@ import Testing
             watch.ends(at: .seconds(10), isMended: true)
             watch.ends(at: .seconds(10), isMended: false)
         }
-        #expect(told == ["the broker is away, wa", "the broker works again"])
+        #expect(told == ["the broker is unreachable; ", "the broker is working again"])
     }
 
     @Test func whoGivesUpSaysNothingOfTheBroker() {
@@ -45,7 +45,7 @@ import Testing
             watch.persists(away, at: .seconds(3))
             watch.ends(at: .seconds(9), isMended: false)
         }
-        #expect(told == ["the broker is away, wa"])
+        #expect(told == ["the broker is unreachable; "])
     }
 
     @Test func aTroubleThatGoesOnIsToldAnew() {
@@ -55,6 +55,6 @@ import Testing
             watch.ends(at: .seconds(9), isMended: true)
             watch.persists(away, at: .seconds(11))
         }
-        #expect(told == ["the broker is away, wa", "the broker works again", "the broker is away, wa"])
+        #expect(told == ["the broker is unreachable; ", "the broker is working again", "the broker is unreachable; "])
     }
 }

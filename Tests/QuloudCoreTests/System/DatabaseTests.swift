@@ -231,7 +231,7 @@ extension SystemTests {
                 #expect(restored["home/photos.db"]?.content == good && restored["home/photos.db-wal"] == nil)
                 #expect(
                     owner.notes.value.contains {
-                        $0.subject == Self.path && $0.text.contains("the last good one stays")
+                        $0.subject == Self.path && $0.text.contains("the snapshot has the last good one")
                     })
             }
         }

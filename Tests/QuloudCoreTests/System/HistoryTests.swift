@@ -305,7 +305,10 @@ extension SystemTests {
                 #expect(try await next.catalog.head() == nil, "nothing is given up unasked")
                 let result = try await next.recover(withoutList: true)
                 #expect(result.isListLost && result.snapshots == [] && result.headSequence == 1)
-                #expect(next.notes.value.contains { $0.text.contains("only its list names are given up") })
+                #expect(
+                    next.notes.value.contains {
+                        $0.text.contains("abandoning the snapshots that appear only in the missing snapshot list")
+                    })
                 let backup = try await next.backup()
                 #expect(backup.isProtected, "\(backup)")
                 #expect(try await next.catalog.head()?.sequence == 2)

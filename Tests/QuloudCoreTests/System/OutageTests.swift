@@ -48,8 +48,8 @@ import Testing
                 #expect(try await Locator(owner.context).locate(owner.handles(of: Array(chunks))).count == chunks.count)
             }
             let notes = told.value
-            #expect(notes.first?.text.hasPrefix("the broker is away") == true, "\(notes)")
-            #expect(notes.last?.text.hasPrefix("the broker works again") == true, "\(notes)")
+            #expect(notes.first?.text.hasPrefix("the broker is unreachable") == true, "\(notes)")
+            #expect(notes.last?.text.hasPrefix("the broker is working again") == true, "\(notes)")
             #expect(notes.count == 2, "\(notes)")
         }
     }

@@ -71,7 +71,9 @@ extension SystemTests {
                 try await owner.catalog.prepare([PreparedChunk(chunk: old, source: [part], wasPlaced: true)])
                 #expect(try await owner.heal().unrecoverable == [old.id])
                 let note = try #require(owner.notes.value.first { $0.subject == "/home/file" })
-                #expect(note.text.hasPrefix("was compressed by zstd 1.4.0, and zstd "))
+                #expect(
+                    note.text.hasPrefix(
+                        "cannot be repaired from this file: it was compressed with zstd 1.4.0, and zstd "))
                 owner.pass(.seconds(5))
                 let made = try await owner.backup()
                 #expect(made.progress.newChunks > 0)

@@ -159,7 +159,7 @@ extension SystemTests {
                 }
                 let first = try await bench.restore()
                 #expect(first.progress.problems == 1 && first.names("home/large"))
-                #expect(first.notes.contains { $0.text.contains("kept for the next restore") })
+                #expect(first.notes.contains { $0.text.contains("is kept, and the next restore") })
                 #expect(bench.found["home/large"] == nil)
                 let asked = bench.count()
                 let second = try await bench.restore(counting: asked)
@@ -256,7 +256,7 @@ extension SystemTests {
                 let done = try await bench.restore(namedMax: 10)
                 #expect(done.progress.problems == 30)
                 #expect(done.notes.filter { !$0.subject.isEmpty }.count == 10)
-                #expect(done.notes.last?.text == "20 more could not be restored")
+                #expect(done.notes.last?.text == "20 more paths could not be restored")
             }
         }
     }

@@ -100,7 +100,7 @@ extension SystemTests {
                 try CustodyEntry(encoded: [77] + [UInt8](repeating: 0, count: 8))
             }
             #expect(throws: WireError.newerVersion(77)) { try ManifestRecord.decode([77]) }
-            #expect(ManifestError(WireError.newerVersion(2)).failure.message.contains("needs a newer version"))
+            #expect(ManifestError(WireError.newerVersion(2)).failure.message.contains("requires a newer version"))
         }
     }
 }

@@ -113,8 +113,8 @@ private final class Folder: Sendable {
         let error = #expect(throws: FileReadError.self) { try SmallFile.readSecret(path) }
         #expect(throws: FileReadError.self) { try SmallFile.checkSecret(path) }
         let digits = "0" + String(mode, radix: 8)
-        #expect(error?.description == "refusing \(path): others can access it (mode \(digits))")
-        #expect(error?.hint == "run: chmod 600 \(path)")
+        #expect(error?.description == "refusing to use \(path): other users can access it (mode \(digits))")
+        #expect(error?.hint == "chmod 600 \(path)")
     }
 
     @Test func anEmptySecretIsRefused() throws {

@@ -119,14 +119,17 @@ import Testing
     @Test(arguments: [
         (
             "[audit]\ncover_within = \"30x\"",
-            "2: [audit] cover_within: \"30x\" is not a duration; write for example \"30d\""
+            "2: [audit] cover_within: \"30x\" is not a duration; use a value such as \"30d\""
         ),
-        ("[audit]\ncover_within = 30", "2: [audit] cover_within: 30 is not a duration; write for example \"30d\""),
-        ("[audit]\ngrace = \"0s\"", "2: [audit] grace: \"0s\" is out of range; allowed are 1s to 365d"),
+        ("[audit]\ncover_within = 30", "2: [audit] cover_within: 30 is not a duration; use a value such as \"30d\""),
+        ("[audit]\ngrace = \"0s\"", "2: [audit] grace: \"0s\" is out of range; use 1s to 365d"),
         ("[audit]\ngrace = \"1m\"", "2: [audit] grace: 1m is less than retry_after, which is 15m"),
-        ("[holder]\ncapacity = \"lots\"", "2: [holder] capacity: \"lots\" is not a size; write for example \"20 GiB\""),
-        ("[holder]\ncapacity = true", "2: [holder] capacity: true is not a size; write for example \"20 GiB\""),
-        ("[holder]\ncapacity = -1", "2: [holder] capacity: -1 B is out of range; allowed are 0 B to 1048576 TiB"),
+        (
+            "[holder]\ncapacity = \"lots\"",
+            "2: [holder] capacity: \"lots\" is not a size; use a value such as \"20 GiB\""
+        ),
+        ("[holder]\ncapacity = true", "2: [holder] capacity: true is not a size; use a value such as \"20 GiB\""),
+        ("[holder]\ncapacity = -1", "2: [holder] capacity: -1 B is out of range; use 0 B to 1048576 TiB"),
         ("[holder]\nenabled = \"yes\"", "2: [holder] enabled: \"yes\" is not true or false"),
         ("[holder]\ncapcity = 1", "2: [holder] capcity: unknown key; did you mean \"capacity\"?"),
         ("[holder]\nquorum = 1", "2: [holder] quorum: unknown key; did you mean [owner] quorum?"),
@@ -135,9 +138,9 @@ import Testing
         ("[holdr]\na = 1\nb = 2", "1: [holdr]: unknown section; did you mean [holder]?"),
         ("[notfy]\ncommand = \"a\"", "1: [notfy]: unknown section; did you mean [[notify]]?"),
         ("[[notfy]]\ncommand = \"a\"", "1: notfy: unknown key; did you mean [[notify]]?"),
-        ("owner = 1", "1: [owner] is a section; write it on a line of its own"),
-        ("[[owner]]\nquorum = 1", "1: [owner] is a section; write it on a line of its own"),
-        ("[owner]\nquorum = 9", "2: [owner] quorum: 9 is out of range; allowed are 1 to 8"),
+        ("owner = 1", "1: [owner] is a section; put its header on a separate line"),
+        ("[[owner]]\nquorum = 1", "1: [owner] is a section; put its header on a separate line"),
+        ("[owner]\nquorum = 9", "2: [owner] quorum: 9 is out of range; use 1 to 8"),
         ("[owner]\nquorum = \"3\"", "2: [owner] quorum: \"3\" is not a whole number"),
         ("[owner]\nquorum = 3.0", "2: [owner] quorum: 3.0 is not a whole number"),
         ("[owner.quorum]\na = 1", "1: [owner] quorum: a table is not a whole number"),
@@ -145,48 +148,54 @@ import Testing
         ("[owner]\nchunking = 1", "2: [owner] chunking: 1 is not a string"),
         (
             "[owner]\nexcludes = \"*\"",
-            "2: [owner] excludes: \"*\" is not a list; write for example [\"*.tmp\", \"*.iso\"]"
+            "2: [owner] excludes: \"*\" is not a list; use a value such as [\"*.tmp\", \"*.iso\"]"
         ),
         ("[owner]\nexcludes = [\"*\", 2]", "2: [owner] excludes: 2 in the list is not a string"),
         ("[owner]\nexcludes = [\"\"]", "2: [owner] excludes: \"\" is not a pattern"),
         ("[node]\ndata_dir = \"\"", "2: [node] data_dir: must not be empty"),
         (
             "[node]\ndata_dir = \"~bob/q\"",
-            "2: [node] data_dir: \"~bob/q\" starts with \"~\", which stands for the home folder only as \"~/\""
+            "2: [node] data_dir: \"~bob/q\" starts with \"~\", but only \"~/\" expands to the home folder"
         ),
         ("[node]\nlabel = \"a\\nb\"", "2: [node] label: \"a\\nb\" contains control characters"),
         (
             "[fabric]\nbroker = \"nas\"",
-            "2: [fabric] broker: \"nas\" is neither \"embedded\" nor an address; write for example \"nats://nas.example:4222\""
+            """
+            2: [fabric] broker: "nas" is neither "embedded" nor a URL; \
+            use a value such as "nats://nas.example:4222"
+            """
         ),
         (
             "[fabric]\nbroker = \"tls://:4222\"",
-            "2: [fabric] broker: \"tls://:4222\" is not the address of a broker; write for example \"tls://nas.example:4222\""
+            """
+            2: [fabric] broker: "tls://:4222" is not a valid broker URL; \
+            use a value such as "tls://nas.example:4222"
+            """
         ),
         (
             "[fabric]\nbroker = \"nats://ada:hunter2@nas\"",
-            "2: [fabric] broker: an address must not hold a user or a password; use user and password_file"
+            "2: [fabric] broker: the URL must not contain a user name or password; use user and password_file"
         ),
-        ("[fabric]\nbroker = []", "2: [fabric] broker: names no broker; write \"embedded\" or an address"),
+        ("[fabric]\nbroker = []", "2: [fabric] broker: must not be empty; use \"embedded\" or a URL"),
         (
             "[fabric]\nbroker = [\"embedded\", \"nats://a\"]",
-            "2: [fabric] broker: \"embedded\" cannot stand beside other addresses"
+            "2: [fabric] broker: \"embedded\" cannot be combined with URLs"
         ),
         ("[fabric]\nbroker = 4222", "2: [fabric] broker: 4222 is neither a string nor a list of strings"),
-        ("[fabric]\nuser = \"ada\"", "2: [fabric] user: password_file has to be set as well"),
-        ("[fabric]\ntls_key_file = \"k\"", "2: [fabric] tls_key_file: tls_cert_file has to be set as well"),
+        ("[fabric]\nuser = \"ada\"", "2: [fabric] user: password_file must also be set"),
+        ("[fabric]\ntls_key_file = \"k\"", "2: [fabric] tls_key_file: tls_cert_file must also be set"),
         (
             "[fabric]\ntoken_file = \"t\"\nnkey_seed_file = \"n\"",
-            "3: [fabric] token_file and nkey_seed_file are different ways to log in; keep one"
+            "3: [fabric] token_file and nkey_seed_file are different login methods; set only one"
         ),
         (
             "[broker]\nlisten = \"4222\"",
-            "2: [broker] listen: \"4222\" is not an address and port; write for example \"127.0.0.1:0\""
+            "2: [broker] listen: \"4222\" is not an address and port; use a value such as \"127.0.0.1:0\""
         ),
-        ("[broker]\ntls_cert_file = \"c\"", "2: [broker] tls_cert_file: tls_key_file has to be set as well"),
+        ("[broker]\ntls_cert_file = \"c\"", "2: [broker] tls_cert_file: tls_key_file must also be set"),
         (
             "[fabric]\nbroker = \"nats://a\"\n[holder]\nenabled = false\n[owner]\nenabled = false",
-            "4: [holder] enabled: the node is neither owner nor holder, and the broker is elsewhere; enable one role"
+            "4: [holder] enabled: the node is not an owner, a holder or a broker host; enable at least one role"
         ),
     ])
     func wrongFilesAreRefusedWithLineAndReason(text: String, message: String) {
@@ -201,9 +210,9 @@ import Testing
         #expect(
             found == [
                 "node.toml:2: [holder] capcity: unknown key; did you mean \"capacity\"?",
-                "node.toml:4: [owner] quorum: 9 is out of range; allowed are 1 to 8",
-                "QULOUD_AUDIT_GRACE: \"soon\" is not a duration; write for example \"30d\"",
-                "QULOUD_FABRIC_BROKER: names no broker; write \"embedded\" or an address",
+                "node.toml:4: [owner] quorum: 9 is out of range; use 1 to 8",
+                "QULOUD_AUDIT_GRACE: \"soon\" is not a duration; use a value such as \"30d\"",
+                "QULOUD_FABRIC_BROKER: must not be empty; use \"embedded\" or a URL",
                 "QULOUD_OWNER_QUORM: unknown variable; did you mean QULOUD_OWNER_QUORUM?",
                 "--quorum: \"many\" is not a whole number",
             ])

@@ -31,12 +31,12 @@ import Testing
 
     @Test(arguments: [
         ("[[notify]]\nname = \"a\"", "needs one of command, mail"),
-        ("[[notify]]\nmail = \"a\"\ncommand = \"b\"", "different ways"),
-        ("[[notify]]\nmail = \"a\"\n[[notify]]\nmail = \"b\"", "give each a name"),
+        ("[[notify]]\nmail = \"a\"\ncommand = \"b\"", "cannot be combined"),
+        ("[[notify]]\nmail = \"a\"\n[[notify]]\nmail = \"b\"", "give each a unique name"),
         ("[[notify]]\nmail = \"a\"\non = [\"backup_faild\"]", "did you mean \"backup_failed\""),
-        ("[[notify]]\nwebhook = \"hooks.example\"", "is neither an address"),
-        ("[[notify]]\nmail = \"a\\nBcc: all\"", "is no mail address"),
-        ("[[notify]]\ngotify = \"https://a\"", "wants a token"),
+        ("[[notify]]\nwebhook = \"hooks.example\"", "is neither a URL"),
+        ("[[notify]]\nmail = \"a\\nBcc: all\"", "is not an email address"),
+        ("[[notify]]\ngotify = \"https://a\"", "requires a token"),
         ("[notify]\nmail = \"a\"", "in double brackets"),
         ("[[notify]]\nmial = \"a\"", "did you mean \"mail\""),
     ])

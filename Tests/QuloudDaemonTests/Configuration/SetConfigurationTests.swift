@@ -65,15 +65,15 @@ import Testing
     @Test(arguments: [
         ("[[backup]]\npaths = [\"/a\"]", "node.toml:1: [[backup]] needs a name"),
         ("[[backup]]\nname = \"a\"", "\"a\": needs paths"),
-        ("[[backup]]\nname = \"a/b\"", "is no name"),
+        ("[[backup]]\nname = \"a/b\"", "is not a valid name"),
         (
             "[[backup]]\nname = \"a\"\npaths = [\"/a\"]\n[[backup]]\nname = \"a\"\npaths = [\"/b\"]",
             "another set has this name"
         ),
-        ("[[backup]]\nschedule = \"sometimes\"", "node.toml:2: [[backup]] schedule: \"sometimes\" is no schedule"),
+        ("[[backup]]\nschedule = \"sometimes\"", "node.toml:2: [[backup]] schedule: \"sometimes\" is not a schedule"),
         ("[[backup]]\nshedule = \"hourly\"", "did you mean \"schedule\"?"),
         ("[[backup]]\nkeep = { dayly = 7 }", "did you mean \"keep.daily\"?"),
-        ("[[backup]]\nkeep = 7", "write for example keep = { daily = 7"),
+        ("[[backup]]\nkeep = 7", "must be a table, such as keep = { daily = 7"),
         ("[backup]\nname = \"a\"", "double brackets"),
         ("backup = 7", "double brackets"),
         ("backup = [7]", ""),
