@@ -114,7 +114,7 @@ import Testing
             #expect(status.exit == .code(3) && status.text.contains("the last backup of base failed"), "\(status)")
 
             let tags = (0...16).flatMap { ["--tag", "t\($0)"] }
-            for wrong in [tags, ["--tag", "a b"], ["--tag", ""]] {
+            for wrong in [tags, ["--tag", "a,b"], ["--tag", ""]] {
                 let backup = try await fleet.owner.run(["backup", fleet.folder.path + "/docs"] + wrong)
                 #expect(backup.exit == .code(2) && backup.text.contains("--tag"), "\(backup)")
             }

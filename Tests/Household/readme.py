@@ -12,6 +12,7 @@ from story import eventually, expect
 TEXT = (ROOT / "README.md").read_text()
 CODE = r"\d+-[a-z]+-[a-z]+"
 DOCUMENTS, PICTURES = "/home/ada/Documents", "/home/ada/Pictures"
+ALERTS = "/var/lib/quloud/alerts"
 
 
 def section(heading):
@@ -20,11 +21,21 @@ def section(heading):
     return found[1]
 
 
+def lines_in_blocks(text):
+    """In order and without comments."""
+    blocks = re.findall(r"^```\w*\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
+    return [line.split(" #")[0].strip() for block in blocks for line in block.splitlines()]
+
+
 def commands(heading):
-    """Those in the section's code blocks and in its text, in order and without comments."""
-    spans = re.findall(r"```\n(.*?)```|`([^`]+)`", section(heading), re.DOTALL)
-    lines = [line.split(" #")[0].strip() for block, span in spans for line in (block or span).splitlines()]
-    return [line for line in lines if re.match(r"(sudo )?(quloud|systemctl) ", line)]
+    return lines_in_blocks(section(heading))
+
+
+def remaining_commands():
+    """All that neither install or build, nor are typed by the functions below or by the disaster stories."""
+    covered = r"scripts/|sudo (apt-get|systemctl start|quloud (init|invite|join|sets add)) "
+    recovery = commands("When a machine is lost")
+    return [line for line in lines_in_blocks(TEXT) if not re.match(covered, line) and line not in recovery]
 
 
 def first(lines, part):
@@ -84,8 +95,7 @@ def fill_home(machine):
 
 def back_up_daily(machine, is_host=False):
     """Adds README's backup set, and waits for its first backup."""
-    machine.configure(re.search(r"```\n(\[\[backup\]\].*?)```", section("Every day"), re.DOTALL)[1])
-    machine.sudo(first(commands("Every day"), "systemctl reload"))
+    machine.sudo(first(commands("Every day"), "quloud sets add"))
     if is_host:
         # The reload restarts the broker, and the node's own first attempt may come before the friends are back.
         eventually("the host backs up", lambda: machine.sudo("quloud backup documents", None).status == 0)

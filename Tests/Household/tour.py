@@ -12,6 +12,7 @@ from story import eventually, expect
 
 SHOP = "/home/ada/shop/shop.db"
 PAPERS = "/home/ada/papers"
+TAX = "/home/ada/tax"
 NOT_THE_HOST = "is not a broker host"
 
 
@@ -22,7 +23,7 @@ def story(internet):
 
 def commands_of(machine):
     """Every command and subcommand, such as ("key",) and ("key", "show"), from the program's help."""
-    listing = re.search(r"\nCommands:\n(.*?)\nGlobal options:", machine.sudo("quloud help").output, re.DOTALL)[1]
+    listing = re.search(r"\nCommands:\n(.*?)\n\n", machine.sudo("quloud help --all").output, re.DOTALL)[1]
     commands = set()
     for name in re.findall(r"^  ([a-z][a-z-]*)  ", listing, re.MULTILINE):
         commands.add((name,))
@@ -42,6 +43,7 @@ class Tour:
         readme.back_up_daily(self.garden)
         self.attic = readme.join(self.hub, "attic")
         self.sudo, self.json = self.garden.sudo, self.garden.json
+        self.configuration = self.garden.path("/etc/quloud/node.toml")
         self.words = readme.words_in(self.garden.printed)
         self.first = self.json("quloud snapshots")[0]["id"]
         # README's set keeps one snapshot a day.
@@ -56,6 +58,7 @@ class Tour:
 
     def the_program_describes_itself(self):
         self.sudo("quloud version").says(re.escape(self.json("quloud version")[0]["version"]))
+        expect(len(self.sudo("quloud help").output.splitlines()) <= 24, "the overview fits on one screen")
         self.sudo("quloud help restore").says("Usage: quloud restore")
         self.sudo("quloud completions bash > completions")
         self.sudo("bash -n completions")
@@ -66,7 +69,7 @@ class Tour:
         self.sudo("quloud node", 11).says("in use")
 
     def the_broker_is_reached_over_tls(self):
-        expect('"tls://hub.example:4222"' in self.garden.path("/etc/quloud/node.toml").read_text(), "TLS is configured")
+        expect('"tls://hub.example:4222"' in self.configuration.read_text(), "TLS is configured")
         greeting = self.sudo("bash -c 'head -n 1 </dev/tcp/hub.example/4222'")
         greeting.says('"tls_required":true')
         self.sudo("quloud members export").says(r"# garden\n\{ nkey: U[A-Z2-7]{55},")
@@ -106,6 +109,8 @@ class Tour:
     def holders_prove_what_they_store(self):
         audit = self.json("quloud audit")[0]
         expect(audit["valid"] == audit["challenged"] > 0 and not audit["lost"], f"every replica is valid: {audit}")
+        check = self.json("quloud check")[0]
+        expect(check["valid"] == check["challenged"] > 0, f"check audits too: {check}")
         expect(self.json("quloud heal")[0]["stillBelow"] == 0, "nothing is left to heal")
         drill = self.json("quloud drill")[0]
         expect(drill["compared"] > 0 and not drill["failed"], f"the drill compared files: {drill}")
@@ -143,6 +148,10 @@ class Tour:
         self.sudo(f"quloud database add {SHOP}")
         eventually("the database is backed up", lambda: "shop.db" in self.sudo("quloud database list", None).output)
         expect(len(self.json("quloud database versions shop.db")) == 1, "it has one version")
+        short = self.sudo("quloud database versions shop.db").says(r"(?m) ([0-9a-f]{12}) *$")[1]
+        expect(self.json("quloud pointer show shop.db")[0]["sha256"].startswith(short), "the pointer has that hash")
+        chain = self.json(f"quloud custody verify shop.db {short}")[0]["chain"]
+        expect((chain["name"], chain["count"]) == (SHOP, 1), f"the custody log has that version: {chain}")
         self.sudo("quloud database drill").says("shop.db")
         self.sudo("quloud database restore shop.db --to /srv/shop.db")
         with closing(sqlite3.connect(self.garden.path("/srv/shop.db"))) as shop:
@@ -222,11 +231,19 @@ class Tour:
         self.sudo("quloud resume")
         self.sudo("quloud metrics").says("quloud_node_paused 0")
 
+    def the_rest_of_the_readme_works(self):
+        for line in readme.remaining_commands():
+            if "quloud status" in line:
+                eventually("the status is green", lambda line=line: self.sudo(line, None).status == 0)
+            else:
+                self.sudo(line)
+        expect(readme.has_files_of(self.garden, self.garden), "the set is restored")
+        expect(self.json("quloud holdings")[0]["capacityBytes"] == 500 * 10**9, "the node has the new capacity")
+
     def the_node_reports_and_notifies(self):
-        self.garden.configure('[[notify]]\ncommand = "cat >>/tmp/notified"')
-        self.sudo("quloud reload")
-        eventually("the notification is configured", lambda: self.sudo("quloud notify test", None).status == 0)
-        expect("garden" in self.garden.path("/tmp/notified").read_text(), "the message names the machine")
+        expect([channel["kind"] for channel in self.json("quloud notify list")] == ["command"], "it has one channel")
+        self.sudo("quloud notify test")
+        expect("garden" in self.garden.path(readme.ALERTS).read_text(), "the message names the machine")
         self.sudo("quloud events --last 500").says("backup.finished")
         port = self.sudo("quloud page").says(r"http://127.0.0.1:(\d+)/#code=")[1]
         fetch = f"from urllib.request import urlopen; print(urlopen('http://127.0.0.1:{port}').read())"
@@ -235,6 +252,63 @@ class Tour:
 
     def doctor_finds_nothing_wrong(self):
         self.sudo("quloud doctor").says(r"ok +broker")
+
+    def the_configuration_is_changed_by_commands(self):
+        before = self.configuration.read_text()
+        self.sudo("quloud config set holder.capacity 7 apples", 2).says("apples")
+        expect(self.configuration.read_text() == before, "a refused value changes nothing")
+        self.sudo("quloud config example").says("(?m)^#public_host = ")
+        self.garden.write(f"{TAX}/2025/receipt.pdf", "one spade\n")
+        # A running node would restart after each change.
+        self.sudo("systemctl stop quloud")
+        try:
+            self.sudo("quloud config unset holder.capacity").says("takes effect when the daemon starts")
+            self.sudo("quloud notify remove command")
+            self.sudo(f"quloud sets add 'tax papers' {TAX} --schedule manual")
+            annotated = self.configuration.read_text().replace('"tax papers"', '"tax papers"  # for the accountant')
+            self.configuration.write_text(annotated)
+            self.sudo("quloud sets edit 'tax papers' --exclude '*.tmp'")
+        finally:
+            self.sudo("systemctl start quloud")
+        comments = set(re.findall("#.*", annotated))
+        expect(comments <= set(re.findall("#.*", self.configuration.read_text())) and before.splitlines()[0] in comments
+               and "# for the accountant" in comments, "comments survive")
+        expect(self.sudo("quloud config get capacity").output == "100 GiB\n", "the default applies again")
+        expect(self.json("quloud notify list") == [], "the channel is gone")
+        expect(self.json("quloud sets list")[-1] == {"name": "tax papers", "paths": [TAX], "excludes": ["*.tmp"]},
+               "the set is listed as it was edited")
+        self.garden.configure('tags = ["yearly"]')
+        self.sudo("quloud config check").says("node.toml is valid")
+        self.sudo("quloud reload")
+
+    def a_set_is_filtered_thinned_out_and_removed(self):
+        eventually("the set is backed up", lambda: self.sudo("quloud backup 'tax papers'", None).status == 0)
+        for name in "Notes.txt", "Notes.tmp", "Übersicht":
+            self.garden.write(f"{TAX}/drafts/{name}", "to do\n")
+        newest = self.json("quloud backup 'tax papers'")[0]
+        expect(newest["files"] == 3, f"the set's exclude applies: {newest}")
+        self.garden.path("~/excludes").write_bytes("*.tmp\r\nÜber*\r\n".encode("utf-16"))
+        other = self.json(f"quloud backup {TAX} --exclude-file excludes")[0]
+        expect(other["files"] == 2, f"both patterns of a file from Windows apply: {other}")
+        expect("Notes" not in self.sudo("quloud find notes.TXT", None).output, "find heeds case")
+        self.sudo("quloud find -i notes.TXT").says(f"{TAX}/drafts/Notes.txt")
+
+        restore = "quloud restore 'tax papers' --target /srv/tax --include '*.pdf'"
+        target = self.garden.path("/srv/tax")
+        expect(self.json(f"{restore} --dry-run")[0]["files"] == 1 and not target.exists(), "a dry run only counts")
+        self.sudo(restore)
+        names = sorted(path.name for path in target.rglob("*"))
+        expect(names == ["2025", "ada", "home", "receipt.pdf", "tax"], f"only the match and its folders exist: {names}")
+
+        tagged = self._snapshots("'tax papers' --tag yearly")
+        expect(len(tagged) > 1 and {snapshot["set"] for snapshot in tagged.values()} == {"tax papers"}
+               and not self._snapshots("documents --tag yearly"), f"both the set and the tag must match: {tagged}")
+        self.sudo("quloud forget 'tax papers' --keep-last 1")
+        self.sudo("quloud sets remove 'tax papers'").says("configuration reloaded")
+        expect([one["name"] for one in self.json("quloud sets")] == ["documents", "shop"], "only that set is gone")
+        left = self._snapshots().keys()
+        expect(left & tagged.keys() == {newest["snapshot"]} and other["snapshot"] in left,
+               "only the set's older snapshots are forgotten")
 
     def the_node_stores_chunks_for_others(self):
         # hub may choose between garden and attic, so it asks for a copy on both.
@@ -247,6 +321,7 @@ class Tour:
         scrub = self.json("quloud scrub")[0]
         expect(scrub["chunks"] >= stored["chunks"] and scrub["damaged"] == 0, f"all of it is sound: {scrub}")
         expect(self.json("quloud grant hub 1GiB")[0]["grantBytes"] == 1 << 30, "the grant is set")
+        expect(self.json("quloud grant attic 200 GB")[0]["grantBytes"] == 200 * 10**9, "a size needs no quotes")
         self.sudo("quloud friends").says(r"hub .* 1(\.00)? GiB")
 
     def a_holder_extends_leases_and_lifts_the_deletion_lock(self):
