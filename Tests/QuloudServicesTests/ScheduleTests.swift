@@ -32,7 +32,7 @@ import Testing
         ("0 0 1 * mon", "2026-12-28T00:00", "2027-01-01T00:00"),
     ])
     func comesNext(text: String, after: String, next: String) throws {
-        let schedule = try #require(Schedule(text))
+        let schedule = try Schedule(text)
         #expect(schedule.next(after: Self.time(after)) == Self.time(next))
     }
 
@@ -41,11 +41,11 @@ import Testing
         "61 * * * *",
         "5-1 * * * *", "*/0 * * * *", "daily 02:30 03:30", "hourly 02:00", "every 99999d",
     ])
-    func nonsenseIsNoSchedule(text: String) { #expect(Schedule(text) == nil) }
+    func nonsenseIsNoSchedule(text: String) { #expect(throws: InputProblem.self) { try Schedule(text) } }
 
     /// Five nights missed are one backup, made at once; a clock that was ahead puts nothing off.
     @Test func whatWasMissedIsMadeUpForOnce() throws {
-        let schedule = try #require(Schedule("daily 02:30"))
+        let schedule = try Schedule("daily 02:30")
         let now = Self.time("2026-12-18T12:00")
         #expect(DueRule().next(schedule, now: now) == now)
         #expect(DueRule(newest: Self.time("2026-12-13T02:30")).next(schedule, now: now) <= now)
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func whatFailedIsTriedLessAndLessOften() throws {
-        let schedule = try #require(Schedule("daily 02:30"))
+        let schedule = try Schedule("daily 02:30")
         let now = Self.time("2026-12-18T12:00")
         var rule = DueRule(newest: Self.time("2026-12-13T02:30"), failures: 1, lastFailure: now)
         #expect(rule.next(schedule, now: now) == now.advanced(by: .seconds(300)))

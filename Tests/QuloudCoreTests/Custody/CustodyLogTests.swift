@@ -177,4 +177,24 @@ import Testing
         #expect(throws: CustodyRun.Fault.swapped(hash(3), hash(2))) { try check(1, 3, 2) }
         #expect(throws: CustodyRun.Fault.missing(hash(3), after: hash(2), before: hash(4))) { try check(2, 4) }
     }
+
+    @Test func theBeginningOfAHashIsEnough() throws {
+        let chain = [CustodyLink(hash: hash(1), others: [hash(7)]), CustodyLink(hash: hash(2), others: [hash(7)])]
+        let typed = [String(hash(1).hex.prefix(8)), hash(7).hex.prefix(12).uppercased(), hash(9).hex]
+        #expect(try CustodyRun.hashes(typed, in: chain) == [hash(1), hash(7), hash(9)])
+    }
+
+    @Test(
+        arguments: [
+            ("aaaaaaa", .usage, "is not a valid hash"), ("aaaaaaaz", .usage, "is not a valid hash"),
+            ("aaaaaaaa", .usage, "matches 2 hashes"), ("bbbbbbbb", .loss, "is not in the sequence"),
+        ] as [(String, Failure.Kind, String)])
+    func aBeginningMustNameOneHash(text: String, kind: Failure.Kind, message: String) throws {
+        let common = [UInt8](repeating: 0xaa, count: 31)
+        let (first, second) = (Bytes32(common + [1]), Bytes32(common + [2]))
+        let chain = [CustodyLink(hash: try #require(first)), CustodyLink(hash: try #require(second))]
+        let failure = #expect(throws: Failure.self) { try CustodyRun.hashes([text], in: chain) }
+        #expect(failure?.kind == kind)
+        #expect(failure?.message.hasSuffix(message) == true)
+    }
 }

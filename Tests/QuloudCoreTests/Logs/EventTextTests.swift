@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudEventLogs
+import QuloudSystem
 import Testing
 
 @Suite struct EventTextTests {
@@ -90,5 +91,10 @@ import Testing
         for name in ["", ".a", "-a", "a b", "a/b", "é", "a\n", String(repeating: "x", count: 65)] {
             #expect(throws: LogError.name(name)) { try LogName(name) }
         }
+    }
+
+    @Test func aTimeWithoutAZoneIsLocal() throws {
+        let local = Timestamp(seconds: LocalTime.seconds(year: 2026, month: 12, day: 1, hour: 14, minute: 0))
+        #expect(try event(#"{"time":"2026-12-01 14:00:00"}"#).time == local)
     }
 }

@@ -94,4 +94,26 @@ import Testing
         #expect(verdict([pattern], "/home/ada/\(name)") == .keep)
         #expect(verdict(["x/" + String(repeating: "**/a*", count: 100) + "b"], "/home/ada/x/\(name)") == .keep)
     }
+
+    @Test(arguments: ["/srv", "/home/ada"])
+    func theExampleOfGitignoreKeepsOneFolder(root: String) {
+        let patterns = ["/*", "!/foo", "/foo/*", "!/foo/bar"]
+        let named = Array(root.utf8)
+        #expect(rules(patterns).pattern(leavingOut: named, isDirectory: true, all: [named]) == nil)
+        for path in ["/foo", "/foo/bar", "/foo/bar/a"] { #expect(verdict(patterns, root + path, in: root) == .keep) }
+        for path in ["/a", "/foo/a"] { #expect(verdict(patterns, root + path, in: root) == .leaveOut) }
+    }
+
+    @Test(arguments: ["B_cher", "B_ch*", "/a/B_cher", "a/B_cher", "/home/J_rgen/a/B_cher"])
+    func composedAndDecomposedNamesMatchEachOther(pattern: String) {
+        let spellings = ["\u{FC}", "u\u{308}"]
+        for typed in spellings {
+            let patterns = [pattern.replacing("_", with: typed)]
+            for stored in spellings {
+                let root = "/home/J\(stored)rgen"
+                #expect(verdict(patterns, "\(root)/a/B\(stored)cher", in: root) == .leaveOut)
+                #expect(verdict(patterns, "\(root)/a/Bucher", in: root) == .keep)
+            }
+        }
+    }
 }

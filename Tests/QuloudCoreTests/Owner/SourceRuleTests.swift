@@ -38,7 +38,8 @@ import Testing
     @Test func anExcludeFileIsReadAsGitReadsIt() throws {
         let text = "\u{FEFF}first\r\n# note\r\n\r\n  \r\na\rb\r\r\nlast\r"
         #expect(try ExcludeFile.patterns(in: Array(text.utf8)) == ["first", "a\rb\r", "last"].map { Array($0.utf8) })
-        #expect(throws: ExcludeFile.Problem.notText) { try ExcludeFile.patterns(in: [0xff, 0xfe, 0x61, 0]) }
+        #expect(try ExcludeFile.patterns(in: [0xff, 0xfe, 0x61, 0]) == [[0x61]])
+        #expect(throws: ExcludeFile.Problem.notText) { try ExcludeFile.patterns(in: Array("first\0last\0".utf8)) }
         #expect(throws: ExcludeFile.Problem.tooLarge) {
             try ExcludeFile.patterns(in: [UInt8](repeating: 0x61, count: ExcludeFile.sizeMax + 1))
         }

@@ -56,6 +56,7 @@ import Testing
 
     @Test func countsAreReadAsTheyAreWritten() {
         #expect(PieceCounts("4 of 8").map(\.description) == "4 of 8")
+        #expect(PieceCounts("4-OF-8") == PieceCounts("4 of 8"))
         for text in ["", "4", "8 of 4", "4 of 4", "0 of 3", "4of8", "1 of 20", "14 of 21", "4 of 8 of 9", "-1 of 2"] {
             #expect(PieceCounts(text) == nil, "\(text)")
         }

@@ -3,14 +3,15 @@ import QuloudCrypto
 import QuloudDaemon
 import QuloudNATS
 import QuloudOwner
+import QuloudServices
 import QuloudSystem
 
 extension ForeignParser {
     /// What people write: configuration, words, keys, addresses, sizes.
     static let texts = [
         configuration, recoveryWords, keyPart, keyFile, lockedKeyFile, brokerAddress, listenAddress, byteSize, duration,
-        treePath,
-        excludePattern, hex, deliverySubject, serverVersion,
+        rateRule, schedule, wallTime, mailAddresses, textFile, treePath, excludePattern, hex, deliverySubject,
+        serverVersion,
     ]
 
     /// A parser of text that need not be UTF-8.
@@ -95,16 +96,66 @@ extension ForeignParser {
         return .promise(!address.host.isEmpty, "no host")
     }
 
-    private static let byteSize = text("byte-size", ["20 GiB", "1.5 TB", "4096", "7kB"]) { text in
-        guard let bytes = ByteSize.parse(text) else { return .refused }
-        return .promise(bytes >= 0 && ByteSize.parse(ByteSize.text(bytes)) == bytes, "a size that does not read back")
+    private static let byteSize = text("byte-size", ["20 GiB", "1,5 TB", "4096", "7kB", "1,000.5 megabytes"]) { text in
+        let bytes = try ByteSize.read(text)
+        let again = try? ByteSize.read(ByteSize.text(bytes))
+        return .promise(bytes >= 0 && again == bytes, "a size that does not read back")
     }
 
-    private static let duration = text("duration", ["90s", "15m", "12h", "30d"]) { text in
-        guard let duration = DurationText.parse(text) else { return .refused }
-        return .promise(
-            duration >= .zero && DurationText.parse(DurationText.text(duration)) == duration,
-            "a duration that does not read back")
+    private static let duration = text("duration", ["90s", "15m", "1.5h", "30 days", "2y5m7d"]) { text in
+        _ = DurationText.ambiguity(of: text)
+        let duration = try DurationText.read(text)
+        let again = try? DurationText.read(DurationText.text(duration))
+        return .promise(duration >= .zero && again == duration, "a duration that does not read back")
+    }
+
+    private static let typedAt = Timestamp(seconds: 1_790_000_000)
+
+    private static let rateRule = text(
+        "rate", ["20 Mbit/s", "2,5 MB per second", "08:00-18:00 2 Mbps", "10 pm - 6 am none"]
+    ) { text in
+        _ = RateRule.doubt(about: text)
+        guard let rate = try RateRule([text]).rate(at: typedAt) else { return .taken }
+        return .promise(rate.isFinite && rate > 0, "a rate at which nothing moves")
+    }
+
+    private static let schedule = text(
+        "schedule", ["daily 02:30", "Mon to Fri at 6 pm", "every 6 hours", "@weekly", "*/15 8-17 1 jan sat-sun"]
+    ) { text in
+        let next = try Schedule(text).next(after: typedAt)
+        return .promise(next > typedAt, "a schedule that does not move on")
+    }
+
+    private static let wallTime = text(
+        "time", ["2026-11-01 14:30 +01:00", "2026-11-01T14:30:05.5", "1 Nov 2026", "yesterday 2pm", "2 days ago"]
+    ) { text in
+        _ = WallTime.eventTime(Array(text.utf8))
+        let span = try WallTime.span(text, now: typedAt)
+        return .promise(span.upperBound.since(span.lowerBound) <= .seconds(2 * 86_400), "a time that lasts for days")
+    }
+
+    private static let mailAddresses = text(
+        "mail-addresses", ["Ada <ada@example.org>", "root; \"Ben, NAS\" <b@example.org>, mailto:c@example.org"]
+    ) { text in
+        let recipients = try MailAddresses(text).recipients
+        let arePlain = recipients.allSatisfy { recipient in
+            !recipient.address.isEmpty && (recipient.name + recipient.address).utf8.allSatisfy { $0 >= 0x20 }
+        }
+        return .promise(!recipients.isEmpty && arePlain, "a recipient that does not fit in a mail header")
+    }
+
+    private static let textFile = ForeignParser("text-file") {
+        [
+            Array("\u{FEFF}a\r\n\r\nü\r\n".utf8), Array("a\rb".utf8), [0xff, 0xfe, 0x61, 0, 0x0d, 0, 0x0a, 0],
+            [0xfe, 0xff, 0xd8, 0x3d, 0xde, 0], [0x61, 0, 0x0a, 0],
+        ]
+    } parse: { bytes in
+        _ = TextFile.secret(bytes)
+        guard let lines = TextFile.lines(bytes), let paths = TextFile.lines(bytes, arePaths: true) else {
+            return .refused
+        }
+        let areLines = (lines + paths).allSatisfy { !$0.isEmpty && !$0.contains(0) && !$0.contains(0x0a) }
+        return .promise(areLines, "a line that is empty, or has a NUL or a line feed")
     }
 
     private static let treePath = ForeignParser("tree-path") {

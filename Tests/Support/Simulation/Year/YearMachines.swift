@@ -84,8 +84,7 @@ struct YearOwner: Sendable {
 
     private static func set(_ name: String) throws -> BackupSet {
         var set = BackupSet(name: name, paths: ["/home/\(name)"])
-        guard let schedule = Schedule("daily 02:30") else { throw YearError.schedule }
-        set.schedule = schedule
+        set.schedule = try Schedule("daily 02:30")
         set.keep = keep
         set.pieces = Household.pieces[name].flatMap { PieceCounts($0) }
         return set
@@ -106,5 +105,3 @@ struct YearOwner: Sendable {
         try? await database.close()
     }
 }
-
-enum YearError: Error { case schedule }
