@@ -141,7 +141,7 @@ import Testing
         ),
         (
             "log trim door --before 6m",
-            #"--before: "6m" could mean minutes or months: write "6min" or "6mo"; nothing was trimmed"#,
+            #"--before: "6m" could mean minutes or months: write "6min" or "6mo""#,
             "run `quloud help log` for usage"
         ),
         (
@@ -196,6 +196,38 @@ import Testing
         #expect(refusal(words(line)) == UsageError(message, hint: hint))
     }
 
+    private static let wrongValues: [(String, String)] = [
+        ("pause soon", #"DURATION: "soon" is not a duration; use a value such as "90min" or "7 days""#),
+        ("pause 0s", #"DURATION: "0s" is out of range; use 1s to 30d"#),
+        ("pause 6M", #"DURATION: "6M" could mean minutes or months: write "6min" or "6mo""#),
+        ("invite ben --for 5s", #"--for: "5s" is out of range; use 10s to 90d"#),
+        ("node drain --by 2y", #"--by: "2y" is out of range; use 0s to 366d"#),
+        ("recover --wait 2d", #"--wait: "2d" is out of range; use 0s to 1d"#),
+        ("holdings extend ben --for 6m", #"--for: "6m" could mean minutes or months: write "6min" or "6mo""#),
+        ("forget --keep-within 6m", #"--keep-within: "6m" could mean minutes or months: write "6min" or "6mo""#),
+        ("sets edit a --keep-within 6m", #"--keep-within: "6m" could mean minutes or months: write "6min" or "6mo""#),
+        ("log trim door --before 6m_ago", #"--before: "6m" could mean minutes or months: write "6min" or "6mo""#),
+        ("grant garden lots", #"SIZE: "lots" is not a size; use a value such as "20 GiB""#),
+        ("grant garden 1,500 GB", #"SIZE: "1,500 GB" could mean 1500 or 1.500: write one of these, without the comma"#),
+        ("find a --size big", #"--size: "big" is not a size; use a value such as "20 GiB""#),
+        (
+            "find a --newer soon",
+            """
+            --newer: "soon" is not a time; \
+            use a value such as "2026-11-01", "2026-11-01 14:30", "yesterday" or "2h ago"
+            """
+        ),
+        (
+            "log query door --from 01/02/2026",
+            #"--from: "01/02/2026" could mean 1 February or 2 January: write "2026-02-01" or "2026-01-02""#
+        ),
+    ]
+
+    @Test(arguments: wrongValues) func wrongSizesDurationsAndTimesAreExplained(line: String, message: String) {
+        let hint = "run `quloud help \(line.prefix { $0 != " " })` for usage"
+        #expect(refusal(words(line)) == UsageError(message, hint: hint))
+    }
+
     @Test func emptyArgumentsAreRefused() {
         let expected = UsageError(
             "backup: expected PATH, but the argument is empty", hint: "run `quloud help backup` for usage")
@@ -210,6 +242,20 @@ import Testing
                 "--\(option.name)")
             let sameLetter = WordScanner.options.filter { $0.letter != nil && $0.letter == option.letter }
             #expect(sameLetter.allSatisfy { $0.name == option.name }, "--\(option.name)")
+        }
+    }
+
+    /// Options may precede the command, so the scanner must know their arity without it.
+    @Test func everySpellingHasOneArityInAllCommands() {
+        var takesValue: [String: Bool] = [:]
+        for definition in CommandDefinition.all {
+            let spellings = (definition.options + Option.global).flatMap(\.spellings)
+            #expect(Set(spellings.map(\.name)).count == spellings.count, "\(definition.name) repeats a spelling")
+            for option in spellings {
+                let known = takesValue[option.name] ?? (option.value != nil)
+                #expect(known == (option.value != nil), "\(definition.name) --\(option.name)")
+                takesValue[option.name] = known
+            }
         }
     }
 

@@ -31,8 +31,37 @@ import Testing
         for line in listed { #expect(known.contains(String(line.dropFirst(2).prefix { $0 != " " && $0 != "," }))) }
     }
 
-    @Test func theListNamesEveryCommandAndExitCode() {
-        let help = HelpCommand.text(on: nil)
+    @Test func theOverviewFitsOneScreenAndNamesEveryCommand() {
+        // The empty line at the end is where the shell's prompt appears.
+        let lines = HelpCommand.text(on: nil).split(separator: "\n", omittingEmptySubsequences: false)
+        #expect(lines.count <= 24)
+        for line in lines { #expect(line.count <= 80, "\(line)") }
+        let everyday = Set(CommandDefinition.everyday.map(\.name))
+        var named: [String] = []
+        for line in lines where line.hasPrefix("  ") {
+            let words = line.split(separator: " ").map(String.init)
+            named += everyday.contains(words[0]) ? [words[0]] : Array(words.dropFirst())
+        }
+        #expect(named == CommandDefinition.all.map(\.name))
+    }
+
+    @Test func anAliasShowsTheHelpOfItsCommand() {
+        for (alias, name) in CommandDefinition.aliases {
+            #expect(HelpCommand.text(on: alias) == HelpCommand.text(on: name))
+            #expect(HelpCommand.fullText.contains("\n  \(alias) "))
+        }
+    }
+
+    @Test func helpMentionsEveryAliasOfAnOption() {
+        for definition in CommandDefinition.all {
+            for alias in definition.options.compactMap(\.alias) {
+                #expect(definition.help.contains("--\(alias)"), "\(definition.name)")
+            }
+        }
+    }
+
+    @Test func theFullListNamesEveryCommandAndExitCode() {
+        let help = HelpCommand.fullText
         for definition in CommandDefinition.all {
             #expect(help.contains("\n  \(definition.name) "))
             #expect(help.contains(definition.summary))
@@ -41,8 +70,8 @@ import Testing
     }
 
     @Test func linesFitATerminal() {
-        for topic in [nil] + CommandDefinition.all.map(\.name) {
-            for line in HelpCommand.text(on: topic).split(separator: "\n") { #expect(line.count <= 100, "\(line)") }
+        for help in [HelpCommand.fullText] + CommandDefinition.all.map({ HelpCommand.text(on: $0.name) }) {
+            for line in help.split(separator: "\n") { #expect(line.count <= 100, "\(line)") }
         }
     }
 

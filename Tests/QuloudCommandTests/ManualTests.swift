@@ -58,7 +58,10 @@ import Testing
         #expect(
             try await offered(["quloud", "re"]) == ["recover", "restore", "requests", "releases", "resume", "reload"])
         #expect(try await offered(["quloud", "node", "dr"]) == ["drain"])
-        #expect(try await offered(["quloud", "--config", "/x", "backup", "--exc"]) == ["--exclude"])
+        #expect(try await offered(["quloud", "--config", "/x", "backup", "--exc"]) == ["--exclude", "--exclude-file"])
+        #expect(try await offered(["quloud", "sets", "e"]) == ["edit"])
+        #expect(try await offered(["quloud", "config", "un"]) == ["unset"])
+        #expect(try await offered(["quloud", "restore", "latest", "--target", "/et"]) == ["/etc"])
         #expect(try await offered(["quloud", "restore", "latest", "/et"]) == ["/etc"])
         #expect(try await offered(["quloud", "restore", "latest", "--to", "/et"]) == ["/etc"])
         #expect(try await offered(["quloud", "help", "compl"]) == ["completions"])

@@ -35,4 +35,16 @@ import Testing
         #expect(
             written.withLock { $0 } == ["out one\n", "err note\n", "err detail\n", "out one\n", "out {\"a\":1}\n"])
     }
+
+    @Test func warningsAreShownWhenQuietButNotWithJSON() {
+        let written = Mutex<[String]>([])
+        for options in [GlobalOptions(quiet: true), GlobalOptions(json: true)] {
+            let output = Output(options) { _ in
+            } error: { text in
+                written.withLock { $0.append(text) }
+            }
+            output.warning("odd")
+        }
+        #expect(written.withLock { $0 } == ["warning: odd\n"])
+    }
 }

@@ -19,10 +19,45 @@ import Testing
 
     @Test(arguments: [
         ("/a", "/a"), ("a", "/nowhere/here/a"), ("./a/./b/", "/nowhere/here/a/b"), (".", "/nowhere/here"),
-        ("../x", "/nowhere/here/../x"), ("/", "/"), ("~", "/nowhere/here/~"), ("//a//b", "/a/b"),
+        ("../x", "/nowhere/here/../x"), ("/", "/"), ("//a//b", "/a/b"),
     ])
     func pathsStartAtTheWorkingDirectory(path: String, absolute: String) {
         #expect(session().absolute(RawText(path)) == RawText(absolute))
+    }
+
+    @Test(arguments: [
+        ("~", "/nowhere/home"), ("~/", "/nowhere/home"), ("~/restored", "/nowhere/home/restored"),
+        ("./~/a", "/nowhere/here/~/a"), ("~ben/a", "/nowhere/here/~ben/a"), ("/a/~/b", "/a/~/b"),
+    ])
+    func aLeadingTildeIsTheHomeFolder(path: String, absolute: String) {
+        #expect(session().absolute(RawText(path)) == RawText(absolute))
+    }
+
+    @Test(arguments: [
+        ("~/x", "/nowhere/home/x"), ("!~/x", "!/nowhere/home/x"), ("~", "~"), ("~/", "~/"), ("*~", "*~"),
+        ("~$*.docx", "~$*.docx"), ("a/b", "a/b"),
+    ])
+    func patternsExpandOnlyALeadingHomeFolder(pattern: String, expanded: String) {
+        #expect(session().expanded(RawText(pattern)) == RawText(expanded))
+    }
+
+    private static let settings: [(String, [String], String)] = [
+        ("capacity", ["500", "GB"], #""500 GB""#), ("owner.quorum", ["2"], "2"), ("Holder.Enabled", ["no"], "false"),
+        ("blob-dir", ["~/blobs"], #""/nowhere/home/blobs""#), ("blob_dir", ["blobs"], #""/nowhere/here/blobs""#),
+        ("excludes", ["~/x", "a,b"], #"["/nowhere/home/x", "a,b"]"#), ("up", ["20", "Mbps"], #"["20 Mbps"]"#),
+        ("up", ["08:00-18:00 2 Mbit/s", "20 Mbit/s"], #"["08:00-18:00 2 Mbit/s", "20 Mbit/s"]"#),
+    ]
+
+    @Test(arguments: settings) func typedValuesBecomeTOML(name: String, words: [String], toml: String) throws {
+        let key = try ConfigurationKey.find(name, among: ConfigurationKey.all)
+        #expect(try session().toml(words, for: key) == toml)
+    }
+
+    @Test func aKeyOfSeveralSectionsNeedsItsSection() {
+        let failure = #expect(throws: Failure.self) {
+            try ConfigurationKey.find("enabled", among: ConfigurationKey.all)
+        }
+        #expect(failure?.hint?.contains("holder.enabled") == true)
     }
 
     @Test func aNamedConfigurationThatIsMissingMeansNoNode() {
@@ -63,8 +98,8 @@ import Testing
                 """
 
                 Next:
-                  quloud node --config /c           start the node
-                  quloud backup FOLDER --config /c  make your first backup
+                  quloud node --config /c                  start the node
+                  quloud sets add NAME FOLDER --config /c  back up a folder every day
 
                 """))
         let holder = NewNode(configuration: "/c", dataDirectory: "/d", words: nil)

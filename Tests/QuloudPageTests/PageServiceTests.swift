@@ -13,11 +13,13 @@ import Testing
 /// A node that tells what it was asked, and knows nothing but its overview.
 private final class Node: OperationRunner {
     let asked = Mutex<[String]>([])
+    let searches = Mutex<[FindRequest]>([])
     private let overview: OverviewReport
 
     init(_ overview: OverviewReport) { self.overview = overview }
 
     func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
+        if let search = operation as? FindRequest { searches.withLock { $0.append(search) } }
         if let nothing = [JournalEvent]() as? Wanted.Report { return nothing }
         guard let report = overview as? Wanted.Report else {
             asked.withLock { $0.append(Wanted.name) }
@@ -140,6 +142,14 @@ private struct StartingNode: OperationRunner {
     func strangersSeeNoFiles(target: String) async {
         #expect(await ask(.get, target).status == 401)
         #expect(node.asked.withLock { $0 } == [])
+    }
+
+    @Test(arguments: ["/search", "/api/v1/find"]) func searchingIgnoresCase(place: String) async throws {
+        let key = try #require(access.session(for: access.newCode()))
+        for text in ["Beach", "*.JPG"] { _ = await ask(.get, "\(place)?for=\(text)", key: key) }
+        let searches = node.searches.withLock { $0 }
+        #expect(searches.flatMap(\.patterns).map(\.text) == ["*Beach*", "*.JPG"])
+        #expect(searches.allSatisfy { $0.ignoresCase == true })
     }
 
     @Test func whoWasLetInIsHeard() async throws {

@@ -64,4 +64,10 @@ import Testing
         #expect(several.text(json: false) == "error: a\nerror: b\n")
         #expect(several.text(json: true) == #"{"error":"a; b","errors":["a","b"],"hint":null,"code":2}"# + "\n")
     }
+
+    @Test func workThatWasPartlyDoneIsAWarning() {
+        let failure = Failure(.partly, ["a", "b"], hint: "wait")
+        #expect(failure.text(json: false) == "warning: a\nwarning: b\nhint: wait\n")
+        #expect(failure.text(json: true) == #"{"error":"a; b","errors":["a","b"],"hint":"wait","code":3}"# + "\n")
+    }
 }

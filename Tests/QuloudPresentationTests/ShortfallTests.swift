@@ -23,6 +23,7 @@ import Testing
             below.shortfall?.messages == [
                 "2 of 3 copies stored; no other peer could store more (1,412 chunks affected)"
             ])
+        #expect(below.shortfall?.hint?.hasSuffix("run `quloud config set quorum 2`") == true)
         let old = with(below) {
             $0.fewestReplicas = 3
             $0.chunksBelowQuorum = 1
@@ -41,6 +42,11 @@ import Testing
             thin.shortfall?.messages == [
                 "the catalog head, which a recovery needs to find this snapshot, is on 2 of 3 peers"
             ])
+    }
+
+    @Test(arguments: [("garden", "garden"), ("Ben NAS", "'Ben NAS'"), ("Ben's", #"'Ben'\''s'"#), ("node 8b1f", "8b1f")])
+    func aNameInAHintIsOneShellWord(name: String, argument: String) {
+        #expect(offlineHint(name, of: 1).hasSuffix("`quloud friends lost \(argument)`"))
     }
 
     @Test func unreadableFilesMakeABackupPartlyDone() {

@@ -14,7 +14,7 @@ enum Reference {
         var text = header(
             "Commands",
             "The same text is available from `quloud help` and in the manual pages, such as `man quloud-backup`.")
-        text += "```\n" + HelpCommand.text(on: nil) + "```\n"
+        text += "```\n" + HelpCommand.fullText + "```\n"
         for definition in CommandDefinition.all {
             text += "\n## quloud \(definition.name)\n\n```\n\(definition.help)\n```\n"
         }
@@ -61,12 +61,19 @@ enum Reference {
         ("friends", [FriendsReport.self]), ("grant", [FriendReport.self]), ("leave", [LeaveReport.self]),
         ("holdings extend", [ExtensionReport.self]), ("holdings unlock", [UnlockReport.self]),
         ("hub move", [FriendsReport.self]), ("members export", [MemberExport.self]),
+        ("sets", [ConfiguredSet.self]), ("sets add", [ConfiguredSet.self]), ("sets edit", [ConfiguredSet.self]),
+        ("sets remove", [ConfiguredSet.self]),
+        ("notify", [ConfiguredChannel.self]), ("notify add", [ConfiguredChannel.self]),
+        ("notify remove", [ConfiguredChannel.self]),
+        ("config get", [SettingReport.self]), ("config set", [SettingReport.self]),
+        ("config unset", [SettingReport.self]), ("config check", [ConfigurationCheckReport.self]),
         ("backup", [BackupReport.self]), ("backup --dry-run", [EstimateReport.self]),
         ("snapshots", [SnapshotReport.self]), ("ls", [EntryReport.self]),
         ("find", [EntryReport.self, FindReport.self]),
         ("stats", [StatisticsReport.self]), ("plan", [PlanReport.self]),
         ("diff", [EntryReport.self, CompareReport.self]),
-        ("restore", [RestoreReport.self]), ("database add", [DatabaseSet.self]),
+        ("restore", [RestoreReport.self]), ("restore --dry-run", [RestorePreviewReport.self]),
+        ("database add", [DatabaseSet.self]),
         ("database list", [DatabaseReport.self]), ("database versions", [DatabaseVersionReport.self]),
         ("database restore", [DatabaseRestoreReport.self]), ("database drill", [DatabaseDrillReport.self]),
         ("forget", [ForgetReport.self]),

@@ -60,6 +60,18 @@ import Testing
         #expect(try configuration == Configuration.resolve(overrides: overrides, paths: paths))
     }
 
+    @Test func theFileOfANewNodeIsShortAndChangesNothing() throws {
+        let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isOfMachine: false)
+        let text = try ConfigurationTemplate.render(overriding: [], paths: paths)
+        #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count <= 30)
+        #expect(text.contains("\n#capacity = "))
+        #expect(text.contains("\n#quorum = 3\n"))
+        for variant in [text, uncommented(text)] {
+            let file = ConfigurationFile(name: "node.toml", directory: "/", bytes: Array(variant.utf8))
+            #expect(try Configuration.resolve(file: file, paths: paths) == Configuration.resolve(paths: paths))
+        }
+    }
+
     @Test func everySectionIsDescribedAndUsed() {
         let used = Set(ConfigurationKey.all.map(\.section))
         #expect(used == Set(ConfigurationKey.sections.map(\.name)))

@@ -119,7 +119,7 @@ import Testing
     @Test(arguments: [
         (
             "[audit]\ncover_within = \"30x\"",
-            "2: [audit] cover_within: \"30x\" is not a duration; use a value such as \"30d\""
+            "2: [audit] cover_within: \"30x\" is not a duration; use a value such as \"90min\" or \"7 days\""
         ),
         ("[audit]\ncover_within = 30", "2: [audit] cover_within: 30 is not a duration; use a value such as \"30d\""),
         ("[audit]\ngrace = \"0s\"", "2: [audit] grace: \"0s\" is out of range; use 1s to 365d"),
@@ -130,7 +130,7 @@ import Testing
         ),
         ("[holder]\ncapacity = true", "2: [holder] capacity: true is not a size; use a value such as \"20 GiB\""),
         ("[holder]\ncapacity = -1", "2: [holder] capacity: -1 B is out of range; use 0 B to 1048576 TiB"),
-        ("[holder]\nenabled = \"yes\"", "2: [holder] enabled: \"yes\" is not true or false"),
+        ("[holder]\nenabled = \"maybe\"", "2: [holder] enabled: \"maybe\" is not true or false"),
         ("[holder]\ncapcity = 1", "2: [holder] capcity: unknown key; did you mean \"capacity\"?"),
         ("[holder]\nquorum = 1", "2: [holder] quorum: unknown key; did you mean [owner] quorum?"),
         ("[holder]\nzzzzzzzz = 1", "2: [holder] zzzzzzzz: unknown key"),
@@ -141,14 +141,14 @@ import Testing
         ("owner = 1", "1: [owner] is a section; put its header on a separate line"),
         ("[[owner]]\nquorum = 1", "1: [owner] is a section; put its header on a separate line"),
         ("[owner]\nquorum = 9", "2: [owner] quorum: 9 is out of range; use 1 to 8"),
-        ("[owner]\nquorum = \"3\"", "2: [owner] quorum: \"3\" is not a whole number"),
+        ("[owner]\nquorum = \"three\"", "2: [owner] quorum: \"three\" is not a whole number"),
         ("[owner]\nquorum = 3.0", "2: [owner] quorum: 3.0 is not a whole number"),
         ("[owner.quorum]\na = 1", "1: [owner] quorum: a table is not a whole number"),
         ("[owner]\nchunking = \"rolling\"", "2: [owner] chunking: \"rolling\" is not one of \"content\", \"fixed\""),
         ("[owner]\nchunking = 1", "2: [owner] chunking: 1 is not a string"),
         (
-            "[owner]\nexcludes = \"*\"",
-            "2: [owner] excludes: \"*\" is not a list; use a value such as [\"*.tmp\", \"*.iso\"]"
+            "[owner]\nexcludes = 7",
+            "2: [owner] excludes: 7 is not a list; use a value such as [\"*.tmp\", \"*.iso\"]"
         ),
         ("[owner]\nexcludes = [\"*\", 2]", "2: [owner] excludes: 2 in the list is not a string"),
         ("[owner]\nexcludes = [\"\"]", "2: [owner] excludes: \"\" is not a pattern"),
@@ -211,7 +211,7 @@ import Testing
             found == [
                 "node.toml:2: [holder] capcity: unknown key; did you mean \"capacity\"?",
                 "node.toml:4: [owner] quorum: 9 is out of range; use 1 to 8",
-                "QULOUD_AUDIT_GRACE: \"soon\" is not a duration; use a value such as \"30d\"",
+                "QULOUD_AUDIT_GRACE: \"soon\" is not a duration; use a value such as \"90min\" or \"7 days\"",
                 "QULOUD_FABRIC_BROKER: must not be empty; use \"embedded\" or a URL",
                 "QULOUD_OWNER_QUORM: unknown variable; did you mean QULOUD_OWNER_QUORUM?",
                 "--quorum: \"many\" is not a whole number",

@@ -1,0 +1,19 @@
+import Testing
+
+@testable import QuloudDaemon
+@testable import QuloudServices
+
+@Suite struct MailHeaderTests {
+    @Test(arguments: [
+        ("root", "root"),
+        ("ada@example.org; ben@example.org", "ada@example.org,\n ben@example.org"),
+        ("Ada <ada@example.org> ben@example.org", "\"Ada\" <ada@example.org>,\n ben@example.org"),
+        ("\"Lovelace, Ada\" <ada@example.org>", "\"Lovelace, Ada\" <ada@example.org>"),
+        ("Jürgen <j@example.org>, root", "=?utf-8?B?SsO8cmdlbg==?= <j@example.org>,\n root"),
+    ])
+    func everyRecipientIsInTheHeader(typed: String, header: String) {
+        let message = HookMessage(
+            id: "a", time: 0, event: "finding.began", severity: "loss", host: "nas", text: "lost", hint: "act")
+        #expect(MailChannel(address: typed).mail(for: message).hasPrefix("To: \(header)\nSubject: "))
+    }
+}
