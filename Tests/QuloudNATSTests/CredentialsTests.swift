@@ -51,6 +51,20 @@ struct CredentialsTests {
     }
 
     @Test(arguments: NATSServers.all)
+    func aLostSignatureDoesNotLeadToTheNextAddress(_ binary: String) async throws {
+        let server = try await NATSServerProcess.start(
+            binary, extra: "authorization { users: [ { nkey: \(Self.key) } ] }")
+        try server.folder.write("seed", Self.seed)
+        let next = try LinkProxy(to: await server.port)
+        defer { next.close() }
+        let settings = NATSSettings(
+            urls: [await server.url, next.url], credentials: .nkeySeedFile(server.folder.path + "/seed"))
+        for _ in 0..<1500 { #expect(await refusal(settings) == nil) }
+        #expect(next.passed.down == 0)
+        await server.stop()
+    }
+
+    @Test(arguments: NATSServers.all)
     func nkeySeedFileIsEnough(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(
             binary, extra: "authorization { users: [ { nkey: \(Self.key) } ] }")

@@ -91,7 +91,7 @@ final class NATSCore: @unchecked Sendable {
     /// The library reports only the error of the last address, so a silent one hides that the broker refused the login.
     private func connect() throws(NATSError) {
         do throws(NATSError) {
-            try connect(with: settings)
+            try connect(with: settingsRepeatingGreeted)
         } catch {
             guard error.kind == .unreachable, handle == nil, let greeted, greeted != settings.urls.last else {
                 throw error
@@ -100,6 +100,14 @@ final class NATSCore: @unchecked Sendable {
             reordered.urls = settings.urls.filter { $0 != greeted } + [greeted]
             try connect(with: reordered)
         }
+    }
+
+    /// After a lost signature the library goes on to the next address, which may be a silent one in another household.
+    private var settingsRepeatingGreeted: NATSSettings {
+        guard settings.urls.count > 1 else { return settings }
+        var repeating = settings
+        repeating.urls = settings.urls.flatMap { Array(repeating: $0, count: $0 == greeted ? 3 : 1) }
+        return repeating
     }
 
     private func connect(with settings: NATSSettings) throws(NATSError) {
