@@ -103,7 +103,9 @@ class Run:
             error = f"the tests passed, but their process ended with status {status}"
         if error:
             notes.append(f"error: {error}")
-        return Tally(len(passed), max(len(failed), int(bool(error))), len(skipped), notes)
+        failures = [" ".join(said.split()) for said in self.first_complaints.values()]
+        failures += [f"{self.name(test)} did not end" for test in sorted(died)]
+        return Tally(len(passed), max(len(failed), int(bool(error))), len(skipped), notes, failures)
 
 
 def follow(events, process, run):

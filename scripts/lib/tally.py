@@ -18,12 +18,15 @@ class Tally:
     skipped: int = 0
     # Printed just above the closing line, because CI often shows only the end of a log.
     notes: list[str] = field(default_factory=list)
+    # One line for each failed test, after the notes: the long note of one part would push out those of the others.
+    failures: list[str] = field(default_factory=list)
 
     def add(self, other: "Tally") -> None:
         self.passed += other.passed
         self.failed += other.failed
         self.skipped += other.skipped
         self.notes += other.notes
+        self.failures += other.failures
 
     def save(self, path: str) -> None:
         Path(path).write_text(json.dumps(asdict(self)), encoding="utf-8")
@@ -39,6 +42,8 @@ class Tally:
         """Prints the notes and the closing line, and returns the exit status."""
         if self.notes:
             print("", *self.notes, sep="\n")
+        if self.failures:
+            print("", *(f"failed: {failure[:300]}" for failure in self.failures), sep="\n")
         if not self.passed and not self.failed:
             print("error: no test ran")
         print(f"{self.passed} passed, {self.failed} failed" + (f", {self.skipped} skipped" if self.skipped else ""))
