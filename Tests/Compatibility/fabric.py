@@ -155,7 +155,11 @@ class Node:
             if here == f"[{section}]" and re.match(rf"#?{key} *=", line):
                 lines[number] = f"{key} = {json.dumps(value)}"
                 return Path(self.config).write_text("\n".join(lines))
-        raise Wrong(f"{self.name}: node.toml has no [{section}] {key}")
+        # The file of a new node lists only a few keys.
+        if f"[{section}]" not in lines:
+            lines += [f"[{section}]", ""]
+        lines.insert(lines.index(f"[{section}]") + 1, f"{key} = {json.dumps(value)}")
+        return Path(self.config).write_text("\n".join(lines))
 
     def add(self, text):
         with open(self.config, "a") as file:

@@ -55,6 +55,6 @@ import Testing
                 #expect(throws: Never.self, "\(name): \(block)") { try Configuration.resolve(file: file, paths: paths) }
             }
         }
-        #expect(count > 5)
+        #expect(count >= 2)
     }
 }

@@ -50,6 +50,9 @@ struct Output: Sendable {
         if !options.quiet, !options.json { error(text() + "\n") }
     }
 
+    /// Something that is probably a mistake, but stops nothing. Silent with `--json`.
+    func warning(_ text: String) { if !options.json { error("warning: \(SafeText.line(text))\n") } }
+
     /// A detail that only `--verbose` asks for.
     func detail(_ text: @autoclosure () -> String) {
         if options.verbosity > 0, !options.json { error(text() + "\n") }

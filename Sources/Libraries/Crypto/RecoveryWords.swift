@@ -35,6 +35,11 @@ package enum RecoveryWords {
         return (0..<count).map { WordList.words[(Int(bytes[2 * $0]) << 8 | Int(bytes[2 * $0 + 1])) & 2047] }
     }
 
+    /// The word of the list that begins with `stem`. Four letters identify a word, and metal backups have only those.
+    package static func completing(_ stem: String) -> String? {
+        stem.count >= 4 ? WordList.words.first { $0.hasPrefix(stem) } : nil
+    }
+
     /// The first of any number of words that is not in the list: its position, counted from 1, and at most three that are close.
     package static func unknown(in words: [String]) -> (position: Int, nearest: [String])? {
         for (offset, word) in words.enumerated() where WordList.index(of: word.lowercased()) == nil {

@@ -32,16 +32,38 @@ package struct LocalTime: Sendable, Equatable {
         LocalTime(seconds: Self.seconds(year: year, month: month, day: day + days, hour: 12, minute: 0))
     }
 
-    /// Since 1970-01-01 UTC. A time that a change of the clocks leaves out is an hour off, one that comes twice is taken once. Days
-    /// and months may be too many: the 32nd of January is the first of February.
+    /// Since 1970-01-01 UTC; see `seconds(wall:)`. Days and months may overflow: 32 January is 1 February.
     package static func seconds(year: Int, month: Int, day: Int, hour: Int, minute: Int) -> Int64 {
+        seconds(wall: wallSeconds(year: year, month: month, day: day, hour: hour, minute: minute))
+    }
+
+    /// The moment at which a clock in UTC shows this.
+    package static func wallSeconds(year: Int, month: Int, day: Int, hour: Int, minute: Int) -> Int64 {
         var parts = tm()
         parts.tm_year = Int32(clamping: year - 1900)
         parts.tm_mon = Int32(clamping: month - 1)
         parts.tm_mday = Int32(clamping: day)
         parts.tm_hour = Int32(clamping: hour)
         parts.tm_min = Int32(clamping: minute)
-        parts.tm_isdst = -1
-        return Int64(mktime(&parts))
+        return Int64(timegm(&parts))
+    }
+
+    /// The first moment at which this machine's clock shows `wall`.
+    package static func seconds(wall: Int64) -> Int64 { moments(wall: wall)[0] }
+
+    /// Two moments for a time that repeats when the clocks go back, and otherwise one. A time that is skipped when they
+    /// go forward moves forward with them. mktime(3) would choose by the call that came before.
+    package static func moments(wall: Int64) -> [Int64] {
+        tzset()
+        let (before, after) = (offset(at: wall - 86_400), offset(at: wall + 86_400))
+        guard before != after else { return [wall - before] }
+        let shown = [before, after].filter { offset(at: wall - $0) == $0 }.map { wall - $0 }
+        return shown.isEmpty ? [wall - before] : shown.sorted()
+    }
+
+    private static func offset(at seconds: Int64) -> Int64 {
+        var (moment, parts) = (time_t(seconds), tm())
+        localtime_r(&moment, &parts)
+        return Int64(parts.tm_gmtoff)
     }
 }

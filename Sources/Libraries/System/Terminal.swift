@@ -37,6 +37,9 @@ package enum Terminal {
         size(of: stream)?.columns
     }
 
+    /// Whether standard input is a terminal.
+    package static var isInput: Bool { isatty(STDIN_FILENO) == 1 }
+
     /// Asks for a line that is shown while it is typed.
     package static func ask(_ question: String) throws(TerminalError) -> String {
         let bytes = try ask(question, isSecret: false)

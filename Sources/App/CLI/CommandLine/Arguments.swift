@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudDaemon
+import QuloudServices
 
 /// The options and positional arguments of one command, before they have types.
 struct Arguments {
@@ -33,8 +34,12 @@ struct Arguments {
         guard let text = value(name) else { return nil }
         guard let key = ConfigurationKey.named(key) else { return text }
         do throws(ValueProblem) {
-            _ = try key.value(of: text)
-            return text
+            // Callers convert these further, so they get the clean spelling.
+            switch (key.kind, try key.value(of: text)) {
+            case (.number, .number(let number)): return String(number)
+            case (.choice, .text(let name)): return name
+            default: return text
+            }
         } catch {
             throw UsageError("--\(name): \(error.message)", hint: helpHint)
         }
@@ -42,7 +47,7 @@ struct Arguments {
 
     func number(_ name: String, in range: ClosedRange<Int>) throws(UsageError) -> Int? {
         guard let text = value(name) else { return nil }
-        guard let number = Int(text), range.contains(number) else {
+        guard let number = Int(text.stripped), range.contains(number) else {
             throw UsageError(
                 "--\(name): \"\(text)\" is not a number from \(range.lowerBound) to \(range.upperBound)", hint: helpHint
             )

@@ -9,30 +9,68 @@ struct CommandDefinition: Sendable {
     let help: String
     let parse: @Sendable (inout Arguments) throws(UsageError) -> any Command
 
-    /// All commands, in the order of the help.
-    static let all: [CommandDefinition] = [
-        InitCommand.definition, RecoverCommand.definition, KeyCommand.definition, NodeCommand.definition,
-        InviteCommand.definition, JoinCommand.definition, FriendsCommand.definition, GrantCommand.definition,
-        LeaveCommand.definition,
-        HubCommand.definition, MembersCommand.definition,
-        BackupCommand.definition, SnapshotsCommand.definition, ListCommand.definition, FindCommand.definition,
-        StatisticsCommand.definition, PlanCommand.definition,
-        DiffCommand.definition, RestoreCommand.definition, DumpCommand.definition, MountCommand.definition,
-        DatabaseCommand.definition,
-        ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
-        VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition,
-        ForgetCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, PruneCommand.definition,
-        AuditCommand.definition,
-        HealCommand.definition, DrillCommand.definition, LogCommand.definition, PauseCommand.definition,
-        PauseCommand.resumeDefinition,
-        StatusCommand.definition, PageCommand.definition, EventsCommand.definition, MetricsCommand.definition,
-        NotifyCommand.definition, CustodyCommand.definition, PointerCommand.definition,
-        HoldingsCommand.definition,
-        ScrubCommand.definition, ReloadCommand.definition,
-        ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
-        DoctorCommand.definition,
-        VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition,
+    /// What most people need, in the order in which they need it.
+    static let everyday: [CommandDefinition] = [
+        InitCommand.definition, InviteCommand.definition, JoinCommand.definition, SetsCommand.definition,
+        BackupCommand.definition, StatusCommand.definition, SnapshotsCommand.definition, RestoreCommand.definition,
+        RecoverCommand.definition,
     ]
 
-    static func named(_ name: String) -> CommandDefinition? { all.first { $0.name == name } }
+    static let groups: [(title: String, commands: [CommandDefinition])] = [
+        (
+            "Browse",
+            [
+                ListCommand.definition, FindCommand.definition, DiffCommand.definition, DumpCommand.definition,
+                MountCommand.definition, StatisticsCommand.definition, PageCommand.definition,
+            ]
+        ),
+        (
+            "Maintain",
+            [
+                AuditCommand.definition, HealCommand.definition, DrillCommand.definition, ForgetCommand.definition,
+                PruneCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, KeyCommand.definition,
+                PlanCommand.definition,
+            ]
+        ),
+        (
+            "Peers",
+            [
+                FriendsCommand.definition, GrantCommand.definition, HoldingsCommand.definition, ScrubCommand.definition,
+                LeaveCommand.definition, HubCommand.definition, MembersCommand.definition,
+            ]
+        ),
+        (
+            "Node",
+            [
+                NodeCommand.definition, ConfigCommand.definition, NotifyCommand.definition, ReloadCommand.definition,
+                PauseCommand.definition, PauseCommand.resumeDefinition, DoctorCommand.definition,
+                EventsCommand.definition, MetricsCommand.definition,
+            ]
+        ),
+        (
+            "Sharing",
+            [
+                ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
+                VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition,
+            ]
+        ),
+        (
+            "Data",
+            [
+                DatabaseCommand.definition, LogCommand.definition, CustodyCommand.definition, PointerCommand.definition,
+                ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
+            ]
+        ),
+        ("Program", [VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition]),
+    ]
+
+    /// All commands, in the order of the help.
+    static let all = everyday + groups.flatMap(\.commands)
+
+    /// Other names: restic's and Borg's, and the manual's terms.
+    static let aliases = [
+        "check": "audit", "repair": "heal", "quota": "grant", "peers": "friends", "extract": "restore", "ui": "page",
+    ]
+
+    static func named(_ name: String) -> CommandDefinition? { all.first { $0.name == aliases[name] ?? name } }
 }

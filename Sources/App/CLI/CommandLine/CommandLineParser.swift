@@ -24,6 +24,8 @@ enum CommandLineParser {
         guard let name, let definition = CommandDefinition.named(name) else {
             throw UsageError("no command given", hint: "run `quloud help` to list the commands")
         }
+        var scanned = scanned
+        scanned.resolveAliases(of: definition.options)
         let allowed = definition.options + Option.global.filter { $0.name != "version" }
         for option in scanned.order where !allowed.contains(where: { $0.name == option }) {
             throw WordScanner.unknownOption("--\(option)", known: allowed, command: name)
@@ -32,7 +34,7 @@ enum CommandLineParser {
             throw UsageError("--\(option.name) was given more than once", hint: "give it only once")
         }
         var arguments = Arguments(
-            command: name, options: scanned.options, positionals: scanned.positionals.dropFirst())
+            command: definition.name, options: scanned.options, positionals: scanned.positionals.dropFirst())
         let command = try definition.parse(&arguments)
         try arguments.finish()
         return Invocation(options: globals, command: command)
@@ -55,7 +57,8 @@ enum CommandLineParser {
     }
 
     static func unknownCommand(_ name: String) -> UsageError {
-        let nearest = Suggestion.nearest(to: name, among: CommandDefinition.all.map(\.name))
+        let nearest = Suggestion.nearest(
+            to: name, among: CommandDefinition.all.map(\.name) + CommandDefinition.aliases.keys.sorted())
         return UsageError(
             "unknown command \"\(name)\"",
             hint: nearest.map { "did you mean \"\($0)\"?" } ?? "run `quloud help` to list the commands")

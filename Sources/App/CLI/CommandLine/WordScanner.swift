@@ -8,12 +8,21 @@ struct ScannedWords {
     /// The names of the options as they came.
     var order: [String] = []
     var positionals: [RawText] = []
+
+    /// Gives options that came under an alias their own names.
+    mutating func resolveAliases(of known: [Option]) {
+        for option in known {
+            guard let alias = option.alias, let values = options.removeValue(forKey: alias) else { continue }
+            options[option.name, default: []] += values
+            order = order.map { $0 == alias ? option.name : $0 }
+        }
+    }
 }
 
 /// Tells options from other words. As options may stand before the command, it knows those of all commands; one name
 /// means the same thing everywhere.
 struct WordScanner {
-    static let options = Option.global + CommandDefinition.all.flatMap(\.options)
+    static let options = Option.global + CommandDefinition.all.flatMap(\.options).flatMap(\.spellings)
 
     private var result = ScannedWords()
     private var rest: ArraySlice<RawText>

@@ -55,7 +55,8 @@ struct HelpPage: Sendable, Equatable {
         var actions: [String] = []
         for line in usage {
             guard let word = line.split(separator: " ").dropFirst(2).first.map(String.init) else { continue }
-            if word.allSatisfy({ $0.isLowercase }), !actions.contains(word) { actions.append(word) }
+            let action = word == "[list]" ? "list" : word
+            if action.allSatisfy({ $0.isLowercase }), !actions.contains(action) { actions.append(action) }
         }
         return actions
     }

@@ -11,9 +11,11 @@ enum PathList {
     static func read(_ file: RawText, _ session: Session) throws -> [RawText] {
         let bytes =
             file == "-" ? try standardInput() : try SmallFile.read(session.absolute(file).text, sizeMax: sizeMax)
-        let paths = bytes.split(separator: UInt8(ascii: "\n")).map { RawText(bytes: $0) }
+        let source = file == "-" ? "standard input" : file.text
+        guard let paths = TextFile.lines(bytes, arePaths: true)?.map({ RawText(bytes: $0) }) else {
+            throw Failure(.usage, "--files-from: \(source) contains NUL bytes", hint: "list one path per line")
+        }
         guard !paths.isEmpty else {
-            let source = file == "-" ? "standard input" : file.text
             throw Failure(.usage, "--files-from: \(source) contains no paths", hint: "list one path per line")
         }
         return paths

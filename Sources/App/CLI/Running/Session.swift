@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudDaemon
+import QuloudServices
 import QuloudSystem
 
 /// What a command finds when it is called: options, environment, working directory, and where to say things.
@@ -12,6 +13,12 @@ struct Session: Sendable {
     let workingDirectory: RawText
 
     var options: GlobalOptions { output.options }
+
+    /// What "~" means on the command line. Under sudo that is the home of the calling user, as it is without quotes.
+    var home: HomeFolder {
+        let caller = environment["SUDO_USER"].flatMap { getpwnam($0)?.pointee.pw_dir }.map { String(cString: $0) }
+        return HomeFolder(caller ?? paths.home)
+    }
 
     /// Of this process.
     init(_ options: GlobalOptions) {
@@ -30,15 +37,19 @@ struct Session: Sendable {
         self.workingDirectory = workingDirectory
     }
 
+    /// A path or pattern that is relative to a snapshot or a backed-up folder, with "~/" expanded.
+    func expanded(_ pattern: RawText) -> RawText { RawText(bytes: home.expanding(pattern: pattern.bytes)) }
+
     /// What is in a small text file.
     func text(in file: RawText) throws(FileReadError) -> String {
         let path = String(decoding: absolute(file).bytes, as: UTF8.self)
-        return String(decoding: try SmallFile.read(path, sizeMax: 64 << 10), as: UTF8.self)
+        return TextFile.text(try SmallFile.read(path, sizeMax: 64 << 10))
     }
 
     /// `path` from the working directory, without "." in it. ".." stays: only the file system knows what it means.
     func absolute(_ path: RawText) -> RawText {
         let slash = UInt8(ascii: "/")
+        let path = RawText(bytes: home.expanding(path: path.bytes))
         let whole = path.starts(with: "/") ? path.bytes : workingDirectory.bytes + [slash] + path.bytes
         let parts = whole.split(separator: slash).filter { $0 != [UInt8(ascii: ".")] }
         return RawText(bytes: [slash] + parts.joined(separator: [slash]))

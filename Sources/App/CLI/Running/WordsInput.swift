@@ -21,7 +21,7 @@ enum WordsInput {
         case .file(let file):
             let path = String(decoding: session.absolute(RawText(file)).bytes, as: UTF8.self)
             let bytes = try SmallFile.readSecret(path, sizeMax: sizeMax)
-            return TypedWords.parse(String(decoding: bytes, as: UTF8.self))
+            return TypedWords.parse(TextFile.text(bytes))
         case .standardInput: return TypedWords.parse(try standardInput())
         }
     }
@@ -30,22 +30,23 @@ enum WordsInput {
     static func asking(
         for name: String = "recovery phrase", count: Int = TypedWords.count, _ ask: (String) throws -> String
     ) throws -> [String] {
-        var words: [String] = []
-        while words.count < count {
-            words += TypedWords.parse(try ask("\(name), starting at word \(words.count + 1): "))
-            while let (position, nearest) = TypedWords.unknown(in: words) {
+        var entries: [TypedWords.Entry] = []
+        while entries.count < count {
+            entries += TypedWords.entries(in: try ask("\(name), starting at word \(entries.count + 1): "))
+            while let (position, nearest) = TypedWords.unknown(in: entries.map(\.word)) {
                 let guess = nearest.isEmpty ? "" : " (did you mean \(nearest.joined(separator: ", "))?)"
-                let prompt = "word \(position) is not in the word list\(guess); enter it again: "
-                let again = TypedWords.parse(try ask(prompt))
-                if again.count == 1 { words[position - 1] = again[0] }
+                let number = entries[position - 1].number ?? position
+                let again = TypedWords.parse(
+                    try ask("word \(number) is not in the word list\(guess); enter it again: "))
+                if again.count == 1 { entries[position - 1].word = again[0] }
             }
         }
-        return words
+        return TypedWords.ordered(entries)
     }
 
     private static func standardInput() throws(Failure) -> String {
         do throws(Errno) {
-            return String(decoding: try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: sizeMax), as: UTF8.self)
+            return TextFile.text(try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: sizeMax))
         } catch {
             throw Failure(
                 .failed, "cannot read the recovery phrase from standard input: \(error.message)",

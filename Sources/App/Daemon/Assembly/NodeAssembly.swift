@@ -203,7 +203,7 @@ extension LinkLimits {
     fileprivate init(_ limits: Configuration.Limits) {
         let time = SystemTime()
         self.init(
-            up: RateLimit(time, by: RateRule(limits.up) ?? RateRule()),
-            down: RateLimit(time, by: RateRule(limits.down) ?? RateRule()))
+            up: RateLimit(time, by: (try? RateRule(limits.up)) ?? RateRule()),
+            down: RateLimit(time, by: (try? RateRule(limits.down)) ?? RateRule()))
     }
 }

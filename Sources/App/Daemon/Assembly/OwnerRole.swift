@@ -43,6 +43,7 @@ struct OwnerRole: Sendable {
                 folders.own.append(await tree.resolvePresent(Array(path.utf8)))
             }
             folders.excludes = configuration.owner.excludes
+            folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
             folders.host = QuloudNode.hostName
             folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
             let all = configuration.backups.map(BackupSet.init)

@@ -45,11 +45,10 @@ extension QuloudNode {
                     .usage, "\(path) is not an SQLite database, or is encrypted",
                     hint: "back up other databases with a dump command; see \"before\" in node.example.toml")
             }
-            try ConfigurationEdit.add(
+            try appendSet(
                 [
-                    ("name", .text(database.set)), ("paths", .list([text])), ("schedule", .text(database.schedule)),
-                    ("keep.within", .duration(.seconds(2 * 86_400))), ("keep.daily", .number(30)),
-                    ("keep.monthly", .number(12)),
+                    "name": .text(database.set), "paths": .list([text]), "schedule": .text(database.schedule),
+                    "keep.within": .text("2d"), "keep.daily": .number(30), "keep.monthly": .number(12),
                 ], to: file, paths: paths)
             do {
                 try await reload()
@@ -58,5 +57,13 @@ extension QuloudNode {
                 return false
             }
         }
+    }
+
+    private static func appendSet(
+        _ values: [String: ConfigurationValue], to file: String, paths: ConfigurationPaths
+    ) throws {
+        var edit = try ConfigurationEdit(file)
+        edit.append(ConfigurationKey.backupKeys.compactMap { key in values[key.name].map { (key, key.text($0)) } })
+        try edit.save(paths)
     }
 }

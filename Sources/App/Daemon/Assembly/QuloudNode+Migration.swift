@@ -70,7 +70,7 @@ extension MigrationSource {
             return try await ResticRepository(access, in: workspace)
         case .borg:
             if let passwordFile {
-                let text = String(decoding: try SmallFile.read(passwordFile, sizeMax: 4096), as: UTF8.self)
+                let text = TextFile.text(try SmallFile.read(passwordFile, sizeMax: 4096))
                 access.environment["BORG_PASSPHRASE"] = String(text.prefix { !$0.isNewline })
             }
             return try await BorgRepository(access, in: workspace)

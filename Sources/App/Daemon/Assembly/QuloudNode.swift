@@ -372,11 +372,16 @@ package enum QuloudNode {
         }
     }
 
+    /// Whether a daemon runs with this configuration's data directory.
+    package static func isRunning(_ configuration: Configuration) -> Bool {
+        RunningNode(socket: DataDirectory(path: configuration.node.dataDirectory).controlSocket).isThere
+    }
+
     /// Whether a node that was asked will answer in a moment, when it has begun anew.
     package static func isRestarting(_ error: any Error) -> Bool {
         guard let failure = error as? Failure else { return false }
         // A node that stops breaks off what it is doing.
-        if failure == .interrupted { return !Task.isCancelled }
+        if failure.kind == .interrupted { return !Task.isCancelled }
         return [DaemonStage.starting, ControlClient.lost, RunningNode.nobody].contains(failure)
     }
 

@@ -5,7 +5,7 @@ import QuloudServices
 extension BackupSet {
     package init(_ backup: Configuration.Backup) {
         self.init(name: backup.name, paths: backup.paths)
-        schedule = Schedule(backup.schedule)
+        schedule = try? Schedule(backup.schedule)
         excludes = backup.excludes
         excludeFile = backup.excludeFile
         leavesOut = LeftOut(
@@ -20,7 +20,7 @@ extension BackupSet {
         before = backup.before
         after = backup.after
         commandTimeout = backup.commandTimeout
-        up = RateRule(backup.up) ?? RateRule()
+        up = (try? RateRule(backup.up)) ?? RateRule()
         keep = backup.keep
     }
 }

@@ -156,14 +156,14 @@ package struct Configuration: Sendable, Equatable {
         package var secretFile = ""
 
         /// The ways that were chosen: one, when all is right.
-        var ways: [(name: String, target: String)] {
+        package var ways: [(name: String, target: String)] {
             [
                 ("command", command), ("mail", mail), ("webhook", webhook), ("ntfy", ntfy), ("gotify", gotify),
                 ("ping", ping),
             ].filter { !$0.1.isEmpty }
         }
 
-        var title: String { name.isEmpty ? ways.first?.name ?? "" : name }
+        package var title: String { name.isEmpty ? ways.first?.name ?? "" : name }
     }
 
     /// How holders are challenged.

@@ -13,11 +13,20 @@ enum ConfigurationCheck {
     static func setName(_ text: String) -> String? { SnapshotNotes.complaint(aboutName: text) }
 
     static func schedule(_ text: String) -> String? {
-        text.isEmpty || Schedule(text) != nil ? nil : "is not a schedule; use a value such as \(Schedule.example)"
+        text.isEmpty ? nil : complaint { () throws(InputProblem) in try Schedule(text) }
+    }
+
+    static func complaint(_ read: () throws(InputProblem) -> some Any) -> String? {
+        do {
+            _ = try read()
+            return nil
+        } catch {
+            return error.complaint
+        }
     }
 
     static func pieces(_ text: String) -> String? {
-        guard !text.isEmpty, text != "none", PieceCounts(text) == nil else { return nil }
+        guard !text.isEmpty, text.lowercased() != "none", PieceCounts(text) == nil else { return nil }
         return
             "is not valid; use a value such as \"4 of 8\", with at most \(PieceCounts.totalMax) pieces, of which 1 to "
             + "\(PieceCounts.spareMax) are spare"
@@ -34,8 +43,7 @@ enum ConfigurationCheck {
     }
 
     static func mailAddress(_ text: String) -> String? {
-        let isPlain = text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0.value != 0x7F }
-        return isPlain && !text.hasPrefix("-") ? nil : "is not an email address"
+        text.isEmpty ? nil : complaint { () throws(InputProblem) in try MailAddresses(text) }
     }
 
     static func webTarget(_ text: String) -> String? {

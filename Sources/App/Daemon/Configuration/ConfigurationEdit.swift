@@ -1,86 +1,115 @@
+import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudSystem
 
-/// Changes single values of a configuration file, or adds to it, and nothing else of it.
-enum ConfigurationEdit {
+/// Changes to a configuration file that leave the rest of it as it is. Nothing is written before `save`.
+package struct ConfigurationEdit: ~Copyable {
+    private let file: String
+    private let original: [UInt8]
+    private var editor: TOMLEditor
+    /// Two commands that edit at once would otherwise lose one of the changes.
+    private let lock: FileDescriptor?
+
+    package init(_ file: String) throws {
+        self.file = file
+        let folder = try? FileDescriptor.open(Array(Self.folder(of: file).utf8), O_RDONLY | O_DIRECTORY)
+        // The folder may be the data directory too, whose lock a running node keeps.
+        for _ in 0..<50 where folder.map({ flock($0.number, LOCK_EX | LOCK_NB) != 0 }) == true { usleep(20_000) }
+        lock = folder
+        original = try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax)
+        editor = TOMLEditor(original)
+    }
+
+    private static func folder(of file: String) -> String {
+        let folder = String(file[..<(file.lastIndex(of: "/") ?? file.startIndex)])
+        return folder.isEmpty ? "/" : folder
+    }
+
+    /// The file as it was, without the environment.
+    package func before(_ paths: ConfigurationPaths) throws(ConfigurationError) -> Configuration {
+        try resolve(original, paths)
+    }
+
+    private func resolve(_ bytes: [UInt8], _ paths: ConfigurationPaths) throws(ConfigurationError) -> Configuration {
+        try Configuration.resolve(
+            file: ConfigurationFile(name: file, directory: Self.folder(of: file), bytes: bytes), paths: paths)
+    }
+
+    /// - Parameters:
+    ///   - index: which `[[backup]]` or `[[notify]]`, for their keys.
+    ///   - toml: nil removes the key, so that its default applies.
+    package mutating func set(_ key: ConfigurationKey, at index: Int? = nil, to toml: String?) throws {
+        try change(index.map { "\(key.section)[\($0)].\(key.name)" } ?? key.path, to: toml)
+    }
+
+    /// Removes a `[[backup]]` or `[[notify]]`.
+    package mutating func remove(_ section: String, at index: Int) throws {
+        try change("\(section)[\(index)]", to: nil)
+    }
+
+    /// Adds a `[[backup]]` or `[[notify]]` at the end.
+    package mutating func append(_ values: [(key: ConfigurationKey, toml: String)]) {
+        guard let section = values.first?.key.section else { return }
+        editor.append(["[[\(section)]]"] + values.map { "\($0.key.name) = \($0.toml)" })
+    }
+
+    mutating func append(tables: String) {
+        guard !tables.isEmpty else { return }
+        let lines = tables.split(separator: "\n", omittingEmptySubsequences: false).dropFirst().dropLast()
+        editor.append(lines.map(String.init))
+    }
+
+    private mutating func change(_ path: String, to toml: String?) throws {
+        do {
+            try editor.set(path, to: toml)
+        } catch is TOMLEditor.UnsupportedLayout {
+            throw Failure(
+                .usage, "cannot change \(path) without rearranging \(file); nothing was changed",
+                hint: "edit the file, then run `quloud reload`")
+        } catch is TOMLError {
+            // Says where the file is not TOML.
+            _ = try before(.current(environment: [:]))
+        }
+    }
+
+    /// - Returns: the configuration as the file has it now.
+    /// - Throws: what would be wrong with it; nothing is written then.
+    @discardableResult
+    package func save(_ paths: ConfigurationPaths) throws -> Configuration {
+        let configuration = try resolve(editor.bytes, paths)
+        try write(editor.bytes)
+        return configuration
+    }
+
+    /// Puts back what was there before `save`.
+    package func undo() throws(Failure) { try write(original) }
+
+    /// Through a symbolic link, and with the mode and owner that the file has.
+    private func write(_ bytes: [UInt8]) throws(Failure) {
+        let resolved = realpath(file, nil)
+        defer { free(resolved) }
+        let path = resolved.map { String(cString: $0) } ?? file
+        var status = stat()
+        let isKnown = stat(path, &status) == 0
+        do {
+            let mode = isKnown ? UInt16(status.st_mode & 0o777) : 0o644
+            try AtomicFile.write(bytes, to: Array(path.utf8), permissions: mode, replacing: true)
+        } catch {
+            throw Failure(
+                .failed, "cannot write \(file): \(error)", hint: "run the command as the file's owner, or with sudo")
+        }
+        // Only root can give a file away. Anybody else had the right to replace it.
+        if isKnown { lchown(path, status.st_uid, status.st_gid) }
+    }
+
+    /// Writes values that the program chose, whatever else is wrong with the file.
     static func set(_ overrides: [ConfigurationOverride], in file: String) throws {
-        var lines = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
-            .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+        var edit = try ConfigurationEdit(file)
         for override in overrides {
             guard let key = ConfigurationKey.named(override.key) else { continue }
-            let value = try key.value(of: override.value)
-            set("\(key.name) = \(key.text(value))", of: key, in: &lines)
+            try edit.set(key, to: key.text(key.value(of: override.value)))
         }
-        try write(lines.joined(separator: "\n"), to: file)
-    }
-
-    /// Sets values, and adds tables behind everything else.
-    /// - Throws: what is wrong with the configuration as it would be then; nothing is written.
-    static func set(
-        _ values: [(key: ConfigurationKey, value: ConfigurationValue)], appending tables: String, in file: String,
-        paths: ConfigurationPaths
-    ) throws {
-        guard !values.isEmpty || !tables.isEmpty else { return }
-        var lines = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
-            .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        for (key, value) in values { set("\(key.name) = \(key.text(value))", of: key, in: &lines) }
-        try write(lines.joined(separator: "\n") + tables, to: file, ifValidWith: paths)
-    }
-
-    /// Adds a `[[backup]]` behind everything else.
-    /// - Throws: what is wrong with the configuration as it would be then; nothing is written.
-    static func add(
-        _ set: [(name: String, value: ConfigurationValue)], to file: String, paths: ConfigurationPaths
-    ) throws {
-        var text = String(decoding: try SmallFile.read(file, sizeMax: 4 << 20), as: UTF8.self)
-        if !text.hasSuffix("\n") { text += "\n" }
-        text += "\n[[\(ConfigurationKey.backup)]]\n"
-        for (name, value) in set {
-            guard let key = ConfigurationKey.backupKeys.first(where: { $0.name == name }) else { continue }
-            text += "\(name) = \(key.text(value))\n"
-        }
-        try write(text, to: file, ifValidWith: paths)
-    }
-
-    private static func write(_ text: String, to file: String, ifValidWith paths: ConfigurationPaths) throws {
-        let folder = String(file[..<(file.lastIndex(of: "/") ?? file.startIndex)])
-        _ = try Configuration.resolve(
-            file: ConfigurationFile(name: file, directory: folder.isEmpty ? "/" : folder, bytes: Array(text.utf8)),
-            paths: paths)
-        try write(text, to: file)
-    }
-
-    private static func write(_ text: String, to file: String) throws(Failure) {
-        do {
-            try AtomicFile.write(Array(text.utf8), to: Array(file.utf8), permissions: 0o644, replacing: true)
-        } catch {
-            throw Failure(.failed, "cannot write \(file): \(error)", hint: "check the disk and the file's ownership")
-        }
-    }
-
-    /// In the place of the key's line, of the one that shows its default, or below the section's name.
-    private static func set(_ text: String, of key: ConfigurationKey, in lines: inout [String]) {
-        var section = ""
-        var (shown, header) = (Int?.none, Int?.none)
-        for (index, line) in lines.enumerated() {
-            let plain = line.filter { $0 != " " && $0 != "\t" }
-            if plain.hasPrefix("[") {
-                section = String(plain.drop { $0 == "[" }.prefix { $0 != "]" })
-                if section == key.section { header = index }
-            }
-            guard section == key.section else { continue }
-            if plain.hasPrefix("\(key.name)=") {
-                lines[index] = text
-                return
-            }
-            if plain.hasPrefix("#\(key.name)=") { shown = index }
-        }
-        if let shown {
-            lines[shown] = text
-        } else if let header {
-            lines.insert(text, at: header + 1)
-        } else {
-            lines += ["[\(key.section)]", text, ""]
-        }
+        try edit.write(edit.editor.bytes)
     }
 }

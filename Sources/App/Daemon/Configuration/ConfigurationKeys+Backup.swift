@@ -117,14 +117,16 @@ extension ConfigurationKey {
         // An ambiguous value stays ambiguous when it is written and read again.
         return .text(text.hasSuffix("m") && $0.backup.keep.ambiguity == nil ? text + "in" : text)
     } write: { configuration, value in
-        guard case .text(let text) = value, let within = DurationText.parse(text) else { return }
+        guard case .text(let text) = value, let within = try? DurationText.read(text) else { return }
         configuration.backup.keep.within = within
         configuration.backup.keep.ambiguity = DurationText.ambiguity(of: text).map { "keep.within = " + $0 }
     }
 
     private static func complaint(aboutKeepingWithin text: String) -> String? {
-        guard let within = DurationText.parse(text) else { return "is not a duration; use a value such as \"30d\"" }
-        return within <= .seconds(100 * 366 * 86_400) ? nil : "is out of range; use 0s to 36600d"
+        ConfigurationCheck.complaint { () throws(InputProblem) in
+            guard try DurationText.read(text) > .seconds(100 * 366 * 86_400) else { return }
+            throw InputProblem("is out of range; use 0s to 36600d")
+        }
     }
 
     private static func keep(_ name: String, _ path: SettingPath<Int>, _ documentation: String) -> Self {

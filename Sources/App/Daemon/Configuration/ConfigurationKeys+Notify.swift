@@ -36,7 +36,8 @@ extension ConfigurationKey {
             """
         ),
         .text(
-            notify, "mail", \.notify.mail, "An email address to notify through this machine's sendmail.",
+            notify, "mail", \.notify.mail,
+            "One or more email addresses, separated by commas, to notify through this machine's sendmail.",
             check: ConfigurationCheck.mailAddress),
         .text(
             notify, "webhook", \.notify.webhook,
@@ -69,5 +70,5 @@ extension ConfigurationKey {
     /// What the example file shows instead of the defaults.
     static let notifyExample: [String: ConfigurationValue] = ["mail": .text("ada@example.org")]
 
-    static let notify = "notify"
+    package static let notify = "notify"
 }

@@ -14,13 +14,15 @@ extension ConfigurationKey {
     func value(of toml: TOMLValue) throws(ValueProblem) -> ConfigurationValue {
         switch (kind, toml) {
         case (.flag, .boolean(let flag)): return .flag(flag)
+        case (.flag, .string(let text)), (.number, .string(let text)): return try value(of: text)
         case (.flag, _): throw ValueProblem("\(toml.text) is not true or false")
         case (.number, .integer(let number)), (.bytes, .integer(let number)): return try checked(number)
         case (.number, _): throw ValueProblem("\(toml.text) is not a whole number")
         case (.list, .array), (.paths, .array), (.broker, .array), (.rates, .array): return try checked(list(toml))
         case (.rates, .string(let text)): return try checked(text.isEmpty ? [] : [text])
         case (.rates, _): throw ValueProblem("\(toml.text) is not a rate; use a value such as \(RateRule.example)")
-        case (.paths, .string(let text)): return try checked([text])
+        case (.paths, .string(let text)), (.list, .string(let text)): return try checked([text])
+        case (.text, .array) where path == "notify.mail": return try value(of: list(toml).joined(separator: ", "))
         case (.paths, _): throw ValueProblem("\(toml.text) is neither a path nor a list of paths")
         case (.list, _): throw ValueProblem("\(toml.text) is not a list; use a value such as [\"*.tmp\", \"*.iso\"]")
         case (_, .string(let text)): return try value(of: text)
@@ -39,29 +41,67 @@ extension ConfigurationKey {
             return .text(text)
         case .path: return .text(try checkedPath(text))
         case .flag:
-            guard let flag = Bool(text) else { throw ValueProblem("\(quoted(text)) is not true or false") }
+            guard let flag = Self.flags[text.stripped.lowercased()] else {
+                throw ValueProblem("\(quoted(text)) is not true or false")
+            }
             return .flag(flag)
         case .number:
-            guard let number = Int(text) else { throw ValueProblem("\(quoted(text)) is not a whole number") }
+            guard let number = Int(text.stripped) else { throw ValueProblem("\(quoted(text)) is not a whole number") }
             return try checked(number)
         case .bytes:
-            guard let bytes = ByteSize.parse(text) else { throw notSize(quoted(text)) }
-            return try checked(bytes)
+            let isRate = name.hasSuffix("_rate") && (try? ByteSize.read(text)) == nil
+            guard isRate else { return try checked(Self.reading(text, ByteSize.read)) }
+            return try checked(Int(Self.reading(text, RateText.init).bytesPerSecond))
         case .duration(let range):
-            guard let duration = DurationText.parse(text) else { throw notDuration(quoted(text)) }
+            let duration = try Self.reading(text, DurationText.read)
             guard range.contains(duration) else {
                 let bounds = (DurationText.text(range.lowerBound), DurationText.text(range.upperBound))
                 throw ValueProblem("\(quoted(text)) is out of range; use \(bounds.0) to \(bounds.1)")
             }
             return .duration(duration)
         case .choice(let names):
-            guard names.contains(text) else {
+            guard let name = names.first(where: { $0 == text.stripped.lowercased() }) else {
                 throw ValueProblem("\(quoted(text)) is not one of \(names.map(quoted).joined(separator: ", "))")
             }
-            return .text(text)
-        case .list, .paths, .broker, .rates:
+            return .text(name)
+        case .rates:
+            // A comma after a digit is a decimal comma.
+            var rates = text.isEmpty ? [] : [""]
+            for character in text {
+                let isSeparator = character == "," && rates[rates.count - 1].last?.isNumber != true
+                if isSeparator { rates.append("") } else { rates[rates.count - 1].append(character) }
+            }
+            return try checked(rates)
+        case .broker: return try checked(text.split(separator: ",").map(\.stripped))
+        case .list, .paths:
             return try checked(
                 text.isEmpty ? [] : text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+        }
+    }
+
+    private static let flags = [
+        "true": true, "yes": true, "on": true, "1": true, "false": false, "no": false, "off": false, "0": false,
+    ]
+
+    private static func reading<Value>(
+        _ text: String, _ read: (String) throws(InputProblem) -> Value
+    ) throws(ValueProblem) -> Value {
+        do { return try read(text) } catch { throw ValueProblem("\(quoted(text)) \(error.complaint)") }
+    }
+
+    /// Warnings about a valid value that may not mean what its author meant.
+    func doubts(about toml: TOMLValue) -> [String] {
+        switch (kind, toml) {
+        case (_, .array(let elements)): return elements.flatMap(doubts)
+        case (.bytes, .integer(let number)): return doubts(about: .string(String(number)))
+        case (.bytes, .string(let text)): return [ByteSize.doubt(about: text)].compactMap(\.self)
+        case (.rates, .string(let text)): return RateRule.doubt(about: text).map { ["\(quoted(text)) \($0)"] } ?? []
+        case (.duration, .string(let text)):
+            guard case .duration(let usual) = defaultValue, usual >= .seconds(3 * 86_400) else { return [] }
+            return DurationText.ambiguity(of: text).map { ["read as minutes, but " + $0] } ?? []
+        case (.text, .string(let text)) where name == "keep.within":
+            return DurationText.ambiguity(of: text).map { ["nothing is forgotten, because " + $0] } ?? []
+        default: return []
         }
     }
 
@@ -93,9 +133,7 @@ extension ConfigurationKey {
             return .list(list)
         }
         if case .rates = kind {
-            if let wrong = list.first(where: { RateRule([$0]) == nil }) {
-                throw ValueProblem("\(quoted(wrong)) is not a rate; use a value such as \(RateRule.example)")
-            }
+            for rate in list { _ = try Self.reading(rate) { text throws(InputProblem) in try RateRule([text]) } }
             return .list(list)
         }
         if case .paths = kind { return .list(try list.map(checkedPath)) }

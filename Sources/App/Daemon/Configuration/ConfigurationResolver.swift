@@ -74,9 +74,10 @@ private struct ConfigurationResolver {
             entries = try TOMLDocument.entries(of: file.bytes)
         } catch {
             let place = error.column > 0 ? " (column \(error.column))" : ""
-            let advice =
-                error.message.contains("redefine") ? "; it is already defined above, so edit it there" : ""
-            report(.file(path: file.name, line: error.line), "not valid TOML: \(error.message)\(place)\(advice)")
+            let cause = error.cause(in: file.bytes)
+            report(
+                .file(path: file.name, line: error.line),
+                "not valid TOML: \(cause ?? error.message + place + error.advice)")
             return
         }
         var skipped: Set<String> = []
@@ -93,6 +94,7 @@ private struct ConfigurationResolver {
                 report(origin, complaint)
                 skipped.insert(entry.path)
             } else if let key = ConfigurationKey.named(entry.path) {
+                warn(of: entry.value, for: key, at: origin)
                 store(key, from: origin, directory: file.directory) { () throws(ValueProblem) in
                     try key.value(of: entry.value)
                 }
@@ -108,6 +110,7 @@ private struct ConfigurationResolver {
         guard let key = rates.first(where: { entry.path.hasPrefix($0.path + ".") }) else { return false }
         let hours = entry.path.dropFirst(key.path.count + 1).filter { $0 != "\"" }
         let known = key.read(configuration)
+        warn(of: entry.value, for: key, at: .file(path: file.name, line: entry.line))
         store(key, from: .file(path: file.name, line: entry.line), directory: file.directory) {
             () throws(ValueProblem) in
             guard case .string(let rate) = entry.value else { return try key.value(of: entry.value) }
@@ -140,6 +143,7 @@ private struct ConfigurationResolver {
         if rest.isEmpty {
             origins["\(list.section)[\(list.append(&configuration))]"] = origin
         } else if let key = list.keys.first(where: { $0.name == rest }) {
+            warn(of: entry.value, for: key, at: origin)
             store(key, of: list, from: origin, directory: file.directory) { () throws(ValueProblem) in
                 try key.value(of: entry.value)
             }
@@ -161,6 +165,7 @@ private struct ConfigurationResolver {
         for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
             guard prefixes.contains(where: { name.hasPrefix($0) }) else { continue }
             if let key = ConfigurationKey.all.first(where: { $0.environmentName == name }) {
+                warn(of: .string(value), for: key, at: .environment(name: name))
                 store(key, from: .environment(name: name), directory: paths.workingDirectory) {
                     () throws(ValueProblem) in
                     try key.value(of: value)
@@ -211,6 +216,12 @@ private struct ConfigurationResolver {
             } else {
                 report(origin, error.message)
             }
+        }
+    }
+
+    private mutating func warn(of value: TOMLValue, for key: ConfigurationKey, at origin: ConfigurationProblem.Origin) {
+        configuration.warnings += key.doubts(about: value).map {
+            ConfigurationProblem(origin: origin, message: "\(key.title): \($0)")
         }
     }
 

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudServices
 import QuloudSystem
 
 /// Checks of values against one another.

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCore
+import QuloudServices
 
 /// Why a file could not be read. Never says what is in it.
 package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertible {

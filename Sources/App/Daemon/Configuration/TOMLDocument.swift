@@ -1,4 +1,5 @@
 import CTOML
+import QuloudCore
 
 /// A value of a TOML file, as far as a configuration uses them.
 package enum TOMLValue: Sendable, Equatable {
@@ -36,7 +37,7 @@ package enum TOMLDocument {
     /// Every table and every key of `bytes`, in the order of the text.
     package static func entries(of bytes: [UInt8]) throws(TOMLError) -> [TOMLEntry] {
         var problem = ctoml_error()
-        let parsed = bytes.withUnsafeBytes { buffer in
+        let parsed = TextFile.utf8(bytes).withUnsafeBytes { buffer in
             ctoml_parse(buffer.baseAddress?.assumingMemoryBound(to: CChar.self), buffer.count, &problem)
         }
         guard let document = parsed else {

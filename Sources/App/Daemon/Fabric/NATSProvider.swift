@@ -228,7 +228,7 @@ struct NATSProvider: Sendable {
 
     /// A password or token: the file's content without the line break.
     private static func secret(_ path: String) throws -> String {
-        String(decoding: try SmallFile.readSecret(path), as: UTF8.self).trimmed(of: ["\n", "\r", " "])
+        TextFile.secret(try SmallFile.readSecret(path))
     }
 
     private static func checked(_ path: String) throws -> String {

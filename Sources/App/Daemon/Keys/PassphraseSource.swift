@@ -27,7 +27,7 @@ struct PassphraseSource: Sendable {
     /// Blocks.
     func unlocking(_ key: LockedOwnerKey, path: String) throws -> OwnerKeyFile.Opened {
         if let file {
-            guard let opened = try key.opened(with: Self.read(file)) else {
+            guard let opened = try Self.open(key, with: file) else {
                 throw Failure(
                     .wrongKey, "the passphrase in \(file) does not unlock \(path)",
                     hint: "put the correct passphrase in that file")
@@ -42,9 +42,16 @@ struct PassphraseSource: Sendable {
             hint: "if you have lost it, run `quloud recover` to recreate the key from your recovery phrase")
     }
 
+    /// A key that an older version locked from a file with a byte order mark has the mark in its passphrase.
+    private static func open(_ key: LockedOwnerKey, with file: String) throws -> OwnerKeyFile.Opened? {
+        let (text, raw) = (try read(file), try read(file, isDecoded: false))
+        return try key.opened(with: text) ?? (raw.count == text.count ? nil : key.opened(with: raw))
+    }
+
     /// Without the line break at its end.
-    static func read(_ file: String) throws(FileReadError) -> SecretBytes {
+    static func read(_ file: String, isDecoded: Bool = true) throws(FileReadError) -> SecretBytes {
         var bytes = try SmallFile.readSecret(file, sizeMax: 4096)
+        if isDecoded { bytes = TextFile.utf8(bytes) }
         while let last = bytes.last, last == UInt8(ascii: "\n") || last == UInt8(ascii: "\r") { bytes.removeLast() }
         if bytes.isEmpty { throw FileReadError(path: file, reason: .empty) }
         return SecretBytes(wiping: &bytes)
@@ -52,7 +59,7 @@ struct PassphraseSource: Sendable {
 
     /// Asks twice, unless it is in a file.
     static func new(in file: String?) throws -> SecretBytes {
-        let given = try file.map(read) ?? askNew("new passphrase: ")
+        let given = try file.map { try read($0) } ?? askNew("new passphrase: ")
         guard given.count >= 8, !given.withUnsafeBytes({ $0.contains { $0 < 0x20 } }) else {
             throw Failure(
                 .usage, "the passphrase must be a single line of at least 8 bytes",
@@ -77,7 +84,7 @@ struct PassphraseSource: Sendable {
     /// A node that starts by itself would not.
     func check(_ key: OwnerKeyFile) throws {
         guard let file, let locked = try LockedOwnerKey(KeyFile.read(Array(key.path.utf8)), path: key.path),
-            try locked.opened(with: Self.read(file)) == nil
+            try Self.open(locked, with: file) == nil
         else { return }
         throw Failure(
             .partly, "the passphrase in \(file) does not unlock \(key.path), so the node will not start",

@@ -8,16 +8,34 @@ package enum TypedWords {
     /// Of a share.
     package static let shareCount = RecoveryWords.shortCount
 
-    /// The words in `text`, however they are spaced and cased, and with or without the numbers they are shown with.
-    package static func parse(_ text: String) -> [String] {
+    /// A word, and the number that was typed in front of it.
+    package struct Entry: Sendable, Equatable {
+        package var number: Int?
+        package var word: String
+    }
+
+    /// The words in `text`, whatever their case, spacing, punctuation and numbering.
+    package static func parse(_ text: String) -> [String] { ordered(entries(in: text)) }
+
+    /// In the order in which they were typed.
+    package static func entries(in text: String) -> [Entry] {
         // Programs that read codes say what they have read.
         let text = text.lowercased().replacing("qr-code:", with: "")
-        return text.split { $0.isWhitespace || $0 == "," }.map(String.init).compactMap { word in
-            let bare = word.drop { $0.isASCII && $0.isNumber }
-            if bare.count == word.count { return word }
-            let rest = bare.first == "." || bare.first == ")" ? bare.dropFirst() : bare
-            return rest.isEmpty ? nil : String(rest)
+        var (entries, number) = ([Entry](), Int?.none)
+        for token in text.split(whereSeparator: { !$0.isLetter && !$0.isNumber }) {
+            let digits = token.prefix { $0.isASCII && $0.isNumber }
+            number = Int(digits) ?? number
+            let word = String(token.dropFirst(digits.count))
+            guard !word.isEmpty else { continue }
+            entries.append(Entry(number: number.take(), word: RecoveryWords.completing(word) ?? word))
         }
+        return entries
+    }
+
+    /// By their numbers if they are numbered 1, 2, 3 and so on, as a sheet with columns is when it is read row by row.
+    package static func ordered(_ entries: [Entry]) -> [String] {
+        guard Set(entries.map(\.number)) == Set(entries.indices.map { $0 + 1 }) else { return entries.map(\.word) }
+        return entries.sorted { $0.number ?? 0 < $1.number ?? 0 }.map(\.word)
     }
 
     /// The code of a share in a text: its words, or the line that was made for one person.

@@ -27,7 +27,7 @@ struct MailChannel: MessageChannel {
         let body = message.body(.current)
         let fits = body.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { $0.count < Self.lineLimit }
         return """
-            To: \(address)
+            To: \(recipients)
             Subject: \(Self.encoded("[quloud] " + message.title))
             Auto-Submitted: auto-generated
             MIME-Version: 1.0
@@ -36,6 +36,15 @@ struct MailChannel: MessageChannel {
 
             \(fits ? body : Self.base64Lines(body))
             """
+    }
+
+    private var recipients: String {
+        guard let all = try? MailAddresses(address).recipients else { return address }
+        return all.map { one in
+            guard !one.name.isEmpty else { return one.address }
+            let name = Self.encoded(one.name)
+            return "\(name == one.name ? "\"\(name.replacing("\\", with: "\\\\"))\"" : name) <\(one.address)>"
+        }.joined(separator: ",\n ")
     }
 
     /// Lines of 76 characters, over text with CRLF line ends (RFC 2045).

@@ -121,7 +121,7 @@ struct WebChannel: MessageChannel {
     private func secret() throws -> String? { secretFile.isEmpty ? nil : try line(of: secretFile) }
 
     private func line(of file: String) throws -> String {
-        let text = String(decoding: try SmallFile.readSecret(file, sizeMax: 4096), as: UTF8.self)
+        let text = TextFile.text(try SmallFile.readSecret(file, sizeMax: 4096))
         let line = text.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
         guard !line.isEmpty else {
             throw Failure(.usage, "\(file) is empty", hint: "put the secret on its first line")

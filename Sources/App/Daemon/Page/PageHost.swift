@@ -154,8 +154,7 @@ final class PageHost: Sendable {
 
     private func token() throws -> Bytes32? {
         guard !configuration.tokenFile.isEmpty else { return nil }
-        let token = String(decoding: try SmallFile.readSecret(configuration.tokenFile), as: UTF8.self)
-            .trimmed(of: ["\n", "\r", " "])
+        let token = TextFile.secret(try SmallFile.readSecret(configuration.tokenFile))
         guard token.utf8.count >= 32 else {
             throw Failure(
                 .usage, "the token in \(configuration.tokenFile) is shorter than 32 characters",

@@ -24,13 +24,13 @@ struct NodeSetup: Sendable {
             try writeConfiguration()
             return nil
         }
-        _ = try whatIsThere(force: force)
+        _ = try whatIsThere(force: force, isJoining: joining != nil)
         try directory.create()
         try directory.checkFileSystem(configuration.holder)
         let lock = try DirectoryLock(Array(directory.path.utf8))
         defer { lock.close() }
         // Again: another init may have come to its end before this one had the lock.
-        let (isUnfinished, hadConfiguration) = try whatIsThere(force: force)
+        let (isUnfinished, hadConfiguration) = try whatIsThere(force: force, isJoining: joining != nil)
         do {
             try AtomicFile.write(Array(file.utf8), to: Array(directory.setupMark.utf8), permissions: 0o600)
             // Whatever keys there are from here on, an init made that did not come to its end.
@@ -54,7 +54,7 @@ struct NodeSetup: Sendable {
 
     /// Whether an `init` was interrupted here, and whether there is a configuration of somebody else's. No key is ever touched
     /// that was there without the mark of such an `init`.
-    private func whatIsThere(force: Bool) throws -> (isUnfinished: Bool, hasConfiguration: Bool) {
+    private func whatIsThere(force: Bool, isJoining: Bool) throws -> (isUnfinished: Bool, hasConfiguration: Bool) {
         let unfinished = try unfinishedSetup()
         if unfinished == nil {
             guard !directory.hasNode else {
@@ -73,9 +73,8 @@ struct NodeSetup: Sendable {
         guard force || !hasConfiguration else {
             throw Failure(
                 .failed, "a configuration file already exists at \(file)",
-                hint:
-                    "move it aside, choose another file with `--config FILE`, or overwrite it with "
-                    + "`quloud init --force`"
+                hint: "move it aside, or choose another file with `--config FILE`"
+                    + (isJoining ? "" : ", or overwrite it with --force")
             )
         }
         return (unfinished != nil, hasConfiguration)

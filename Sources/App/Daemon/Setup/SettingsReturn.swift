@@ -52,7 +52,12 @@ struct SettingsReturn: Sendable {
             report.kept.append("[[notify]]")
         }
         let tables = (backups.isEmpty ? "" : saved.backupTables) + (notifies.isEmpty ? "" : saved.notifyTables)
-        try ConfigurationEdit.set(values, appending: tables, in: file, paths: paths)
+        if !values.isEmpty || !tables.isEmpty {
+            var edit = try ConfigurationEdit(file)
+            for (key, value) in values { try edit.set(key, to: key.text(value)) }
+            edit.append(tables: tables)
+            try edit.save(paths)
+        }
 
         (report.sets, report.notifications) = (backups.map(\.name), notifies.map(\.title))
         report.commands = (backups.flatMap { [$0.before, $0.after] } + notifies.map(\.command)).filter { !$0.isEmpty }

@@ -27,7 +27,7 @@ package struct HTTPResponse: Sendable {
         Self("application/json", .bytes(Array((JSONLine.text(value) + "\n").utf8)), status: status)
     }
 
-    /// What went wrong, and what to do: the same object that `quloud --json` writes.
+    /// What went wrong, and what to do.
     package static func failure(_ status: Int, _ failure: Failure) -> Self {
         json(ErrorReport(error: .init(message: failure.message, hint: failure.hint ?? "")), status: status)
     }

@@ -58,7 +58,8 @@ extension PageService {
     func find(_ text: String, atMost limit: Int) async throws -> ([EntryReport], FindReport) {
         let isPattern = text.contains { "*?[".contains($0) }
         let found = Mutex<[EntryReport]>([])
-        let request = FindRequest(patterns: [RawText(isPattern ? text : "*\(text)*")])
+        var request = FindRequest(patterns: [RawText(isPattern ? text : "*\(text)*")])
+        request.ignoresCase = true
         let report = try await node.perform(request) { event in
             guard case .entries(let more) = event else { return }
             found.withLock { $0 += more.prefix(limit - $0.count) }

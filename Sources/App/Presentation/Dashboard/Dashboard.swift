@@ -66,7 +66,7 @@ package struct Dashboard: Sendable {
 
     private func holders(_ width: Int) -> [Line] {
         guard let owner = report.owner, !owner.holders.isEmpty else { return [] }
-        var table = Table([("holder", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right)])
+        var table = Table([("peer", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right)])
         for holder in owner.holders {
             table.add([
                 holder.name ?? (holder.label.isEmpty ? shortID(holder.node) : holder.label),

@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 extension HeldMember {
@@ -13,17 +14,20 @@ extension HeldMember {
             findings.append(
                 Finding(
                     isUrgent ? .attention : .note, .leasesEnding, of: name ?? id,
-                    "\(handle) has stopped renewing its leases; the last one \(verb) on \(time.date(lapsesAt)), "
+                    "\(Wording.argument(handle)) has stopped renewing its leases; the last one \(verb) on \(time.date(lapsesAt)), "
                         + "and expired data is deleted when the space is needed",
-                    hint: "this may be the only copy; to keep it, run `quloud holdings extend \(handle)`"))
+                    hint:
+                        "this may be the only copy; to keep it, run `quloud holdings extend \(Wording.argument(handle))`"
+                ))
         }
         if isFull, !isFormer, let grantBytes {
             findings.append(
                 Finding(
                     .note, .grantFull, of: name ?? id,
-                    "\(handle) has used up its quota: \(HumanText.bytes(Int(storedBytes))) of "
+                    "\(Wording.argument(handle)) has used up its quota: \(HumanText.bytes(Int(storedBytes))) of "
                         + HumanText.bytes(Int(grantBytes)),
-                    hint: "raise it with `quloud grant \(handle) SIZE`, or run `quloud holdings unlock \(handle)` "
+                    hint:
+                        "raise it with `quloud grant \(Wording.argument(handle)) SIZE`, or run `quloud holdings unlock \(Wording.argument(handle))` "
                         + "to let that node delete data early"))
         }
         return findings

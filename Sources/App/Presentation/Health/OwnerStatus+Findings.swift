@@ -30,7 +30,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     isOverdue ? .attention : .note, .setUnsaved, of: set.name, "\(name) has never been backed up",
-                    hint: isQueued ? "" : "quloud backup \(name)"))
+                    hint: isQueued ? "" : "quloud backup \(Wording.argument(name))"))
         }
         if let problem = set.afterProblem {
             findings.append(
@@ -213,7 +213,8 @@ extension OwnerStatus {
                 let lastGood =
                     set.lastAt == nil
                     ? "no backup has succeeded yet" : "the last successful backup was \(time.words(set.lastAt))"
-                let retry = set.isRunning ? "a retry is running" : "run `quloud backup \(name)` to retry now"
+                let retry =
+                    set.isRunning ? "a retry is running" : "run `quloud backup \(Wording.argument(name))` to retry now"
                 return Finding(
                     .attention, .backupFailed, of: set.name, "the last backup of \(name) failed: \(problem)",
                     hint: "\(retry); \(lastGood)")
@@ -222,7 +223,7 @@ extension OwnerStatus {
             return Finding(
                 .attention, .backupLate, of: set.name,
                 "the backup of \(name) is late: it was due \(time.words(due))",
-                hint: "check that the node is running, or run `quloud backup \(name)` now")
+                hint: "check that the node is running, or run `quloud backup \(Wording.argument(name))` now")
         }
     }
 
@@ -234,7 +235,9 @@ extension OwnerStatus {
             .attention, .backupPartial, of: set.name,
             "the last backup of \(name) could not fully save "
                 + HumanText.count(missed, "file or database", "files or databases"),
-            hint: "run `quloud backup \(name)` to see the paths and errors, then fix or exclude those paths")
+            hint:
+                "run `quloud backup \(Wording.argument(name))` to see the paths and errors, then fix or exclude those paths"
+        )
     }
 
     private func drillFindings(_ time: TimeText) -> [Finding] {
@@ -247,7 +250,9 @@ extension OwnerStatus {
             Finding(
                 .attention, .drillOld, of: set.name,
                 "\(SafeText.line(set.name)) has never been tested with a restore drill",
-                hint: "run `quloud drill \(SafeText.line(set.name))` to check that its files can be restored")
+                hint:
+                    "run `quloud drill \(Wording.argument(SafeText.line(set.name)))` to check that its files can be restored"
+            )
         } + pastDrills(time) + databaseDrills(time)
     }
 

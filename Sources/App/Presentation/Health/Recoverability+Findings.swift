@@ -45,7 +45,7 @@ extension Recoverability.Item {
                 "most or all files in \(path), or in one of its subfolders, are missing from the last backup; "
                     + "they are kept in snapshot \(shortID(folder.snapshot)) from \(time.date(folder.snapshotAt))",
                 hint: "mount the disk and back up again; if you meant to delete the files, run "
-                    + "`quloud accept \(kind == .set ? title : path)`")
+                    + "`quloud accept \(Wording.argument(kind == .set ? title : path))`")
         }
     }
 
@@ -70,7 +70,9 @@ extension Recoverability.Item {
         let (holder, all) = (SafeText.line(first), offline.count == 1 ? "it" : "them")
         return Finding(
             .attention, .notRestorable, of: name, "\(title) \(what): \(HumanText.offline(offline))",
-            hint: "bring \(all) back online; if \(holder) is gone for good, run `quloud friends lost \(holder)`")
+            hint:
+                "bring \(all) back online; if \(holder) is gone for good, run `quloud friends lost \(Wording.argument(holder))`"
+        )
     }
 
     fileprivate var weakness: Finding? {

@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 extension RecoveryGap {
@@ -34,8 +35,8 @@ extension RecoveryGap {
                 .attention, .paused, of: name,
                 "scheduled backups of \(name) have been on hold since the recovery, "
                     + "so that empty folders do not become its latest snapshot",
-                hint: "run `quloud restore \(name)@latest --to /`, "
-                    + "or `quloud backup \(name)` if its files are already in place")
+                hint: "run `quloud restore \(Wording.argument(name))@latest --to /`, "
+                    + "or `quloud backup \(Wording.argument(name))` if its files are already in place")
         }
     }
 }

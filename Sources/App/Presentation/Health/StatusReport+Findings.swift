@@ -26,7 +26,7 @@ extension StatusReport {
                 .attention, .messagesStuck, of: problem.name,
                 "notifications via \(name) have been failing since \(time.date(problem.since)): "
                     + SafeText.line(problem.text),
-                hint: "fix the channel, then run `quloud notify test \(name)`")
+                hint: "fix the channel, then run `quloud notify test \(Wording.argument(name))`")
         }
     }
 

@@ -2,11 +2,12 @@ import QuloudCore
 import QuloudSystem
 
 extension Failure {
-    /// `error: …` for each message and `hint: …`, or one JSON object.
+    /// `error: …` for each message (`warning: …` if the work was partly done) and `hint: …`, or one JSON object.
     package func text(json: Bool) -> String {
         guard json else {
+            let label = kind == .partly ? "warning: " : "error: "
             let lines =
-                messages.map { "error: " + SafeText.line($0) } + (hint.map { ["hint: " + SafeText.line($0)] } ?? [])
+                messages.map { label + SafeText.line($0) } + (hint.map { ["hint: " + SafeText.line($0)] } ?? [])
             return lines.joined(separator: "\n") + "\n"
         }
         var fields: [JSONValue.Field] = [.init("error", .string(message))]

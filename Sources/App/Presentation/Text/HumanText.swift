@@ -1,19 +1,9 @@
+import QuloudCore
+
 /// Numbers as people read them.
 package enum HumanText {
-    private static let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]
-
     /// "0 B", "999 B", "1.50 KiB", "12.3 GiB", "123 MiB"
-    package static func bytes(_ count: Int) -> String {
-        guard abs(count.clampedMagnitude) >= 1024 else { return "\(count) B" }
-        var value = Double(count)
-        var unit = 0
-        // 999.5 would be shown with four digits.
-        while abs(value) >= 999.5, unit < units.count - 1 {
-            value /= 1024
-            unit += 1
-        }
-        return "\(significant(value)) \(units[unit])"
-    }
+    package static func bytes(_ count: Int) -> String { Wording.bytes(count) }
 
     /// "12.3 MiB/s"; "–" while nothing can be said.
     package static func rate(bytes: Int, in duration: Duration) -> String {
@@ -50,19 +40,11 @@ package enum HumanText {
     }
 
     /// "1,234,567"
-    package static func number(_ number: Int) -> String {
-        let digits = String(number.magnitude)
-        var result = number < 0 ? "-" : ""
-        for (index, digit) in digits.enumerated() {
-            if index > 0, (digits.count - index).isMultiple(of: 3) { result += "," }
-            result.append(digit)
-        }
-        return result
-    }
+    package static func number(_ number: Int) -> String { Wording.number(number) }
 
     /// "1 chunk", "12 chunks", "1,234 chunks"
     package static func count(_ number: Int, _ one: String, _ many: String? = nil) -> String {
-        "\(Self.number(number)) \(number == 1 ? one : many ?? one + "s")"
+        Wording.count(number, one, many)
     }
 
     /// "99.9 %"; never "100.0 %" unless all is done.
@@ -83,15 +65,6 @@ package enum HumanText {
         return Double(parts.seconds) + Double(parts.attoseconds) / 1e18
     }
 
-    /// Three digits: 1.50, 12.3, 123.
-    private static func significant(_ value: Double) -> String {
-        switch abs(value) {
-        case ..<9.995: fixed(value, places: 2)
-        case ..<99.95: fixed(value, places: 1)
-        default: fixed(value, places: 0)
-        }
-    }
-
     /// For magnitudes below 1e15.
     private static func fixed(_ value: Double, places: Int) -> String {
         let factor = places == 0 ? 1 : places == 1 ? 10 : 100
@@ -101,9 +74,4 @@ package enum HumanText {
         let fraction = String(scaled % factor)
         return "\(sign)\(scaled / factor).\(String(repeating: "0", count: places - fraction.count))\(fraction)"
     }
-}
-
-extension Int {
-    /// The magnitude, with that of the smallest number cut to fit.
-    fileprivate var clampedMagnitude: Int { self == .min ? .max : Swift.abs(self) }
 }

@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// What to do when a machine is lost. The same steps stand under the words on the screen and on every sheet.
 package struct RecoveryInstructions: Sendable, Equatable {
     /// How the replacement machine reaches the broker.
@@ -41,7 +43,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
             steps = [
                 step(
                     "Get a new invite code. The administrator of the broker host runs:",
-                    "quloud invite \(name ?? "NAME") --replace"),
+                    "quloud invite \(Wording.argument(name ?? "NAME")) --replace"),
                 step(
                     "On the new machine, join with that code and enter the recovery phrase:",
                     "quloud join \(address) CODE --recover"),

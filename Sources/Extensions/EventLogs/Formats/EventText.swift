@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudServices
 
 /// The text of an event: one JSON object (RFC 8259) on one line, kept byte for byte.
 package struct EventText: Sendable, Equatable {
@@ -29,7 +30,7 @@ package struct EventText: Sendable, Equatable {
     package var time: Timestamp? {
         for name in Self.timeNames {
             guard let value = fields.firstValue(named: name) else { continue }
-            if let time = EventTime.parse(value) { return time }
+            if let time = WallTime.eventTime(value) { return time }
         }
         return nil
     }

@@ -9,6 +9,18 @@ package enum WireError: Error, Sendable, Equatable {
     case outOfRange(String)
 }
 
+extension WireError: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .truncated: "the data is truncated"
+        case .trailingBytes: "the data has extra bytes at its end"
+        case .unknownFormat: "the data has an unknown format"
+        case .newerVersion(let version): "the data has format version \(version), which needs a newer quloud"
+        case .outOfRange(let field): "the data has an invalid value (\(field))"
+        }
+    }
+}
+
 /// Writes canonical bytes: integers big-endian, variable fields preceded by their length. One value has one encoding,
 /// so what is sent is also what is signed.
 package struct WireWriter: Sendable {

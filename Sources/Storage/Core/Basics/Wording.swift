@@ -37,6 +37,12 @@ package enum Wording {
         return "\(count < 0 ? "-" : "")\(digits) \(units[unit])"
     }
 
+    /// A name as one word of a shell command in a hint: `garden`, `'Ben NAS'`.
+    package static func argument(_ name: String) -> String {
+        guard name.contains(where: { !$0.isLetter && !$0.isNumber && !"-_.:@+=/".contains($0) }) else { return name }
+        return "'\(name.replacing("'", with: "'\\''"))'"
+    }
+
     /// "garden is", "attic, garden are"
     package static func subject(_ names: [String]) -> String {
         "\(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are")"

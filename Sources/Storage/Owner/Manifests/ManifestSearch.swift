@@ -1,29 +1,5 @@
 import QuloudCore
 
-/// A pattern for paths in snapshots: without a slash it is looked for among names, otherwise it is a whole path.
-package struct SearchPattern: Sendable {
-    private let glob: Glob
-    private let isPath: Bool
-    /// Names may have brackets in them.
-    private let text: ArraySlice<UInt8>
-
-    /// - Parameter text: as a pattern of `ExcludePattern`. `nil` for one that matches nothing.
-    package init?(_ text: [UInt8]) {
-        let slash = UInt8(ascii: "/")
-        isPath = text.contains(slash)
-        self.text = isPath && text.first == slash ? text.dropFirst() : text[...]
-        guard let glob = Glob(self.text, isPath: isPath) else { return nil }
-        self.glob = glob
-    }
-
-    /// - Parameter path: names joined by `/`.
-    package func matches(_ path: ArraySlice<UInt8>) -> Bool {
-        var wanted = path
-        if !isPath, let slash = path.lastIndex(of: UInt8(ascii: "/")) { wanted = path[(slash + 1)...] }
-        return glob.matches(wanted) || wanted.elementsEqual(text)
-    }
-}
-
 /// Searches many snapshots for entries. A part that several manifests share is read once, and only if it has a matching
 /// path. Parts are read in the order of their paths, so that results are handed over early instead of piling up.
 package struct ManifestSearch: Sendable {

@@ -22,13 +22,14 @@ package struct Restore: Sendable {
     package typealias Superseded = @Sendable (TreePath) async -> Bool
 
     /// - Parameter select: paths of the snapshot; all of it when empty.
-    package func run(_ snapshot: Snapshot, select: [TreePath], without superseded: Superseded? = nil) async throws
-        -> RestoreProgress
-    {
+    package func run(
+        _ snapshot: Snapshot, select: [TreePath], without superseded: Superseded? = nil, filter: RestoreFilter? = nil
+    ) async throws -> RestoreProgress {
+        let isWhole = select.isEmpty && filter == nil
         try await compareClocks()
         let progress = ProgressMeter(
             RestoreProgress(), time: context.time, tell: { [observer] in observer(.restore($0)) })
-        if select.isEmpty {
+        if isWhole {
             progress.update {
                 $0.totalFiles = snapshot.files
                 $0.totalBytes = snapshot.bytes
@@ -40,7 +41,8 @@ package struct Restore: Sendable {
         let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
         let reader = RestoreReader(
-            selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, isCounted: select.isEmpty,
+            selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, filter: filter,
+            isCounted: isWhole,
             target: target,
             gate: ByteGate(capacity: context.settings.memoryMax), fetches: fetches, writer: writer)
         try await withThrowingTaskGroup(of: Duration?.self) { group in

@@ -5,6 +5,7 @@ import QuloudCore
 actor RestoreReader {
     private let selection: [TreePath]
     private let superseded: Restore.Superseded?
+    private let filter: RestoreFilter?
     /// The totals are known, and nothing is to be added to them.
     private let isCounted: Bool
     private let target: any RestoreTree
@@ -56,12 +57,14 @@ actor RestoreReader {
     ///   - selection: what is restored with all that is in it.
     ///   - isCounted: how much that is, is known.
     init(
-        selection: [TreePath], superseded: Restore.Superseded? = nil, isCounted: Bool, target: any RestoreTree,
+        selection: [TreePath], superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil, isCounted: Bool,
+        target: any RestoreTree,
         gate: ByteGate,
         fetches: WorkQueue<FetchedChunk>, writer: RestoreWriter
     ) {
         self.selection = selection
         self.superseded = superseded
+        self.filter = filter
         self.isCounted = isCounted
         self.target = target
         self.gate = gate
@@ -347,14 +350,16 @@ actor RestoreReader {
 
     // MARK: Selection
 
-    private func isSelected(_ path: TreePath) -> Bool { selection.contains { $0.contains(path) } }
+    private func isSelected(_ path: TreePath) -> Bool {
+        selection.contains { $0.contains(path) } && filter?.matches(path) != false
+    }
 
     /// Directories above what is selected are made too.
     private func isWanted(_ record: ManifestRecord) -> Bool {
         guard let path = record.path else { return false }
         if isSelected(path) { return true }
         guard case .directory = record else { return false }
-        return selection.contains { path.contains($0) }
+        return filter?.leads(through: path) ?? selection.contains { path.contains($0) }
     }
 
     // MARK: Chunks

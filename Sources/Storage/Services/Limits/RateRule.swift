@@ -21,15 +21,13 @@ package struct RateRule: Sendable, Equatable {
     /// For a link without limits.
     package init() { lines = [] }
 
-    /// - Parameter texts: each a rate, or hours and a rate. The first whose hours it is counts. `nil` for anything else.
-    package init?(_ texts: [String]) {
-        var lines: [Line] = []
-        for text in texts {
-            guard let line = Self.line(text) else { return nil }
-            lines.append(line)
-        }
-        self.lines = lines
+    /// - Parameter texts: each a rate, or hours and a rate. The first whose hours match applies.
+    package init(_ texts: [String]) throws(InputProblem) {
+        lines = try texts.map(Self.line)
     }
+
+    /// A warning about one of those texts; see `RateText.doubt`.
+    package static func doubt(about text: String) -> String? { (try? RateText(parts(of: text).rate))?.doubt }
 
     /// Bytes in a second; nil for as fast as it goes.
     package func rate(at moment: Timestamp) -> Double? {
@@ -43,42 +41,27 @@ package struct RateRule: Sendable, Equatable {
         return line?.rate
     }
 
-    private static func line(_ text: String) -> Line? {
-        var words = text.split(separator: " ")
-        var line = Line()
-        if let first = words.first, first.contains(":") {
-            let ends = first.split(separator: "-", omittingEmptySubsequences: false).map(minute)
-            guard ends.count == 2, let from = ends[0], let to = ends[1], from != to else { return nil }
-            line.hours = (from, to)
-            words.removeFirst()
+    private static func line(_ text: String) throws(InputProblem) -> Line {
+        let (hours, rate) = try parts(of: text)
+        guard !["none", "unlimited"].contains(rate.stripped.lowercased()) else { return Line(hours: hours) }
+        let bytes = try RateText(rate).bytesPerSecond
+        guard bytes >= 1000 else {
+            throw InputProblem("is too low; use at least \"8 kbit/s\", or \"none\" for no limit")
         }
-        let rate = words.joined()
-        if rate == "none" { return line }
-        guard let bytes = bytes(rate), bytes >= 1000 else { return nil }
-        line.rate = bytes
-        return line
+        return Line(hours: hours, rate: bytes)
     }
 
-    private static func minute(_ text: Substring) -> Int? {
-        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-        guard parts.count == 2, parts[1].count == 2, let hour = Int(parts[0]), let minute = Int(parts[1]),
-            (0...24).contains(hour), (0...59).contains(minute), hour < 24 || minute == 0
-        else { return nil }
-        return hour * 60 + minute
-    }
-
-    private static let units: [String: Double] = [
-        "bit/s": 0.125, "kbit/s": 125, "mbit/s": 125_000, "gbit/s": 125_000_000,
-        "b/s": 1, "kb/s": 1000, "mb/s": 1_000_000, "gb/s": 1_000_000_000,
-        "kib/s": 1024, "mib/s": 1_048_576, "gib/s": 1_073_741_824,
-    ]
-
-    private static func bytes(_ text: String) -> Double? {
-        let digits = text.prefix { $0.isASCII && ($0.isNumber || $0 == ".") }
-        guard let number = Double(digits), let unit = units[text.dropFirst(digits.count).lowercased()] else {
-            return nil
+    private static func parts(of text: String) throws(InputProblem) -> (hours: (from: Int, to: Int)?, rate: String) {
+        guard let dash = text.firstIndex(where: { "-–".contains($0) }) else { return (nil, text) }
+        let words = text[dash...].dropFirst().split(whereSeparator: \.isWhitespace)
+        for count in [2, 1] {
+            guard let from = ClockTime(text[..<dash], allowsEndOfDay: true)?.minuteOfDay,
+                let to = ClockTime(words.prefix(count).joined(), allowsEndOfDay: true)?.minuteOfDay,
+                from != to, count == 1 || words.dropFirst().first?.first?.isLetter == true
+            else { continue }
+            return ((from, to), words.dropFirst(count).joined(separator: " "))
         }
-        return number * unit
+        throw InputProblem("is not a rate with hours; use a value such as \(example)")
     }
 }
 

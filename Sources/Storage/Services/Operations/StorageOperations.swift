@@ -5,13 +5,15 @@ package enum StorageOperations {
         BackupRequest.self, EstimateRequest.self, AcceptRequest.self, PlanRequest.self, ExportRequest.self,
         ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
         // Restore
-        RestoreRequest.self, ListRequest.self, FindRequest.self, CompareRequest.self, LookRequest.self,
+        RestoreRequest.self, FilteredRestoreRequest.self, RestorePreviewRequest.self, ListRequest.self,
+        FindRequest.self, CompareRequest.self, LookRequest.self,
         FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self,
         // History
-        SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self, PinRequest.self,
+        SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
+        ApplyPolicyRequest.self, PinRequest.self,
         PruneRequest.self, UndeleteRequest.self, CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
         // Keys
         VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self,

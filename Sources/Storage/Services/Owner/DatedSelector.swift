@@ -13,22 +13,40 @@ struct DatedSelector: Sendable, Equatable {
         moment = String(text[text.index(after: at)...])
     }
 
+    /// Reads the name of a set as its latest snapshot.
+    static func completing(_ text: String, among all: [Snapshot]) throws(Failure) -> String {
+        guard !text.isEmpty, all.contains(where: { $0.notes.set == text }) else { return text }
+        if let other = all.first(where: { $0.id.description.hasPrefix(text.lowercased()) }) {
+            throw Failure(
+                .usage, "\(text) could mean the backup set or snapshot \(other.id.short)",
+                hint: "write \(text)@latest or \(other.id.short)")
+        }
+        return text + "@latest"
+    }
+
     /// All that "latest" chooses from; empty when it does not say so.
     func latest(of all: [Snapshot]) -> [Snapshot] { moment == "latest" ? own(all) : [] }
 
+    static func noSnapshots(of set: String) -> Failure {
+        Failure(
+            .notFound, "backup set \(set) has no snapshots",
+            hint: "run `quloud snapshots` to list the snapshots of each set")
+    }
+
     /// The newest of the set at that time.
-    func newest(of all: [Snapshot]) throws(Failure) -> Snapshot {
+    func newest(of all: [Snapshot], now: Timestamp) throws(Failure) -> Snapshot {
         let own = own(all)
-        guard let last = own.last else {
-            throw Failure(
-                .notFound, "backup set \(set) has no snapshots",
-                hint: "run `quloud snapshots` to list the snapshots of each set")
-        }
+        guard let last = own.last else { throw Self.noSnapshots(of: set) }
         if moment == "latest" { return last }
-        guard let end = WallTime.span(moment)?.upperBound else {
+        let end: Timestamp
+        do {
+            let span = try WallTime.span(moment, now: now)
+            // Times are shown in whole seconds, so a copied one must include its own snapshot.
+            end = span.isEmpty ? Timestamp(seconds: span.lowerBound.seconds + 1) : span.upperBound
+        } catch {
             throw Failure(
-                .usage, "\(moment) is not a valid date",
-                hint: "use a form such as \(set)@latest, \(set)@2026-11-01 or \(set)@2026-11-01T14:30")
+                .usage, "\"\(moment)\" \(error.complaint)",
+                hint: "use a form such as \(set)@latest, \(set)@yesterday or \(set)@2026-11-01T14:30")
         }
         guard let found = own.last(where: { $0.createdAt < end }) else {
             throw Failure(

@@ -31,6 +31,7 @@ package struct OwnerService: Sendable {
         package var mounts: @Sendable () -> [SystemPath] = { [] }
         /// Patterns of the configuration.
         package var excludes: [String] = []
+        package var home = HomeFolder()
         package var host = ""
         package init() {}
     }
@@ -252,12 +253,12 @@ package struct OwnerService: Sendable {
 
     package func restore(
         _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
-        namedMax: Int = 100, without superseded: Restore.Superseded? = nil
+        namedMax: Int = 100, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil
     ) async throws -> RestoreProgress {
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
                 try await Restore(context, target: target, observer: shown.observer, namedMax: namedMax)
-                    .run(snapshot, select: paths, without: superseded)
+                    .run(snapshot, select: paths, without: superseded, filter: filter)
             }
         }
         tell(result, of: snapshot, took)
@@ -377,7 +378,7 @@ package struct OwnerService: Sendable {
             }
         }
         for source in folders.excludes.map({ Array($0.utf8) }) + patterns {
-            var pattern = ExcludePattern(source)
+            var pattern = ExcludePattern(folders.home.expanding(pattern: source))
             // Folders are named by the places that their links lead to: so are patterns.
             if let folder = pattern.absoluteFolder {
                 pattern = pattern.leading(to: await tree.resolvePresent(folder.isEmpty ? [UInt8(ascii: "/")] : folder))

@@ -25,7 +25,8 @@ package struct SnapshotChoice: Sendable {
         _ selector: String, having typed: [RawText], from directory: RawText, of owner: OwnerService,
         among all: [Snapshot]
     ) async throws -> SnapshotChoice {
-        let named = try self.named(selector, among: all)
+        let selector = try DatedSelector.completing(selector, among: all)
+        let named = try self.named(selector, among: all, now: owner.context.time.now)
         var paths: [SnapshotPath] = []
         for text in typed { paths.append(await path(text, from: directory, owner.tree)) }
         let latest = paths.isEmpty ? [] : DatedSelector(selector).latest(of: all)
@@ -50,15 +51,20 @@ package struct SnapshotChoice: Sendable {
     ///   - selector: see `DatedSelector`.
     ///   - command: lists those that there are.
     static func named(
-        _ selector: String, among all: [Snapshot], listing command: String = "quloud snapshots"
+        _ selector: String, among all: [Snapshot], now: Timestamp, listing command: String = "quloud snapshots"
     ) throws(Failure) -> Snapshot {
         guard let last = all.last else {
             throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
         }
         if selector == "latest" { return last }
-        if selector.contains("@") { return try DatedSelector(selector).newest(of: all) }
+        if selector.contains("@") { return try DatedSelector(selector).newest(of: all, now: now) }
         let matching = all.filter { $0.id.description.hasPrefix(selector.lowercased()) }
         guard let found = matching.first, !selector.isEmpty else {
+            if !selector.isEmpty, all.contains(where: { $0.notes.set == selector }) {
+                throw Failure(
+                    .notFound, "\(selector) is a backup set, not a snapshot",
+                    hint: "write \(Wording.argument(selector + "@latest")) for its newest snapshot")
+            }
             throw Failure(.notFound, "there is no snapshot \(selector)", hint: "run `\(command)` to list the snapshots")
         }
         guard matching.count == 1 else {

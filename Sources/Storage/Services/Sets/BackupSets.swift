@@ -30,7 +30,7 @@ package final class BackupSets: Sendable {
         throw Failure(
             .notFound, "there is no backup set named \(name)",
             hint: known.isEmpty
-                ? "add a `[[backup]]` to the configuration, then run `quloud reload`"
+                ? "run `quloud sets add NAME PATH` to add one"
                 : "use one of: \(known); if you have edited the configuration, run `quloud reload`")
     }
 

@@ -50,6 +50,9 @@ struct CronRule: Sendable, Equatable {
                 bounds = range
             } else if ends.count == 2, let low = number(ends[0]), let high = number(ends[1]), low <= high {
                 bounds = low...high
+            } else if ends.count == 2, names == dayNames, let low = number(ends[0]), let high = number(ends[1]) {
+                // Over the end of the week, such as "sat-sun".
+                bounds = low...high + 7
             } else if ends.count == 1, let one = number(ends[0]) {
                 bounds = one...(pieces.count == 2 ? range.upperBound : one)
             } else {
@@ -65,18 +68,20 @@ struct CronRule: Sendable, Equatable {
         var day = LocalTime(seconds: moment)
         // The 29th of February may be eight years away.
         for _ in 0..<(9 * 366) {
-            if isDue(on: day) {
-                for hour in hours {
-                    for minute in minutes {
-                        let time = LocalTime.seconds(
-                            year: day.year, month: day.month, day: day.day, hour: hour, minute: minute)
-                        if time > moment { return time }
-                    }
-                }
-            }
+            if isDue(on: day), let time = times(on: day).filter({ $0 > moment }).min() { return time }
             day = day.adding(days: 1)
         }
         return nil
+    }
+
+    /// As in cron, a fixed time that repeats when the clocks go back counts once, and a rule for every hour goes on.
+    private func times(on day: LocalTime) -> [Int64] {
+        let midnight = LocalTime.wallSeconds(year: day.year, month: day.month, day: day.day, hour: 0, minute: 0)
+        return hours.flatMap { hour in
+            minutes.flatMap { minute in
+                LocalTime.moments(wall: midnight + Int64(hour * 3600 + minute * 60)).prefix(hours.count == 24 ? 2 : 1)
+            }
+        }
     }
 
     private func isDue(on day: LocalTime) -> Bool {

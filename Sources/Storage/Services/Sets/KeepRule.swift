@@ -4,7 +4,7 @@ import QuloudSystem
 /// Which snapshots of a set stay: the newest of each of the last so many hours, days, weeks, months and years that have
 /// one, and its most complete if that is another. The newest of all, each with fewer problems than all later ones, the
 /// last with a folder that has shrunk since, and what is pinned always stay.
-package struct KeepRule: Sendable, Equatable {
+package struct KeepRule: Codable, Sendable, Equatable {
     package var last = 0
     package var hourly = 0
     package var daily = 0

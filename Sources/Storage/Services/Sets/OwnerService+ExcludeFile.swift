@@ -14,17 +14,6 @@ extension OwnerService {
             throw Failure(
                 .usage, "cannot read exclude_file \(file): \(error)", hint: "choose a file that the daemon can read")
         }
-        do throws(ExcludeFile.Problem) {
-            return try ExcludeFile.patterns(in: bytes)
-        } catch {
-            switch error {
-            case .tooLarge:
-                throw Failure(
-                    .usage, "exclude_file \(file) is larger than \(ExcludeFile.sizeMax >> 20) MiB",
-                    hint: "exclude whole folders, or use wildcards")
-            case .notText:
-                throw Failure(.usage, "exclude_file \(file) contains NUL bytes", hint: "save it as UTF-8 text")
-            }
-        }
+        return try ExcludeFile.patterns(in: bytes, of: file)
     }
 }

@@ -87,14 +87,21 @@ extension OwnerService {
         of set: BackupSet, isDry: Bool = false, observer: @escaping Observer
     ) async throws -> Forgetting {
         let own = try await context.catalog.snapshots().filter { $0.notes.set == set.name }
+        return try await forget(among: own, by: set.keep, isDry: isDry, observer: observer)
+    }
+
+    /// - Parameter own: one series of snapshots, oldest first.
+    func forget(
+        among own: [Snapshot], by rule: KeepRule, isDry: Bool, observer: @escaping Observer
+    ) async throws -> Forgetting {
         // Nobody may have been compared with since the clock was set.
-        if !set.keep.isEmpty, context.clock.finding == .unknown { _ = try? await Discovery(context).holders() }
+        if !rule.isEmpty, context.clock.finding == .unknown { _ = try? await Discovery(context).holders() }
         var now = try await context.retentionTime()
         // Word against word: by the earliest clock nothing goes too soon.
         if case .disputed(let leads) = context.clock.finding, let lead = leads.values.min(), lead < .zero {
             now = min(now, context.clock.now.advanced(by: lead))
         }
-        var result = Forgetting(verdicts: set.keep.verdicts(on: own, now: now))
+        var result = Forgetting(verdicts: rule.verdicts(on: own, now: now))
         if !isDry, !result.gone.isEmpty {
             let (forgotten, copies) = try await forget(Set(result.gone.map(\.id)), observer: observer)
             result.headCopies = copies

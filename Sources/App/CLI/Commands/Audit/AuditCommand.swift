@@ -25,7 +25,8 @@ struct AuditCommand: Command {
     static let definition = CommandDefinition(
         name: "audit", summary: "verify that peers still store your backups",
         options: [
-            Option("all"), Option("sample", value: "N"), Option("node", value: "ID"), Option("chunk", value: "ID"),
+            Option("all", alias: "read-data"), Option("sample", value: "N"), Option("node", value: "ID"),
+            Option("chunk", value: "ID"),
             Option("write-card", value: "FILE", isRaw: true), Option("card", value: "FILE", isRaw: true),
         ],
         help: """
@@ -33,10 +34,10 @@ struct AuditCommand: Command {
 
             Makes holders prove that they still have every byte of your data, and records the results. If a
             copy is lost, the command names the chunk, the holder and the reason, and exits with status 4. Run
-            `quloud heal` to replace lost copies.
+            `quloud heal` to replace lost copies. `quloud check` is the same command.
 
             Options:
-              --all               audit every copy (default)
+              --all               audit every copy (default; alias: --read-data)
               --sample N          audit N copies chosen at random
               --node ID           audit only the copies on this peer; a prefix of its id is enough
               --chunk ID          audit only the copies of this chunk; a prefix of its id is enough

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudDaemon
+import QuloudOwner
 import QuloudPresentation
 import QuloudServices
 import QuloudSystem
@@ -11,6 +12,7 @@ struct BackupCommand: Command {
     var areAll = false
     var label: String?
     var excludes: [RawText] = []
+    var excludeFiles: [RawText] = []
     /// nil: as configured.
     var chunking: ChunkingMethod?
     var forcesReading = false
@@ -33,10 +35,12 @@ struct BackupCommand: Command {
     static let definition = CommandDefinition(
         name: "backup", summary: "back up folders and files as a new snapshot",
         options: [
-            Option("label", value: "TEXT"), Option("exclude", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("label", value: "TEXT"),
+            Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("exclude-file", value: "FILE", isRepeatable: true, isRaw: true, alias: "exclude-from"),
             Option("chunking", value: "METHOD"), Option("force-read"),
             Option("vault", value: "NAME"), Option("tag", value: "WORD", isRepeatable: true), Option("all"),
-            Option("dry-run"), Option("files-from", value: "FILE", isRaw: true),
+            Option("dry-run", letter: "n"), Option("files-from", value: "FILE", isRaw: true),
             Option("stdin", value: "NAME", isRaw: true), Option("stdin-from-command"),
             Option("stdin-filename", value: "NAME", isRaw: true),
         ],
@@ -50,9 +54,8 @@ struct BackupCommand: Command {
             copies, and records a snapshot. Exits with status 3 if some files could not be read, or if some
             data has too few copies; the daemon then keeps looking for more peers.
 
-            SET is the name of a [[backup]] section in the configuration, which supplies the folders,
-            excludes, before and after commands, and retention policy. For a path with the same name, write
-            ./NAME.
+            SET is the name of a backup set (see `quloud help sets`), which supplies the folders, excludes,
+            before and after commands, and retention policy. For a path with the same name, write ./NAME.
 
             Exclude patterns work like a .gitignore in each PATH: "*.tmp" and "cache/" match in every folder,
             "/build" and "a/b" are relative to PATH, "**" matches across folders, and "!keep.tmp" re-includes
@@ -61,7 +64,9 @@ struct BackupCommand: Command {
             Options:
               --all               back up every set in the configuration
               --label TEXT        add a description to the snapshot
-              --exclude PATTERN   exclude matching files, in addition to [owner] excludes; may be repeated
+              --exclude PATTERN, -e   exclude matching files, in addition to [owner] excludes; may be repeated
+              --exclude-file FILE   read exclude patterns from FILE, one per line; may be repeated
+                                  (alias: --exclude-from)
               --chunking METHOD   "content" or "fixed" (default: as configured)
               --force-read        read every file, even if its size and times are unchanged
               --vault NAME        encrypt with this vault's keys (default: "default"); the vault is created
@@ -73,7 +78,7 @@ struct BackupCommand: Command {
                                   made. Safer than a pipe, which hides the exit status
               --stdin-filename NAME
                                   file name for the output of PROGRAM (default: "stdin")
-              --dry-run           only show what would be saved; -v lists each file that would be read
+              --dry-run, -n       only show what would be saved; -v lists each file that would be read
 
             Examples:
               quloud backup ~/Documents
@@ -88,7 +93,7 @@ struct BackupCommand: Command {
         let chunking = try arguments.setting("chunking", for: "owner.chunking").flatMap { ChunkingMethod(rawValue: $0) }
         var command = BackupCommand(
             paths: [], areAll: arguments.flag("all"), label: arguments.value("label"),
-            excludes: arguments.values("exclude"), chunking: chunking,
+            excludes: arguments.values("exclude"), excludeFiles: arguments.values("exclude-file"), chunking: chunking,
             forcesReading: arguments.flag("force-read"), vault: arguments.value("vault"),
             tags: arguments.values("tag"), list: arguments.values("files-from").first,
             stream: arguments.values("stdin").first, isDry: arguments.flag("dry-run"))
@@ -152,7 +157,8 @@ extension BackupCommand {
         if let list { paths += try PathList.read(list, session) }
         let sets = try chosenSets(session)
         var request = BackupRequest(
-            paths: paths.map(session.absolute), label: label ?? "", excludes: excludes, chunking: chunking?.rawValue,
+            paths: paths.map(session.absolute), label: label ?? "", excludes: try patterns(session),
+            chunking: chunking?.rawValue,
             forcesReading: forcesReading, vault: vault ?? KeyRing.usual)
         request.tags = tags.map(\.text)
         request.inCopies = inCopies
@@ -184,13 +190,22 @@ extension BackupCommand {
         try session.conclude(report, text: report.text, report.shortfall)
     }
 
+    /// Those of the files come first, so that one on the command line overrides them.
+    private func patterns(_ session: Session) throws -> [RawText] {
+        let read = try excludeFiles.flatMap { file in
+            let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: ExcludeFile.sizeMax)
+            return try ExcludeFile.patterns(in: bytes, of: file.text).map { RawText(bytes: $0) }
+        }
+        return (read + excludes).map(session.expanded)
+    }
+
     /// The sets that are meant; none when paths are.
     private func chosenSets(_ session: Session) throws -> [String] {
         let known = try session.existingNode().configuration.backups.map(\.name)
         var named = known
         if areAll {
             guard !known.isEmpty else {
-                throw UsageError("no backup sets are configured", hint: "add a [[backup]] section to the configuration")
+                throw UsageError("no backup sets are configured", hint: "run `quloud sets add NAME PATH` to add one")
             }
         } else {
             guard stream == nil, list == nil else { return [] }
@@ -210,10 +225,13 @@ extension BackupCommand {
                 "cannot back up sets and paths in one command: \(named[0]) is a backup set",
                 hint: "run separate commands, or write ./\(named[0]) if you mean a path")
         }
-        guard named.isEmpty || (excludes.isEmpty && chunking == nil && vault == nil && tags.isEmpty) else {
+        guard
+            named.isEmpty
+                || (excludes.isEmpty && excludeFiles.isEmpty && chunking == nil && vault == nil && tags.isEmpty)
+        else {
             throw UsageError(
-                "--exclude, --chunking, --vault and --tag cannot be used with a backup set",
-                hint: "configure them in its [[backup]] section (chunking: under [owner]), or back up paths instead")
+                "--exclude, --exclude-file, --chunking, --vault and --tag cannot be used with a backup set",
+                hint: "change the set with `quloud sets edit`, or back up paths instead")
         }
         return named
     }

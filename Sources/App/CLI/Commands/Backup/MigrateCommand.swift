@@ -16,7 +16,7 @@ struct MigrateCommand: Command {
         options: [
             Option("set", value: "NAME"), Option("program", value: "FILE"), Option("password-file", value: "FILE"),
             Option("host", value: "NAME"), Option("path", value: "PATH", isRaw: true), Option("scratch", value: "DIR"),
-            Option("method", value: "METHOD"), Option("no-pin"), Option("dry-run"),
+            Option("method", value: "METHOD"), Option("no-pin"), Option("dry-run", letter: "n"),
         ],
         help: """
             Usage: quloud migrate restic [REPOSITORY] --set NAME [options]
@@ -42,7 +42,7 @@ struct MigrateCommand: Command {
               --scratch DIR       where to mount or extract each snapshot (default: the data directory)
               --method METHOD     "mount" or "extract" (default: mount, unless that would lose metadata)
               --no-pin            let the set's retention policy forget imported snapshots
-              --dry-run           list the snapshots and their sizes without importing them
+              --dry-run, -n       list the snapshots and their sizes without importing them
 
             Examples:
               quloud migrate restic /srv/restic --set photos --dry-run

@@ -86,9 +86,8 @@ struct AddDatabaseCommand: Command {
     func run(_ session: Session) async throws {
         let path = session.absolute(path)
         let schedule = "every \(pause)"
-        guard Schedule(schedule) != nil else {
-            throw UsageError(
-                "--every: \"\(pause)\" is not a duration from 5m to 366d", hint: "use a duration such as 15m")
+        do throws(InputProblem) { _ = try Schedule(schedule) } catch {
+            throw UsageError("--every: \"\(pause)\" \(error.complaint)", hint: "use a duration such as 15min")
         }
         let file = RawText(bytes: path.bytes.split(separator: UInt8(ascii: "/")).last ?? []).text
         let set = name ?? file.split(separator: ".").first.map(String.init) ?? file
@@ -96,7 +95,7 @@ struct AddDatabaseCommand: Command {
         if let known = sets.first(where: { $0.paths.contains(path.text) }) {
             throw UsageError(
                 "\(path) is already in the backup set \(known.name)",
-                hint: "change that set's schedule in the configuration, then run `quloud reload`")
+                hint: "run `quloud sets edit \(Wording.argument(known.name)) --schedule '\(schedule)'`")
         }
         if let problem = SnapshotNotes.complaint(aboutName: set) {
             throw UsageError("the set name \"\(set)\" \(problem)", hint: "choose another name with --name NAME")

@@ -9,7 +9,8 @@ enum LogCommand {
     static let definition = CommandDefinition(
         name: "log", summary: "write, query and verify tamper-evident event logs",
         options: [
-            Option("text"), Option("send"), Option("from", value: "TIME"), Option("to", value: "TIME"),
+            Option("text"), Option("send"), Option("from", value: "TIME", alias: "since"),
+            Option("to", value: "TIME", alias: "until"),
             Option("where", value: "KEY=VALUE", isRepeatable: true), Option("limit", value: "N"),
             Option("last", value: "N"), Option("follow", letter: "f"), Option("before", value: "TIME"),
             Option("owner", value: "KEY"),
@@ -41,7 +42,7 @@ enum LogCommand {
               --send              append: upload pending events now, and wait until peers have stored them
               --from TIME         query: start of the time range. For example "2026-11-01", "2026-11-01T14:30",
                                   "yesterday 14:00", or "2h" for two hours ago
-              --to TIME           query: end of the time range, in the same formats
+              --to TIME           query: end of the time range, in the same formats. Aliases: --since, --until
               --where KEY=VALUE   query, tail: show only events with this field value; can be repeated
               --limit N           query: show at most N events
               --last N            tail: start with the last N events (default: 10)
@@ -95,9 +96,7 @@ enum LogCommand {
         case "check": return LogCheckCommand(file: try arguments.nextPath("FILE"), owner: try arguments.owner())
         case "trim":
             let log = try arguments.log()
-            if let ambiguity = arguments.value("before").flatMap(DurationText.ambiguity) {
-                throw UsageError("--before: \(ambiguity); nothing was trimmed", hint: arguments.helpHint)
-            }
+            try arguments.requireUnambiguous("before")
             guard let moment = try arguments.moment("before") else {
                 throw UsageError("log trim needs --before", hint: "add --before TIME, for example --before 2025-01-01")
             }
@@ -114,17 +113,6 @@ extension Arguments {
         do throws(LogError) { return try LogName(text).text } catch {
             throw UsageError(error.failure.message, hint: error.failure.hint ?? "")
         }
-    }
-
-    /// By the clock of whoever types it: the node may be in another time zone.
-    func moment(_ name: String) throws(UsageError) -> Range<Timestamp>? {
-        guard let text = value(name) else { return nil }
-        guard let span = WallTime.span(text, now: Timestamp(milliseconds: TimeText.current.now)) else {
-            throw UsageError(
-                "--\(name): \"\(text)\" is not a valid time",
-                hint: "use a time such as 2026-11-01, 2026-11-01T14:30, 2026-11-01T14:30:05Z, or 2h for two hours ago")
-        }
-        return span
     }
 
     fileprivate func fields() throws(UsageError) -> [[String]] {

@@ -34,7 +34,8 @@ struct LogCheckCommand: Command {
 
     func run(_ session: Session) async throws {
         let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: EventProof.sizeMax)
-        let report = ProvenEventReport(try EventProof(parsing: bytes).check(by: owner))
+        let report = ProvenEventReport(
+            try EventProof(parsing: TextFile.utf8(bytes).filter { $0 != UInt8(ascii: "\r") }).check(by: owner))
         session.output.result(report, text: report.text(.current))
     }
 }

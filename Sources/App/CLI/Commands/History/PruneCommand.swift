@@ -10,7 +10,7 @@ struct PruneCommand: Command {
 
     static let definition = CommandDefinition(
         name: "prune", summary: "free the space used by data that no snapshot needs",
-        options: [Option("dry-run"), Option("unfinished")],
+        options: [Option("dry-run", letter: "n"), Option("unfinished")],
         help: """
             Usage: quloud prune [options]
 
@@ -21,7 +21,7 @@ struct PruneCommand: Command {
             the deletion lock ([owner] guard) expires, and then keep them in their trash for some more days.
 
             Options:
-              --dry-run           only show what would be pruned, and the space freed on each holder
+              --dry-run, -n       only show what would be pruned, and the space freed on each holder
               --unfinished        also prune data from failed or interrupted backups. The next backup could
                                   otherwise resume from it. To free the space before the deletion lock
                                   expires, the holder's operator must first run `quloud holdings unlock NAME`

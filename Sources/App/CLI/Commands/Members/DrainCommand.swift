@@ -18,12 +18,7 @@ struct DrainCommand: Command {
             }
             return
         }
-        span = Self.usual
-        guard let text = arguments.value("by") else { return }
-        guard let given = DurationText.parse(text), given <= .seconds(366 * 86_400) else {
-            throw UsageError("--by: \"\(text)\" is not a duration of up to 366d", hint: "use a duration such as 14d")
-        }
-        span = given
+        span = try arguments.duration("by", in: .zero ... .days(366)) ?? Self.usual
     }
 
     func run(_ session: Session) async throws {

@@ -9,7 +9,7 @@ struct FriendsCommand: Command {
         name: "friends", summary: "list, rename or remove members of the network",
         options: [Option("force")],
         help: """
-            Usage: quloud friends
+            Usage: quloud friends [list]
                    quloud friends rename NAME NEW-NAME
                    quloud friends remove NAME [--force]
                    quloud friends lost NAME
@@ -32,13 +32,15 @@ struct FriendsCommand: Command {
               quloud friends rename garden garden-shed
             """
     ) { arguments throws(UsageError) in
-        switch try arguments.nextIfAny("ACTION") {
-        case nil: return FriendsCommand()
+        let action = try arguments.nextIfAny("ACTION") ?? "list"
+        if action != "remove" { try arguments.refuse(["force"], with: action) }
+        switch action {
+        case "list": return FriendsCommand()
         case "rename":
             return RenameFriendCommand(name: try arguments.next("NAME"), newName: try arguments.next("NEW-NAME"))
         case "remove": return RemoveFriendCommand(name: try arguments.next("NAME"), isForced: arguments.flag("force"))
         case "lost": return DeclareLostCommand(name: try arguments.next("NAME"))
-        case let other?: throw UsageError("friends: unknown action \"\(other)\"", hint: arguments.helpHint)
+        case let other: throw UsageError("friends: unknown action \"\(other)\"", hint: arguments.helpHint)
         }
     }
 

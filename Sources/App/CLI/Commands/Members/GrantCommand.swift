@@ -11,6 +11,8 @@ struct GrantCommand: Command {
     var bytes: Int?
     /// In which what is over is to be moved away; nil: it stays.
     var returnWithin: Duration?
+    /// A warning about how the size was written.
+    var doubt: String?
 
     static let definition = CommandDefinition(
         name: "grant", summary: "set a member's storage quota on this node",
@@ -28,34 +30,26 @@ struct GrantCommand: Command {
                                   deleted here once other peers have it
 
             Examples:
-              quloud grant garden 200GiB
+              quloud grant garden 200 GB
               quloud grant garden 50GiB --shrink-by 30d
               quloud grant garden usual
             """
     ) { arguments throws(UsageError) in
         let name = try arguments.next("NAME")
-        let text = try arguments.next("SIZE")
-        let span = try arguments.value("shrink-by").map { text throws(UsageError) in
-            guard let span = DurationText.parse(text), span <= .seconds(366 * 86_400) else {
-                throw UsageError(
-                    "--shrink-by: \"\(text)\" is not a duration of up to 366d", hint: "use a duration such as 30d")
-            }
-            return span
-        }
-        if text == "usual" {
+        let text = try arguments.phrase("SIZE")
+        let span = try arguments.duration("shrink-by", in: .zero ... .days(366))
+        if ["usual", "default"].contains(text.lowercased()) {
             guard span == nil else {
                 throw UsageError("--shrink-by cannot be combined with \"usual\"", hint: "give a size such as 50GiB")
             }
             return GrantCommand(friend: name)
         }
-        guard let bytes = ByteSize.parse(text) else {
-            throw UsageError(
-                "\"\(text)\" is not a size", hint: "use a size such as 200GiB, or \"usual\" for the default quota")
-        }
-        return GrantCommand(friend: name, bytes: bytes, returnWithin: span)
+        let bytes = try arguments.read(text, as: "SIZE", ByteSize.read)
+        return GrantCommand(friend: name, bytes: bytes, returnWithin: span, doubt: ByteSize.doubt(about: text))
     }
 
     func run(_ session: Session) async throws {
+        if let doubt { session.output.warning(doubt) }
         let report = try await session.perform(
             GrantRequest(bytes.map(Int64.init), to: friend, returnWithin: returnWithin))
         session.output.result(report, text: report.grantText(.current))

@@ -39,14 +39,8 @@ struct HoldingsCommand: Command {
         guard let action else { return HoldingsCommand() }
         switch action {
         case "extend":
-            let text = arguments.value("for") ?? "365d"
-            if let ambiguity = DurationText.ambiguity(of: text) {
-                throw UsageError("--for: \(ambiguity)", hint: arguments.helpHint)
-            }
-            guard let span = DurationText.parse(text), span > .zero, span <= Limits.leaseMax else {
-                throw UsageError(
-                    "--for: \"\(text)\" is not a duration of up to 400d", hint: "use a duration such as 180d")
-            }
+            try arguments.requireUnambiguous("for")
+            let span = try arguments.duration("for", in: .seconds(1)...Limits.leaseMax) ?? .days(365)
             return ExtendLeasesCommand(member: try arguments.next("MEMBER"), span: span)
         case "unlock": return UnlockCommand(member: try arguments.next("MEMBER"))
         default: throw UsageError("holdings: unknown action \"\(action)\"", hint: arguments.helpHint)

@@ -14,7 +14,9 @@ struct InviteCommand: Command {
 
     static let definition = CommandDefinition(
         name: "invite", summary: "invite another machine to join the network",
-        options: [Option("ticket"), Option("qr"), Option("for", value: "DURATION"), Option("replace")],
+        options: [
+            Option("ticket"), Option("qr"), Option("for", value: "DURATION", alias: "valid-for"), Option("replace"),
+        ],
         help: """
             Usage: quloud invite NAME [options]
 
@@ -26,7 +28,7 @@ struct InviteCommand: Command {
               --ticket            print a long invite token to send in writing, valid for seven days, and do
                                   not wait. Anyone who has it can join, so send it as you would a password
               --qr                also show the code as a QR code
-              --for DURATION      how long the invitation is valid, 10s to 90d
+              --for DURATION      how long the invitation is valid, 10s to 90d (alias: --valid-for)
               --replace           replace the lost machine NAME. When the new machine joins, it takes over the
                                   name and quota, and the copies on the old one no longer count
 
@@ -39,12 +41,7 @@ struct InviteCommand: Command {
         var command = InviteCommand(
             friend: try arguments.next("NAME"), isTicket: arguments.flag("ticket"), showsCode: arguments.flag("qr"))
         command.replaces = arguments.flag("replace")
-        if let text = arguments.value("for") {
-            guard let span = DurationText.parse(text), span >= .seconds(10), span <= .seconds(90 * 86_400) else {
-                throw UsageError("--for: \"\(text)\" is not a duration from 10s to 90d", hint: arguments.helpHint)
-            }
-            command.span = span
-        }
+        if let span = try arguments.duration("for", in: .seconds(10) ... .days(90)) { command.span = span }
         return command
     }
 

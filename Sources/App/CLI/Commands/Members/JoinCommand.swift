@@ -17,7 +17,8 @@ struct JoinCommand: Command {
     static let definition = CommandDefinition(
         name: "join", summary: "join a network with an invite code",
         options: [
-            Option("data-dir", value: "DIR"), Option("quorum", value: "N"), Option("no-owner"), Option("no-holder"),
+            Option("data-dir", value: "DIR"), Option("quorum", value: "N", alias: "replicas"), Option("no-owner"),
+            Option("no-holder"),
             Option("recover"), Option("words-file", value: "FILE"),
         ],
         help: """
@@ -31,6 +32,7 @@ struct JoinCommand: Command {
             Options for a new node:
               --data-dir DIR      folder for keys, databases and the data stored for peers
               --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
+                                  (alias: --replicas)
               --no-owner          do not back up this machine
               --no-holder         do not store data for peers
               --recover           recover a lost machine's keys and catalog from its recovery phrase. With a
@@ -103,6 +105,7 @@ struct JoinCommand: Command {
         do {
             _ = try await session.perform(ReloadRequest())
         } catch let failure as Failure where failure.kind == .notFound {}
+        await PhraseCheck.run(joined.words, session)
     }
 
     /// Whoever announces the number may be a stranger: only one that cannot be reached leads to the next, since a code is good for one

@@ -7,12 +7,14 @@ struct HelpCommand: Command {
     var topic: String?
     /// A manual page instead, as man(1) reads it.
     var manual: ManualPage?
+    var isFull = false
 
     var worksAsNode: Bool { false }
 
     func run(_ session: Session) async throws {
         if let manual { return session.output.result(["manual": .string(manual.text)], text: manual.text) }
-        let text = Self.text(on: topic)
+        // Programs that ask for JSON get every command.
+        let text = topic == nil && (isFull || session.options.json) ? Self.fullText : Self.text(on: topic)
         let manuals = ManualPage.all.map { JSONValue.string($0.file) }
         session.output.result(["help": .string(text), "manuals": .array(manuals)], text: text)
     }
@@ -27,23 +29,39 @@ struct HelpCommand: Command {
         "quloud restore latest --to ~/restored", "quloud help backup",
     ]
 
-    /// The help on a command, or on the whole program.
+    /// The help on a command, or the overview, which fits a terminal of 80 by 24.
     static func text(on topic: String?) -> String {
         if let definition = topic.flatMap({ CommandDefinition.named($0) }) {
             return definition.help + "\n\n" + globalOptions + "\n"
         }
-        let width = CommandDefinition.all.map(\.name.count).max() ?? 0
-        let commands = CommandDefinition.all.map { definition in
-            let gap = String(repeating: " ", count: width - definition.name.count + 2)
-            return "  \(definition.name)\(gap)\(definition.summary)"
-        }
+        let groups = CommandDefinition.groups.map { row($0.title, $0.commands.map(\.name).joined(separator: " ")) }
+        return """
+            Usage: quloud COMMAND [arguments] [options]
+
+            Everyday commands:
+            \(CommandDefinition.everyday.map { row($0.name, $0.summary) }.joined(separator: "\n"))
+
+            More commands:
+            \(groups.joined(separator: "\n"))
+
+            Run `quloud help COMMAND` for details, or `quloud help --all` for a full list.
+
+            """
+    }
+
+    /// Every command with its summary, and what all commands have in common.
+    static var fullText: String {
+        let aliases = CommandDefinition.aliases.sorted { $0.key < $1.key }.map { row($0.key, "same as \($0.value)") }
         return """
             Usage: quloud COMMAND [arguments] [options]
 
             \(description)
 
             Commands:
-            \(commands.joined(separator: "\n"))
+            \(CommandDefinition.all.map { row($0.name, $0.summary) }.joined(separator: "\n"))
+
+            Aliases:
+            \(aliases.joined(separator: "\n"))
 
             \(globalOptions)
 
@@ -54,6 +72,10 @@ struct HelpCommand: Command {
               \(examples.joined(separator: "\n  "))
 
             """
+    }
+
+    private static func row(_ name: String, _ text: String) -> String {
+        "  " + name + String(repeating: " ", count: max(2, 13 - name.count)) + text
     }
 
     static let globalOptions = """
@@ -71,14 +93,15 @@ struct HelpCommand: Command {
 
     static let definition = CommandDefinition(
         name: "help", summary: "show help for a command",
-        options: [Option("man", value: "PAGE")],
+        options: [Option("all"), Option("man", value: "PAGE")],
         help: """
-            Usage: quloud help [COMMAND]
+            Usage: quloud help [COMMAND | --all]
                    quloud help --man PAGE
 
-            Lists all commands, or shows how to use COMMAND.
+            Lists the commands, or shows how to use COMMAND.
 
             Options:
+              --all               describe every command, the global options and the exit statuses
               --man PAGE          print a manual page in man(1) format; `quloud help --json` lists the pages
 
             Examples:
@@ -89,7 +112,9 @@ struct HelpCommand: Command {
     ) { arguments throws(UsageError) in
         let topic = try arguments.nextIfAny("COMMAND")
         if let topic, CommandDefinition.named(topic) == nil { throw CommandLineParser.unknownCommand(topic) }
-        guard let name = arguments.value("man") else { return HelpCommand(topic: topic) }
+        // A command's page covers its actions, as in `quloud help friends remove`.
+        _ = try arguments.nextIfAny("ACTION")
+        guard let name = arguments.value("man") else { return HelpCommand(topic: topic, isFull: arguments.flag("all")) }
         guard topic == nil, let page = ManualPage.all.first(where: { $0.file == name }) else {
             throw UsageError(
                 topic == nil ? "there is no manual page \(name)" : "COMMAND and --man cannot be combined",

@@ -31,13 +31,14 @@ struct InitCommand: Command {
     static let definition = CommandDefinition(
         name: "init", summary: "create the keys and configuration for a new node",
         options: [
-            Option("data-dir", value: "DIR"), Option("broker", value: "ADDRESS"), Option("quorum", value: "N"),
+            Option("data-dir", value: "DIR"), Option("broker", value: "ADDRESS"),
+            Option("quorum", value: "N", alias: "replicas"),
             Option("listen", value: "ADDRESS"), Option("no-owner"), Option("no-holder"), Option("force"),
         ] + BrokerLogin.options,
         help: """
             Usage: quloud init [options]
 
-            Creates a new node's keys (mode 0600), data directory and commented configuration file, and shows
+            Creates a new node's keys (mode 0600), data directory and a short configuration file, and shows
             its 24-word recovery phrase. Write the phrase down: if you lose this machine, you need it and the
             broker's address to recover your backups. If any step fails, nothing is created and no keys are
             left behind.
@@ -50,6 +51,7 @@ struct InitCommand: Command {
             \(BrokerLogin.help)
               --listen ADDRESS    address that the embedded broker listens on (default: 127.0.0.1:0)
               --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
+                                  (alias: --replicas)
               --no-owner          do not back up this machine
               --no-holder         do not store data for peers
               --force             overwrite an existing configuration file. Existing keys are never replaced
@@ -95,5 +97,6 @@ extension InitCommand {
                 : made.text(
                     flag: session.flag(for: node.file), start: session.startCommand(for: node.file),
                     recovery: session.recoveryInstructions(node.configuration, in: node.file)))
+        await PhraseCheck.run(words, session)
     }
 }

@@ -24,10 +24,8 @@ struct PauseCommand: Command {
               quloud pause 3d
             """
     ) { arguments throws(UsageError) in
-        let text = try arguments.next("DURATION")
-        guard let duration = DurationText.parse(text), duration > .zero, duration <= .seconds(30 * 86_400) else {
-            throw UsageError("\"\(text)\" is not a duration of up to 30d", hint: "use a duration such as 2h")
-        }
+        let text = try arguments.phrase("DURATION")
+        let duration = try arguments.duration(text, as: "DURATION", in: .seconds(1) ... .days(30))
         return PauseCommand(duration: duration)
     }
 

@@ -23,6 +23,7 @@ struct ReloadCommand: Command {
 
 extension ReloadCommand {
     func run(_ session: Session) async throws {
+        try session.showConfigurationWarnings()
         let report = try await session.perform(ReloadRequest())
         let file = try session.existingFile()
         try session.conclude(report, text: "configuration reloaded from \(file)", nil)

@@ -45,6 +45,7 @@ struct StatusCommand: Command {
 
 extension StatusCommand {
     func run(_ session: Session) async throws {
+        try session.showConfigurationWarnings()
         if watches { return try await StatusWatch(session).run() }
         if let ifLost {
             let report = try await session.perform(IfLostRequest(ifLost))

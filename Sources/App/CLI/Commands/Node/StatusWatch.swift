@@ -24,7 +24,7 @@ struct StatusWatch {
                 let isPlain = session.options.json || session.environment["TERM"] == "dumb"
                 if !isPlain, Terminal.size(of: .output) != nil { try await draw() } else { try await tell() }
             }
-        } catch let failure as Failure where failure == .interrupted {}
+        } catch let failure as Failure where failure.kind == .interrupted {}
     }
 
     private func look() async -> Result<(StatusReport, [JournalEvent]), Failure> {

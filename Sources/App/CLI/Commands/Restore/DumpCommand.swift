@@ -32,7 +32,7 @@ struct DumpCommand: Command {
 
 extension DumpCommand {
     func run(_ session: Session) async throws {
-        let request = LookRequest(snapshot: snapshot, path: path, directory: session.workingDirectory)
+        let request = LookRequest(snapshot: snapshot, path: session.expanded(path), directory: session.workingDirectory)
         let output = session.output
         try await session.asking { node in
             let dump = try await SnapshotDump(request, of: PatientNode(node: node))

@@ -10,12 +10,16 @@ struct FindCommand: Command {
     var patterns: [RawText]
     var set: String?
     var sizeMin: Int?
-    /// How long ago something may have been modified at most.
-    var newerThan: Duration?
+    /// The earliest modification time.
+    var newerThan: Timestamp?
+    var ignoresCase = false
 
     static let definition = CommandDefinition(
         name: "find", summary: "find files in all snapshots",
-        options: [Option("set", value: "SET"), Option("size", value: "SIZE"), Option("newer", value: "TIME")],
+        options: [
+            Option("ignore-case", letter: "i"), Option("set", value: "SET"), Option("size", value: "SIZE"),
+            Option("newer", value: "TIME"),
+        ],
         help: """
             Usage: quloud find PATTERN... [options]
 
@@ -24,31 +28,25 @@ struct FindCommand: Command {
             name, and "**" matches across folders.
 
             Options:
+              --ignore-case, -i   match upper and lower case alike
               --set SET           search only the snapshots of this backup set
               --size SIZE         only files of at least this size, for example "100 MiB"
-              --newer TIME        only entries modified within this period, for example 30d
+              --newer TIME        only entries modified since TIME, such as 30d, yesterday or 2026-11-01
 
             Examples:
               quloud find report.odt
-              quloud find '*.jpg' --set photos --size "10 MiB"
+              quloud find -i '*.jpg' --set photos --size "10 MiB"
               quloud find '/home/ada/**/notes*'
             """
     ) { arguments throws(UsageError) in
         var command = FindCommand(patterns: [try arguments.nextPath("PATTERN")])
         command.patterns += try arguments.paths("PATTERN")
         command.set = arguments.value("set")
+        command.ignoresCase = arguments.flag("ignore-case")
         if let text = arguments.value("size") {
-            guard let size = ByteSize.parse(text) else {
-                throw UsageError("--size: \"\(text)\" is not a size", hint: "use a size such as \"100 MiB\"")
-            }
-            command.sizeMin = size
+            command.sizeMin = try arguments.read(text, as: "--size", ByteSize.read)
         }
-        if let text = arguments.value("newer") {
-            guard let age = DurationText.parse(text) else {
-                throw UsageError("--newer: \"\(text)\" is not a duration", hint: "use a duration such as 30d")
-            }
-            command.newerThan = age
-        }
+        command.newerThan = try arguments.moment("newer")?.lowerBound
         return command
     }
 }
@@ -59,9 +57,10 @@ extension FindCommand {
         let rows = FoundTable(time: .current)
         let folder = session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
         let table = Mutex(SpooledTable(FoundTable.layout, in: folder))
-        let since = newerThan.map { TimeText.current.now - Int64($0.inSeconds * 1000) }
-        let request = FindRequest(
-            patterns: patterns, set: set ?? "", sizeMin: sizeMin.map(Int64.init), newerThan: since)
+        var request = FindRequest(
+            patterns: patterns.map(session.expanded), set: set ?? "", sizeMin: sizeMin.map(Int64.init),
+            newerThan: newerThan?.milliseconds)
+        request.ignoresCase = ignoresCase
         let report = try await session.list(request) { entries in
             if session.options.json {
                 for entry in entries { output.result(entry, text: "") }
@@ -77,6 +76,7 @@ extension FindCommand {
     private var noMatchHint: String {
         let pattern = patterns[0].text
         let forgotten = "run `quloud snapshots --forgotten` to list snapshots that `quloud undelete` may bring back"
+        if pattern.contains("*"), !ignoresCase { return "add -i to ignore case, or \(forgotten)" }
         if pattern.contains("*") || pattern.hasPrefix("/") { return forgotten }
         if pattern.contains("/") { return "try '**/\(pattern)': a pattern with a slash must match the full path" }
         return "try '*\(pattern)*' to match part of a name, or \(forgotten)"

@@ -42,7 +42,8 @@ extension ListCommand {
         let output = session.output
         let found = FoundEntries()
         let request = ListRequest(
-            snapshot: snapshot.text, path: path, directory: session.workingDirectory, isDeep: isDeep)
+            snapshot: snapshot.text, path: path.map(session.expanded), directory: session.workingDirectory,
+            isDeep: isDeep)
         _ = try await session.list(request) { entries in
             if session.options.json {
                 for entry in entries { output.result(entry, text: "") }

@@ -54,7 +54,7 @@ struct RecoverCommand: Command {
         name: "recover", summary: "rebuild a lost node from its recovery phrase",
         options: [
             Option("words-file", value: "FILE"), Option("broker", value: "ADDRESS"), Option("data-dir", value: "DIR"),
-            Option("listen", value: "ADDRESS"), Option("quorum", value: "N"), Option("without-list"),
+            Option("listen", value: "ADDRESS"), Option("quorum", value: "N", alias: "replicas"), Option("without-list"),
             Option("with-forgotten"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
@@ -81,6 +81,7 @@ struct RecoverCommand: Command {
                                   if `quloud key rotate --root` warned you to keep that phrase
               --data-dir DIR      where to store the keys and the catalog (default: as configured)
               --quorum N          number of peers that store each chunk (default: as before)
+                                  (alias: --replicas)
               --first PATH        restore PATH before rebuilding the rest of the catalog
               --to DIR            target folder for --first
               --wait DURATION     wait this long for offline holders, for example 10m
@@ -104,10 +105,7 @@ struct RecoverCommand: Command {
         guard (first == nil) == (arguments.values("to").isEmpty) else {
             throw UsageError("--first and --to must be used together", hint: "use --first PATH --to DIR")
         }
-        let wait = arguments.value("wait").map { DurationText.parse($0) } ?? .zero
-        guard let wait, wait <= .seconds(86_400) else {
-            throw UsageError("--wait must be a duration of at most 1d", hint: "use a duration such as 10m")
-        }
+        let wait = try arguments.duration("wait", in: .zero ... .days(1)) ?? .zero
         var command = RecoverCommand(
             words: Words(file: arguments.value("words-file")),
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),

@@ -11,10 +11,18 @@ struct RestoreCommand: Command {
     var to: RawText
     var overwrite = false
     var isAll = false
+    var includes: [RawText] = []
+    var excludes: [RawText] = []
+    var isDry = false
 
     static let definition = CommandDefinition(
         name: "restore", summary: "restore files from a snapshot",
-        options: [Option("to", value: "DIR", isRaw: true), Option("overwrite"), Option("all")],
+        options: [
+            Option("to", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
+            Option("include", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("dry-run", letter: "n"),
+        ],
         help: """
             Usage: quloud restore SNAPSHOT [PATH...] --to DIR [options]
                    quloud restore --all --to DIR [options]
@@ -23,24 +31,30 @@ struct RestoreCommand: Command {
             restores in place. Identical files that already exist are not downloaded, so you can resume an
             interrupted restore by running it again. A file appears under its name only when it is complete.
 
-            SNAPSHOT is an id from `quloud snapshots`, a prefix of one, "latest", SET@latest or SET@DATE. If
-            you give paths, "latest" means the newest snapshot that contains them.
+            SNAPSHOT is an id from `quloud snapshots`, a prefix of one, "latest", the name of a backup set, or
+            SET@TIME. If you give paths, "latest" and a set's name mean the newest snapshot that contains them.
 
             Options:
-              --to DIR            folder to restore into; created if it does not exist
+              --to DIR            folder to restore into; created if it does not exist (alias: --target)
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
                                   from the newest snapshot that has it
               --overwrite         replace existing files that differ (default: report and skip them), and
                                   restore the mode, owner and times of existing files and folders
+              --include PATTERN   restore only matching files and folders; may be repeated. A pattern that
+                                  starts with "/" matches full paths, and any other one at every depth
+              --exclude PATTERN, -e   skip matching files and folders; may be repeated
+              --dry-run, -n       only show what would be restored; -v lists each entry
 
             Examples:
               quloud restore latest --to /srv/restored
               quloud restore 3f9c /home/ada/Documents --to /
+              quloud restore photos@yesterday --include '*.jpg' --to /srv/restored --dry-run
               quloud restore --all --to /
             """
     ) { arguments throws(UsageError) in
         if arguments.flag("all") {
+            try arguments.refuse(["include", "exclude", "dry-run"], with: "--all")
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
                 throw UsageError("--all cannot be combined with a snapshot or paths", hint: arguments.helpHint)
             }
@@ -52,7 +66,8 @@ struct RestoreCommand: Command {
         let paths = try arguments.paths("PATH")
         return RestoreCommand(
             snapshot: snapshot, paths: paths, to: try arguments.required("to", called: "DIR"),
-            overwrite: arguments.flag("overwrite"))
+            overwrite: arguments.flag("overwrite"), includes: arguments.values("include"),
+            excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"))
     }
 }
 
@@ -60,14 +75,32 @@ extension RestoreCommand {
     func run(_ session: Session) async throws {
         // A daemon that does not know `all` has to fail, not to restore one snapshot.
         var request = RestoreRequest(
-            snapshot: isAll ? "--all" : snapshot.text, paths: paths, directory: session.workingDirectory,
+            snapshot: isAll ? "--all" : snapshot.text, paths: paths.map(session.expanded),
+            directory: session.workingDirectory,
             target: session.absolute(to),
             overwrite: overwrite)
         request.all = isAll
-        let report = try await session.performWithRightsOfRoot(request)
+        let selection = RestoreSelection(
+            request, includes: includes.map(session.expanded), excludes: excludes.map(session.expanded))
+        if isDry { return try await preview(selection, session) }
+        let report =
+            if includes.isEmpty, excludes.isEmpty {
+                try await session.performWithRightsOfRoot(request)
+            } else {
+                try await session.performWithRightsOfRoot(FilteredRestoreRequest(selection))
+            }
         if request.target == "/", let sets = report.wholeSets {
             try await QuloudNode.noteRestored(sets: sets, session.existingNode().configuration)
         }
         try session.conclude(report, text: report.text(.current), report.shortfall)
+    }
+
+    private func preview(_ selection: RestoreSelection, _ session: Session) async throws {
+        let output = session.output
+        let request = RestorePreviewRequest(selection, lists: session.options.verbosity > 0)
+        let report = try await session.list(request) { entries in
+            for entry in entries { output.result(entry, text: SafeText.line(entry.path.text)) }
+        }
+        output.result(report, text: report.text(.current))
     }
 }

@@ -13,7 +13,7 @@ struct OpenCommand: Command {
 
     static let definition = CommandDefinition(
         name: "open", summary: "download files that were shared with you",
-        options: [Option("to", value: "DIR", isRaw: true), Option("overwrite")],
+        options: [Option("to", value: "DIR", isRaw: true, alias: "target"), Option("overwrite")],
         help: """
             Usage: quloud open [FILE] --to DIR [--overwrite]
                    quloud open WORD... --to DIR
@@ -24,7 +24,7 @@ struct OpenCommand: Command {
             command lines. If the download is interrupted, rerun the command to resume it.
 
             Options:
-              --to DIR            folder to download into; created if it does not exist
+              --to DIR            folder to download into; created if it does not exist (alias: --target)
               --overwrite         replace existing files that differ (default: refuse)
 
             Examples:

@@ -17,7 +17,7 @@ struct ShareCommand: Command {
     static let definition = CommandDefinition(
         name: "share", summary: "share files from a snapshot, or end a share",
         options: [
-            Option("for", value: "NAME"), Option("to", value: "CARD", isRaw: true),
+            Option("for", value: "NAME", alias: "label"), Option("to", value: "CARD", isRaw: true, alias: "card"),
             Option("paper", value: "FILE", isRaw: true), Option("reseal"),
         ],
         help: """
@@ -35,8 +35,9 @@ struct ShareCommand: Command {
             `quloud prune`.
 
             Options:
-              --for NAME          label the share with the recipient's name
-              --to CARD           encrypt the share to one person. CARD is a file with that person's contact
+              --for NAME          label the share with the recipient's name (alias: --label)
+              --to CARD           encrypt the share to one person (alias: --card).
+                                  CARD is a file with that person's contact
                                   card, from `quloud contact`. Instead of a code, prints a line that only that
                                   person can use
               --paper FILE        write a printable page with the share code and a QR code
@@ -69,7 +70,8 @@ struct ShareCommand: Command {
     }
 
     func run(_ session: Session) async throws {
-        var request = ShareRequest(snapshot: snapshot.text, paths: paths, directory: session.workingDirectory)
+        var request = ShareRequest(
+            snapshot: snapshot.text, paths: paths.map(session.expanded), directory: session.workingDirectory)
         (request.recipient, request.reseals) = (recipient, reseals)
         request.card = try card.map { try session.text(in: $0) }
         // What nobody could read would be shared all the same.

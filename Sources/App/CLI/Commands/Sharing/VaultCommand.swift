@@ -134,18 +134,15 @@ enum VaultCommand {
 
     private static func entitle(_ arguments: inout Arguments) throws(UsageError) -> any Command {
         let name = try arguments.next("NAME")
-        if let person = arguments.value("end") { return EndEntitlementCommand(name: name, person: person) }
-        var command = EntitleCommand(name: name, card: try arguments.nextPath("CARD"))
-        command.from = try arguments.day("from")?.lowerBound
-        command.until = try arguments.day("until")?.upperBound
-        command.isTransferable = arguments.flag("transferable")
-        if let text = arguments.value("delay") {
-            guard let delay = DurationText.parse(text), delay <= .seconds(3660 * 86_400) else {
-                throw UsageError(
-                    "--delay: \"\(text)\" is not a duration of up to 3660d", hint: "use a duration such as 14d")
-            }
-            command.delay = delay
+        if let person = arguments.value("end") {
+            try arguments.refuse(["from", "until", "delay", "transferable"], with: "entitle --end")
+            return EndEntitlementCommand(name: name, person: person)
         }
+        var command = EntitleCommand(name: name, card: try arguments.nextPath("CARD"))
+        command.from = try arguments.moment("from", .future)?.lowerBound
+        command.until = try arguments.moment("until", .future)?.upperBound
+        command.isTransferable = arguments.flag("transferable")
+        if let delay = try arguments.duration("delay", in: .zero ... .days(3660)) { command.delay = delay }
         return command
     }
 }
@@ -165,14 +162,6 @@ extension Arguments {
             let commands = homes.map { "`quloud vault \($0)`" }.joined(separator: ", ")
             throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
         }
-    }
-
-    fileprivate func day(_ option: String) throws(UsageError) -> Range<Timestamp>? {
-        guard let text = value(option) else { return nil }
-        guard let day = WallTime.span(text) else {
-            throw UsageError("--\(option): \"\(text)\" is not a valid date", hint: "use a date such as 2027-12-31")
-        }
-        return day
     }
 }
 

@@ -128,7 +128,7 @@ extension BackupReport {
         let alternative =
             isInPieces
             ? "or run `quloud plan` to find a `pieces` setting that fits your peers"
-            : "or, if \(enough) enough, set `quorum = \(fewestReplicas)` in [owner] or in the backup set"
+            : "or, if \(enough) enough, run `quloud config set quorum \(fewestReplicas)`"
         return (message, "\(state)add a peer with free space, \(upload); \(alternative)")
     }
 }
@@ -137,7 +137,7 @@ extension BackupReport {
 func offlineHint(_ first: String, of count: Int) -> String {
     let name = SafeText.line(first)
     // A holder with neither a name nor a label is called "node ID", and a label may contain spaces.
-    let argument = name.hasPrefix("node ") ? String(name.dropFirst(5)) : name.contains(" ") ? "'\(name)'" : name
+    let argument = name.hasPrefix("node ") ? String(name.dropFirst(5)) : Wording.argument(name)
     return count == 1
         ? "bring \(name) back online; if it is gone for good, run `quloud friends lost \(argument)`"
         : "bring them back online; if one is gone for good, run `quloud friends lost NAME`"

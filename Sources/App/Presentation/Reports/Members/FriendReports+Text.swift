@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 extension InviteReport {
@@ -43,7 +44,7 @@ extension FriendsReport {
         (invited ?? []).map {
             let name = SafeText.line($0.name)
             return "\n\(name) is invited until \(time.date($0.expiresAt)); "
-                + "run `quloud friends remove \(name)` to cancel the invitation"
+                + "run `quloud friends remove \(Wording.argument(name))` to cancel the invitation"
         }.joined()
     }
 

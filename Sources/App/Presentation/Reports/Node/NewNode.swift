@@ -30,7 +30,7 @@ package struct NewNode: Encodable, Sendable {
         facts.add("data directory", dataDirectory)
         var next = Facts()
         next.add("  \(start)", "start the node")
-        if words != nil { next.add("  quloud backup FOLDER\(flag)", "make your first backup") }
+        if words != nil { next.add("  quloud sets add NAME FOLDER\(flag)", "back up a folder every day") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
         return welcome + facts.text + (words == nil ? "" : "\n" + advice + "\n" + recovery.text) + "\nNext:\n"
             + next.text

@@ -19,15 +19,21 @@ extension Pointer {
 }
 
 extension CustodyRun {
-    /// Hashes that somebody typed.
-    package static func hashes(_ texts: [String]) throws(Failure) -> [Bytes32] {
-        var hashes: [Bytes32] = []
-        for text in texts {
-            guard let hash = Bytes32(hex: text.lowercased()) else {
-                throw Failure(.usage, "\"\(text)\" is not a valid hash", hint: "give all 64 hexadecimal digits")
+    /// Hashes that somebody typed: whole, or as the prefixes that tables show.
+    package static func hashes(_ texts: [String], in chain: [CustodyLink]) throws(Failure) -> [Bytes32] {
+        try texts.map { text throws(Failure) in
+            if let hash = Bytes32(hex: text.lowercased()) { return hash }
+            guard (8..<64).contains(text.count), text.allSatisfy(\.isHexDigit) else {
+                throw Failure(.usage, "\"\(text)\" is not a valid hash", hint: "give 8 to 64 hexadecimal digits")
             }
-            hashes.append(hash)
+            let found = Set(chain.flatMap { $0.hashes(beginning: text.lowercased()) })
+            guard let hash = found.first, found.count == 1 else {
+                throw found.isEmpty
+                    ? Failure(
+                        .loss, "\(text) is not in the sequence", hint: "run `quloud custody log` to see the entries")
+                    : Failure(.usage, "\(text) matches \(found.count) hashes", hint: "give more digits")
+            }
+            return hash
         }
-        return hashes
     }
 }

@@ -17,6 +17,9 @@ package struct CustodyLink: Hashable, Sendable {
         }
     }
 
+    /// - Parameter prefix: hexadecimal digits in lower case.
+    package func hashes(beginning prefix: String) -> [Bytes32] { ([hash] + others).filter { $0.hex.hasPrefix(prefix) } }
+
     func isCalled(_ hash: Bytes32) -> Bool { self.hash == hash || others.contains(hash) }
 }
 

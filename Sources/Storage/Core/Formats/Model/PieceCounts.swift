@@ -23,8 +23,10 @@ extension PieceCounts: CustomStringConvertible {
 
     /// As somebody writes it: "4 of 8".
     package init?(_ text: String) {
-        let words = text.split(separator: " ")
-        guard words.count == 3, words[1] == "of", let needed = Int(words[0]), let total = Int(words[2]) else {
+        let words = text.lowercased().split { $0.isWhitespace || $0 == "-" }
+        guard text.first != "-", words.count == 3, words[1] == "of", let needed = Int(words[0]),
+            let total = Int(words[2])
+        else {
             return nil
         }
         self.init(needed: needed, total: total)

@@ -44,8 +44,9 @@ package struct SnapshotNotes: Sendable, Equatable {
         let isName =
             !text.hasPrefix("-") && text == text.plain(sizeMax: nameMax)
             && text.unicodeScalars.allSatisfy { !$0.properties.isDefaultIgnorableCodePoint }
-            && !text.contains { "/@,".contains($0) || $0.isWhitespace }
-        return isName ? nil : "is not a valid name; use letters, digits, dots and dashes"
+            && !text.contains { "/@,".contains($0) || ($0.isWhitespace && $0 != " ") }
+            && text.first != " " && text.last != " "
+        return isName ? nil : "is not a valid name; use letters, digits, dots, dashes and inner spaces"
     }
 
     /// The same for all tags of a snapshot: a list of snapshots that no node can read again would be the end of them all.

@@ -124,6 +124,17 @@ package enum SealError: Error, Sendable, Equatable {
     case newerFormat
 }
 
+extension SealError: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .wrongBytes: "the chunk does not match its id"
+        case .wrongKey: "the chunk cannot be decrypted with this key"
+        case .malformed: "the chunk is malformed"
+        case .newerFormat: "the chunk needs a newer version of quloud"
+        }
+    }
+}
+
 /// Seals plaintext chunks. Holds a compression context: one for each task.
 package struct ChunkSealer {
     private let keys: VaultKeys

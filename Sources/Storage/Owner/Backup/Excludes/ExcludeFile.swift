@@ -1,8 +1,10 @@
+import QuloudCore
+
 /// A file of exclude patterns, read as git reads a `.gitignore`.
 package enum ExcludeFile {
     package enum Problem: Error, Sendable, Equatable {
         case tooLarge
-        /// It has NUL bytes, as UTF-16 does; none of its patterns would match.
+        /// It has NUL bytes; none of its patterns would match.
         case notText
     }
 
@@ -11,11 +13,23 @@ package enum ExcludeFile {
 
     package static func patterns(in bytes: [UInt8]) throws(Problem) -> [[UInt8]] {
         guard bytes.count <= sizeMax else { throw .tooLarge }
-        guard !bytes.contains(0) else { throw .notText }
-        let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
-        return bytes.dropFirst(bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
-            .split(separator: UInt8(ascii: "\n"))
-            .map { Array($0.last == UInt8(ascii: "\r") ? $0.dropLast() : $0) }
-            .filter { line in line.first != UInt8(ascii: "#") && line.contains { $0 != UInt8(ascii: " ") } }
+        guard let lines = TextFile.lines(bytes) else { throw .notText }
+        return lines.filter { line in line.first != UInt8(ascii: "#") && line.contains { $0 != UInt8(ascii: " ") } }
+    }
+
+    /// The same, with an error that names the file.
+    package static func patterns(in bytes: [UInt8], of file: String) throws(Failure) -> [[UInt8]] {
+        do {
+            return try patterns(in: bytes)
+        } catch {
+            switch error {
+            case .tooLarge:
+                throw Failure(
+                    .usage, "the exclude file \(file) is larger than \(sizeMax >> 20) MiB",
+                    hint: "exclude whole folders, or use wildcards")
+            case .notText:
+                throw Failure(.usage, "the exclude file \(file) contains NUL bytes", hint: "save it as UTF-8 text")
+            }
+        }
     }
 }

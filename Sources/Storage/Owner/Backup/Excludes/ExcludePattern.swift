@@ -20,7 +20,7 @@ package struct ExcludePattern: Sendable, Equatable {
     package init(_ source: [UInt8]) {
         let slash = UInt8(ascii: "/")
         self.source = source
-        var rest = Self.trimmed(source)[...]
+        var rest = NameFolding.composed(Self.trimmed(source)[...])
         isNegated = rest.first == UInt8(ascii: "!")
         if isNegated { rest = rest.dropFirst() }
         forDirectories = rest.last == slash
@@ -30,11 +30,14 @@ package struct ExcludePattern: Sendable, Equatable {
             name = Glob(rest, isPath: false)
             return
         }
-        let isAbsolute = rest.first == slash
-        let path = isAbsolute ? rest.dropFirst() : rest
+        let path = rest.first == slash ? rest.dropFirst() : rest
+        // "/*" means everything in the named folder, as in git, and not a named folder that lies at the top.
+        let isAbsolute = rest.first == slash && (path.contains(slash) || !path.contains(where: Self.isSpecial))
         anchored = Glob(path, isPath: true)
         if isAbsolute, let anchored { absolute = [anchored] }
-        absoluteFolder = isAbsolute ? Self.plainFolder(of: path) : nil
+        // As it was spelled, because the file system does not compose names.
+        let typed = Self.trimmed(source).dropFirst(isNegated ? 2 : 1).dropLast(forDirectories ? 1 : 0)
+        absoluteFolder = isAbsolute ? Self.plainFolder(of: typed) : nil
     }
 
     /// Spaces at the end mean nothing, unless a backslash says otherwise.
@@ -48,8 +51,10 @@ package struct ExcludePattern: Sendable, Equatable {
         source[..<index].reversed().prefix { $0 == UInt8(ascii: "\\") }.count % 2 == 1
     }
 
+    private static func isSpecial(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
+
     private static func plainFolder(of path: ArraySlice<UInt8>) -> SystemPath {
-        let special = path.firstIndex { Array("*?[\\".utf8).contains($0) } ?? path.endIndex
+        let special = path.firstIndex(where: isSpecial) ?? path.endIndex
         guard let end = path[..<special].lastIndex(of: UInt8(ascii: "/")) else { return [] }
         return [UInt8(ascii: "/")] + path[..<end]
     }
@@ -59,9 +64,9 @@ package struct ExcludePattern: Sendable, Equatable {
         guard let absoluteFolder, folder != absoluteFolder else { return self }
         var pattern = self
         let rest = Self.trimmed(source).dropFirst(absoluteFolder.count + (isNegated ? 1 : 0) + 1)
-        let glob = Glob(forDirectories ? rest.dropLast() : rest, isPath: true)
+        let glob = Glob(NameFolding.composed(forDirectories ? rest.dropLast() : rest), isPath: true)
         let prefix = folder.isEmpty ? [] : folder.dropFirst() + [UInt8(ascii: "/")]
-        if let glob { pattern.absolute.append(glob.below(prefix)) }
+        if let glob { pattern.absolute.append(glob.below(NameFolding.composed(Array(prefix)[...]))) }
         return pattern
     }
 

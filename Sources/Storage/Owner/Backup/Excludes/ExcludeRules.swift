@@ -33,6 +33,7 @@ package struct ExcludeRules: Sendable {
 
     private func verdict(on path: SystemPath, from start: Int?, isDirectory: Bool?) -> (verdict: Verdict, pattern: Int?)
     {
+        let (path, start) = path.allSatisfy { $0 < 0x80 } ? (path, start) : Self.composed(path, start)
         for number in index.candidates(for: path, from: start) where patterns[number].matches(path, from: start) {
             let pattern = patterns[number]
             if pattern.forDirectories {
@@ -42,6 +43,12 @@ package struct ExcludeRules: Sendable {
             return (pattern.isNegated ? .keep : .leaveOut, number)
         }
         return (.keep, nil)
+    }
+
+    private static func composed(_ path: SystemPath, _ start: Int?) -> (SystemPath, Int?) {
+        guard let start, start <= path.count else { return (Array(NameFolding.composed(path[...])), nil) }
+        let head = NameFolding.composed(path[..<start])
+        return (Array(head) + NameFolding.composed(path[start...]), head.count)
     }
 
     /// The pattern that excludes a named path itself. One that excludes a folder above it is no contradiction: the path is

@@ -23,12 +23,7 @@ package struct ForgetByRuleRequest: Operation {
         var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.copies)
         for set in try chosen(owner) {
             let result = try await owner.forgetByRule(of: set, isDry: isDry, observer: OperationEvent.observer(emit))
-            report.sets.append(
-                .init(
-                    name: set.name,
-                    snapshots: result.verdicts.map { .init(snapshot: SnapshotReport($0.snapshot), reasons: $0.reasons) }
-                ))
-            if let copies = result.headCopies { report.headCopies = min(copies, report.headCopies ?? copies) }
+            report.add(result, called: set.name)
         }
         return report
     }
@@ -39,8 +34,7 @@ package struct ForgetByRuleRequest: Operation {
         guard !ruled.isEmpty else {
             throw Failure(
                 .usage, "no backup set has a retention policy",
-                hint: "add one to a `[[backup]]` in the configuration, such as "
-                    + "`keep = { daily = 7, weekly = 4, monthly = 12 }`")
+                hint: "add one, for example with `quloud sets edit NAME --keep-daily 7 --keep-monthly 12`")
         }
         return ruled
     }
@@ -61,4 +55,10 @@ package struct ForgetByRuleReport: Codable, Sendable, Equatable {
     package var quorum: Int
     /// Holders that have the updated catalog head; nil if nothing was forgotten.
     package var headCopies: Int?
+
+    mutating func add(_ result: OwnerService.Forgetting, called name: String) {
+        let judged = result.verdicts.map { Judged(snapshot: SnapshotReport($0.snapshot), reasons: $0.reasons) }
+        sets.append(Ruled(name: name, snapshots: judged))
+        if let copies = result.headCopies { headCopies = min(copies, headCopies ?? copies) }
+    }
 }

@@ -12,22 +12,23 @@ package struct ForgetRequest: Operation {
     package init(snapshots: [String]) { self.snapshots = snapshots }
 
     package func check(in node: NodeServices) async throws {
-        _ = try chosen(among: await node.owner().context.catalog.snapshots())
+        let context = try node.owner().context
+        _ = try chosen(among: await context.catalog.snapshots(), now: context.time.now)
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetReport {
         let owner = try node.owner()
-        let chosen = try chosen(among: await owner.context.catalog.snapshots())
+        let chosen = try chosen(among: await owner.context.catalog.snapshots(), now: owner.context.time.now)
         let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
         return ForgetReport(
             forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,
             quorum: owner.context.settings.copies)
     }
 
-    private func chosen(among all: [Snapshot]) throws(Failure) -> [Snapshot] {
+    private func chosen(among all: [Snapshot], now: Timestamp) throws(Failure) -> [Snapshot] {
         var chosen: [Snapshot] = []
         for selector in snapshots {
-            let snapshot = try SnapshotChoice.named(selector, among: all)
+            let snapshot = try SnapshotChoice.named(selector, among: all, now: now)
             guard !snapshot.notes.isPinned else {
                 throw Failure(
                     .usage, "cannot forget snapshot \(snapshot.id.short): it is pinned",

@@ -26,6 +26,6 @@ package struct PinRequest: Operation {
 
     private func chosen(_ owner: OwnerService) async throws -> [Snapshot] {
         let all = try await owner.context.catalog.snapshots()
-        return try snapshots.map { try SnapshotChoice.named($0, among: all) }
+        return try snapshots.map { try SnapshotChoice.named($0, among: all, now: owner.context.time.now) }
     }
 }

@@ -42,7 +42,8 @@ package struct UndeleteRequest: Operation {
                 .notFound, "`quloud undelete` needs a snapshot id",
                 hint: "run `quloud snapshots --forgotten` to list the ids")
         }
-        return try SnapshotChoice.named(snapshot, among: forgotten, listing: "quloud snapshots --forgotten")
+        return try SnapshotChoice.named(
+            snapshot, among: forgotten, now: owner.context.time.now, listing: "quloud snapshots --forgotten")
     }
 }
 

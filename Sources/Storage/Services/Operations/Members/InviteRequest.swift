@@ -40,7 +40,7 @@ package struct InviteRequest: Operation {
         else { return }
         let text =
             "this member is online; when its replacement joins, it will be locked out and the copies on it will "
-            + "be lost; `quloud status --if-lost \(friend)` lists the files that depend on them"
+            + "be lost; `quloud status --if-lost \(Wording.argument(friend))` lists the files that depend on them"
         emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
     }
 }

@@ -27,7 +27,7 @@ package struct RemoveFriendRequest: Operation {
                     "cannot remove \(friend): \(Wording.count(stranded, "chunk")) of your data could not be "
                         + "restored without it, and no other holder accepted a copy",
                     hint: "invite another peer first, or add --force to remove \(friend) anyway; "
-                        + "`quloud status --if-lost \(friend)` lists the affected files")
+                        + "`quloud status --if-lost \(Wording.argument(friend))` lists the affected files")
             }
         }
         let member = try await hub.remove(friend)

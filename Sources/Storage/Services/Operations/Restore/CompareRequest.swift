@@ -17,7 +17,10 @@ package struct CompareRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> CompareReport {
         let owner = try node.owner()
         let all = try await owner.context.catalog.snapshots()
-        let (old, new) = (try SnapshotChoice.named(from, among: all), try SnapshotChoice.named(to, among: all))
+        let now = owner.context.time.now
+        let (old, new) = (
+            try SnapshotChoice.named(from, among: all, now: now), try SnapshotChoice.named(to, among: all, now: now)
+        )
         var report = CompareReport(from: SnapshotReport(old), to: SnapshotReport(new))
         var listing = EntryListing(emit)
         try await ManifestComparison(owner.context).run(from: old, to: new) { found in

@@ -14,6 +14,7 @@ package struct FindRequest: Operation {
     package var sizeMin: Int64?
     /// Only what was modified since: milliseconds since 1970-01-01 UTC.
     package var newerThan: Int64?
+    package var ignoresCase: Bool?
 
     package init(patterns: [RawText], set: String = "", sizeMin: Int64? = nil, newerThan: Int64? = nil) {
         self.patterns = patterns
@@ -25,7 +26,7 @@ package struct FindRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FindReport {
         let owner = try node.owner()
         let wanted = try patterns.map { text in
-            guard let pattern = SearchPattern(text.bytes) else {
+            guard let pattern = SearchPattern(text.bytes, ignoresCase: ignoresCase == true) else {
                 throw Failure(
                     .usage, "\(text) is not a valid pattern",
                     hint: "give a file name pattern in quotes, such as 'IMG_*.jpg'")
@@ -33,6 +34,7 @@ package struct FindRequest: Operation {
             return pattern
         }
         let snapshots = try await owner.context.catalog.snapshots().filter { set.isEmpty || $0.notes.set == set }
+        guard set.isEmpty || !snapshots.isEmpty else { throw DatedSelector.noSnapshots(of: set) }
         var listing = EntryListing(emit)
         try await ManifestSearch(owner.context).run(
             snapshots, where: { path in wanted.contains { $0.matches(path) } }, isWanted: isWanted

@@ -27,8 +27,10 @@ package struct RestoreRequest: Operation {
 
     /// A snapshot that is not there would not be there with a broker either.
     package func check(in node: NodeServices) async throws {
-        _ = try SnapshotChoice.named(
-            all == true ? "latest" : snapshot, among: await node.owner().context.catalog.snapshots())
+        let context = try node.owner().context
+        let known = try await context.catalog.snapshots()
+        let selector = all == true ? "latest" : try DatedSelector.completing(snapshot, among: known)
+        _ = try SnapshotChoice.named(selector, among: known, now: context.time.now)
     }
 
     /// In a catalog that fell back, the latest snapshot is not the latest, and one that is missing may well exist. What is
@@ -55,7 +57,7 @@ package struct RestoreRequest: Operation {
     }
 
     /// Members take some seconds to reconnect to a broker that has just started, as it has after a recovery.
-    private func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
+    func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
         let context = owner.context
         let holders = Set(try await context.catalog.nextAudits().keys)
         func online() async throws -> Set<NodeID> {
@@ -76,7 +78,7 @@ package struct RestoreRequest: Operation {
     private func restoreAll(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
         let owner = try node.owner()
         let snapshots = try await owner.context.catalog.snapshots()
-        let latest = try SnapshotChoice.named("latest", among: snapshots)
+        let latest = try SnapshotChoice.named("latest", among: snapshots, now: owner.context.time.now)
         try await warnOfNewer(than: latest, of: owner, emit: emit)
         var total = RestoreReport(
             snapshot: latest.id.description, takenAt: latest.createdAt.milliseconds, newer: 0, target: target, files: 0,
@@ -109,11 +111,11 @@ package struct RestoreRequest: Operation {
         return try await restore(chosen, in: node, emit: emit)
     }
 
-    private func choose(of owner: OwnerService) async throws -> SnapshotChoice {
+    func choose(of owner: OwnerService) async throws -> SnapshotChoice {
         try await SnapshotChoice.making(snapshot, having: paths, from: directory, of: owner)
     }
 
-    private func warnOfNewer(than snapshot: Snapshot, of owner: OwnerService, emit: @escaping Emit) async throws {
+    func warnOfNewer(than snapshot: Snapshot, of owner: OwnerService, emit: @escaping Emit) async throws {
         do {
             try await owner.compareHistory()
         } catch let error as HistoryError {
@@ -122,8 +124,9 @@ package struct RestoreRequest: Operation {
         }
     }
 
-    private func restore(
-        _ chosen: SnapshotChoice, without superseded: Restore.Superseded? = nil, in node: NodeServices,
+    func restore(
+        _ chosen: SnapshotChoice, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil,
+        in node: NodeServices,
         emit: @escaping Emit
     ) async throws -> RestoreReport {
         let (owner, tree) = (try node.owner(), try Self.openTarget(target, overwrite: overwrite, in: node))
@@ -131,14 +134,14 @@ package struct RestoreRequest: Operation {
             do {
                 return try await owner.restore(
                     chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit),
-                    without: superseded)
+                    without: superseded, filter: filter)
             } catch let stopped as RestoreStopped {
                 throw Failure(
                     .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",
                     hint: "free some space in \(target), then run the restore again to resume")
             }
         }
-        let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && done.problems == 0)
+        let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && filter == nil && done.problems == 0)
         let shrunk = chosen.snapshot.shrunkFolders(among: try await owner.context.catalog.snapshots(), in: chosen.paths)
         return RestoreReport(
             snapshot: chosen.snapshot.id.description, takenAt: chosen.snapshot.createdAt.milliseconds,

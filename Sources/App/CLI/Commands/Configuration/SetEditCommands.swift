@@ -1,0 +1,141 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudPresentation
+import QuloudSystem
+
+/// `quloud sets add`
+struct AddSetCommand: Command {
+    var name: String
+    var paths: [String]
+    var settings: KeySettings
+
+    static let usualSchedule = "daily 02:30"
+
+    func run(_ session: Session) async throws {
+        var settings = settings
+        (settings.words["name"], settings.words["paths"]) = ([name], try session.existing(paths))
+        _ = try session.existing(settings.words["exclude_file"] ?? [])
+        settings.words["schedule"] = settings.words["schedule"] ?? [Self.usualSchedule]
+        let values = try settings.toml(for: ConfigurationKey.backupKeys, session)
+        let edited = try await session.edit { edit in
+            guard try !edit.before(session.paths).backups.contains(where: { $0.name == name }) else {
+                throw UsageError(
+                    "a backup set named \(name) already exists",
+                    hint: "run `quloud sets edit \(Wording.argument(name))` to change it")
+            }
+            edit.append(values)
+        }
+        try session.show(name, "added", edited)
+    }
+}
+
+/// `quloud sets edit`
+struct EditSetCommand: Command {
+    var name: String
+    /// Excludes and tags are added to those that the set has; other values replace.
+    var settings: KeySettings
+    var addedPaths: [String]
+    var removedPaths: [String]
+    var removedExcludes: [String]
+    var unset: [String] = []
+
+    init(_ name: String, _ settings: KeySettings, _ arguments: Arguments) throws(UsageError) {
+        (self.name, self.settings) = (name, settings)
+        addedPaths = try KeySettings.texts(arguments.values("add-path"))
+        removedPaths = try KeySettings.texts(arguments.values("remove-path"))
+        removedExcludes = try KeySettings.texts(arguments.values("remove-exclude"))
+        for key in arguments.values("unset") {
+            unset.append(try KeySettings.name(of: key.text, among: ConfigurationKey.backupKeys))
+        }
+        guard !settings.words.isEmpty || !(addedPaths + removedPaths + removedExcludes + unset).isEmpty else {
+            throw UsageError("sets edit needs an option that says what to change", hint: arguments.helpHint)
+        }
+    }
+
+    func run(_ session: Session) async throws {
+        _ = try session.existing(settings.words["exclude_file"] ?? [])
+        let edited = try await session.edit { edit in
+            let sets = try edit.before(session.paths).backups
+            let index = try sets.index(named: name)
+            for key in ConfigurationKey.backupKeys where unset.contains(key.name) {
+                try edit.set(key, at: index, to: nil)
+            }
+            for (key, toml) in try changes(to: sets[index], session).toml(for: ConfigurationKey.backupKeys, session) {
+                try edit.set(key, at: index, to: toml)
+            }
+        }
+        try session.show(name, "changed", edited)
+    }
+
+    private func changes(to set: Configuration.Backup, _ session: Session) throws -> KeySettings {
+        var changes = settings
+        func change(_ key: String, from old: [String], adding added: [String], removing removed: [String]) throws {
+            guard !added.isEmpty || !removed.isEmpty else { return }
+            if let missing = removed.first(where: { !old.contains($0) }) {
+                throw UsageError(
+                    "\(missing) is not among the \(key) of \(name)",
+                    hint: old.isEmpty ? "the set has none" : "use one of: \(old.joined(separator: ", "))")
+            }
+            let kept = unset.contains(key) ? [] : old.filter { !removed.contains($0) }
+            changes.words[key] = kept + added.filter { !kept.contains($0) }
+        }
+        let gone = removedPaths.map { typed in
+            set.paths.first { session.absolute($0) == session.absolute(typed) } ?? typed
+        }
+        try change("paths", from: set.paths, adding: session.existing(addedPaths), removing: gone)
+        try change("excludes", from: set.excludes, adding: settings.words["excludes"] ?? [], removing: removedExcludes)
+        try change("tags", from: set.tags, adding: settings.words["tags"] ?? [], removing: [])
+        return changes
+    }
+}
+
+/// `quloud sets remove`
+struct RemoveSetCommand: Command {
+    var name: String
+
+    func run(_ session: Session) async throws {
+        let sets = try session.existingNode().configuration.backups
+        let removed = ConfiguredSet(sets[try sets.index(named: name)])
+        let edited = try await session.edit { edit in
+            let index = try edit.before(session.paths).backups.index(named: name)
+            try edit.remove(ConfigurationKey.backup, at: index)
+        }
+        try session.conclude(
+            removed, text: "removed the backup set \(name), and kept its snapshots; \(edited.effect)", nil)
+    }
+}
+
+extension [Configuration.Backup] {
+    fileprivate func index(named name: String) throws(Failure) -> Int {
+        if let index = firstIndex(where: { $0.name == name }) { return index }
+        let nearest = Suggestion.nearest(to: name, among: map(\.name))
+        throw Failure(
+            .notFound, "there is no backup set named \(name)",
+            hint: nearest.map { "did you mean \($0)?" } ?? "run `quloud sets` to list the backup sets")
+    }
+}
+
+extension Session {
+    fileprivate func absolute(_ path: String) -> String {
+        String(decoding: absolute(RawText(path)).bytes, as: UTF8.self)
+    }
+
+    /// Made absolute. A mistyped path would only show at the first backup, which may run unwatched.
+    fileprivate func existing(_ paths: [String]) throws(Failure) -> [String] {
+        let all = paths.map { absolute($0) }
+        guard let missing = all.first(where: { !FileAccess.exists($0) }) else { return all }
+        throw Failure(
+            .notFound, "\(missing) does not exist, or is not accessible",
+            hint: "check the path, or mount its disk first")
+    }
+
+    fileprivate func show(_ name: String, _ verb: String, _ edited: Edited) throws {
+        let set = ConfiguredSet(edited.configuration.backups[try edited.configuration.backups.index(named: name)])
+        var facts = Facts()
+        facts.add("paths", set.paths.joined(separator: ", "))
+        if !set.excludes.isEmpty { facts.add("excludes", set.excludes.joined(separator: ", ")) }
+        facts.add("schedule", set.schedule ?? "manual; run `quloud backup \(Wording.argument(name))`")
+        facts.add("keep", set.keep ?? "all snapshots")
+        try conclude(set, text: "\(verb) the backup set \(name); \(edited.effect)\n\(facts.text)", nil)
+    }
+}

@@ -1,0 +1,97 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudPresentation
+
+/// `quloud sets`: lists the backup sets, and parses the actions that change them.
+struct SetsCommand: Command {
+    private static let keys = [
+        "schedule": "schedule", "exclude": "excludes", "exclude-file": "exclude_file", "tag": "tags",
+    ]
+    private static let editOptions = [
+        Option("add-path", value: "PATH", isRepeatable: true), Option("remove-path", value: "PATH", isRepeatable: true),
+        Option("remove-exclude", value: "PATTERN", isRepeatable: true),
+        Option("unset", value: "KEY", isRepeatable: true),
+    ]
+    private static let options =
+        [
+            Option("schedule", value: "WHEN"),
+            Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("exclude-file", value: "FILE", isRaw: true), Option("tag", value: "WORD", isRepeatable: true),
+            KeySettings.option,
+        ] + RetentionOptions.options
+
+    static let definition = CommandDefinition(
+        name: "sets", summary: "add, change or list the backup sets that run on a schedule",
+        options: options + editOptions,
+        help: """
+            Usage: quloud sets [list]
+                   quloud sets add NAME PATH... [options]
+                   quloud sets edit NAME [options]
+                   quloud sets remove NAME
+
+            A backup set is a group of folders with a name, a schedule and a retention policy. These commands
+            change its [[backup]] section in node.toml, keep the file's comments, and reload the daemon, which
+            backs up a new scheduled set right away. Without a --keep option, every snapshot is kept. Removing
+            a set stops its backups and keeps its snapshots.
+
+            Options:
+              --schedule WHEN     for example "daily 2:30am", "sat-sun 09:00", "every 6 hours", a crontab
+                                  line, or "manual" (default for a new set: "\(AddSetCommand.usualSchedule)")
+              --exclude PATTERN, -e   add an exclude pattern; may be repeated
+              --exclude-file FILE   read more patterns from FILE at each backup
+              --tag WORD          add a tag for the set's snapshots; may be repeated
+            \(RetentionOptions.help)
+              --option KEY=VALUE, -o   set any other key of [[backup]]; see `quloud config example`
+
+            Options for edit:
+              --add-path PATH     add a folder or file; may be repeated
+              --remove-path PATH   stop backing up a folder or file; may be repeated
+              --remove-exclude PATTERN
+                                  remove an exclude pattern; may be repeated
+              --unset KEY         remove a key such as tags or keep.daily; may be repeated
+
+            Examples:
+              quloud sets add documents ~/Documents ~/Pictures --keep-daily 7 --keep-monthly 12
+              quloud sets edit documents --schedule "every 6 hours" --exclude "*.tmp"
+              quloud sets edit documents -o exclude_caches=true
+              quloud sets remove documents
+            """
+    ) { arguments throws(UsageError) in
+        let action = try arguments.nextIfAny("ACTION") ?? "list"
+        guard ["list", "add", "edit", "remove"].contains(action) else {
+            throw UsageError("sets: unknown action \"\(action)\"", hint: arguments.helpHint)
+        }
+        if action != "edit" { try arguments.refuse(editOptions.map(\.name), with: action) }
+        if action == "list" || action == "remove" { try arguments.refuse(options.map(\.name), with: action) }
+        if action == "list" { return SetsCommand() }
+        let name = try arguments.next("NAME")
+        if action == "remove" { return RemoveSetCommand(name: name) }
+        var settings = try KeySettings(arguments, options: keys, keys: ConfigurationKey.backupKeys)
+        settings.words.merge(try RetentionOptions.settings(arguments)) { $1 }
+        if let schedule = settings.words["schedule"]?.first?.lowercased(),
+            ["manual", "none", "never"].contains(schedule)
+        {
+            settings.words["schedule"] = [""]
+        }
+        guard settings.words["name"] == nil, settings.words["paths"] == nil else {
+            throw UsageError(
+                "--option cannot set name or paths",
+                hint: "snapshots belong to a set by its name; to change the paths, use --add-path and --remove-path")
+        }
+        if action == "edit" { return try EditSetCommand(name, settings, arguments) }
+        let paths = try KeySettings.texts([arguments.nextPath("PATH")] + arguments.paths("PATH"))
+        return AddSetCommand(name: name, paths: paths, settings: settings)
+    }
+
+    func run(_ session: Session) async throws {
+        let sets = try session.existingNode().configuration.backups.map(ConfiguredSet.init)
+        guard !sets.isEmpty else {
+            return session.output.note("no backup sets; run `quloud sets add NAME PATH` to add one")
+        }
+        var table = Table([("set", .left), ("schedule", .left), ("keep", .left), ("paths", .left)])
+        for set in sets {
+            table.add([set.name, set.schedule ?? "manual", set.keep ?? "all", set.paths.joined(separator: ", ")])
+        }
+        session.output.list(sets, text: table.text)
+    }
+}

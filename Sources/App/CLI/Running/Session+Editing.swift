@@ -1,0 +1,51 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudServices
+import QuloudSystem
+
+extension Session {
+    /// The result of a change to the configuration file.
+    struct Edited {
+        let configuration: Configuration
+        /// false if no daemon is running.
+        let isReloaded: Bool
+
+        /// To append to the line that says what changed.
+        var effect: String { isReloaded ? "configuration reloaded" : "this takes effect when the daemon starts" }
+    }
+
+    /// Changes the file, and has a running daemon reload it. If the result is invalid, or the daemon refuses it, the
+    /// file stays as it was.
+    func edit(_ change: (inout ConfigurationEdit) throws -> Void) async throws -> Edited {
+        let file = try existingFile()
+        // Says that there is no node yet. A file with a wrong value can be edited, to correct it.
+        if !FileAccess.exists(file) { _ = try existingNode() }
+        var edit = try ConfigurationEdit(file)
+        let known = Set((try? edit.before(paths))?.warnings.map(\.message) ?? [])
+        try change(&edit)
+        let configuration = try edit.save(paths)
+        for warning in configuration.warnings where !known.contains(warning.message) { output.warning(warning.message) }
+        do {
+            let isRunning = QuloudNode.isRunning(try existingNode().configuration)
+            if isRunning { _ = try await perform(ReloadRequest()) }
+            return Edited(configuration: configuration, isReloaded: isRunning)
+        } catch {
+            let failure = Failure(explaining: error)
+            try edit.undo()
+            throw Failure(failure.kind, failure.messages + ["\(file) was left as it was"], hint: failure.hint)
+        }
+    }
+
+    /// Words of the command line as the value of `key`, in TOML.
+    func toml(_ words: [String], for key: ConfigurationKey) throws(Failure) -> String {
+        let isPatterns = key.name == "excludes"
+        return try key.toml(from: isPatterns ? words.map { expanded(RawText($0)).exactText ?? $0 } : words) {
+            String(decoding: absolute(RawText($0)).bytes, as: UTF8.self)
+        }
+    }
+
+    /// Shows the warnings about the configuration's values.
+    func showConfigurationWarnings() throws {
+        for warning in try existingNode().configuration.warnings { output.warning(warning.description) }
+    }
+}

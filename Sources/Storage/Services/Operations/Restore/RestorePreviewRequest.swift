@@ -1,0 +1,45 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud restore --dry-run`: what a restore would write. It downloads no file content and creates nothing.
+package struct RestorePreviewRequest: Operation {
+    package static let name = "restore-preview"
+    package static let fabricNeed = FabricNeed.ifIncomplete
+
+    package var selection: RestoreSelection
+    /// Emits every entry.
+    package var lists: Bool
+
+    package init(_ selection: RestoreSelection, lists: Bool) { (self.selection, self.lists) = (selection, lists) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestorePreviewReport {
+        let (owner, request) = (try node.owner(), selection.restore)
+        let choice = try await request.choose(of: owner)
+        var report = RestorePreviewReport(
+            snapshot: choice.snapshot.id.description, takenAt: choice.snapshot.createdAt.milliseconds,
+            target: request.target, overwrite: request.overwrite)
+        let target = try? await owner.tree.resolve(request.target.bytes)
+        var listing = EntryListing(emit)
+        try await selection.walk(choice, in: owner.browser) { entry in
+            if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
+            guard entry.kind == .file, entry.original == nil else { return }
+            report.files += 1
+            report.bytes += entry.size
+            if let target, (try? await owner.tree.resolve(target.appending(entry.path))) != nil { report.existing += 1 }
+        }
+        try await listing.flush()
+        return report
+    }
+}
+
+package struct RestorePreviewReport: Codable, Sendable, Equatable {
+    package var snapshot: String
+    package var takenAt: Int64
+    package var target: RawText
+    package var overwrite: Bool
+    /// Regular files, counted as in a backup.
+    package var files = 0
+    package var bytes: Int64 = 0
+    /// Files whose name already exists in the target. Their contents were not compared.
+    package var existing = 0
+}
