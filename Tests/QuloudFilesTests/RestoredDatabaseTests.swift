@@ -18,6 +18,14 @@ import Testing
         }
     }
 
+    @Test func aSecondRestoreKeepsTheLogThatTheFirstSetAside() async throws {
+        try await TestFolder.with { folder in
+            for name in ["state.db", "state.db-wal", "state.db-wal.before-restore"] { try folder.file(name, "x") }
+            _ = try await FileRestoreTree(root: folder.path, overwrite: true).setAsideLogs(of: .of("state.db"))
+            #expect(try folder.names() == ["state.db", "state.db-wal.before-restore", "state.db-wal.before-restore.2"])
+        }
+    }
+
     /// Nothing is at the place before somebody says so, and nothing stays beside it.
     @Test func aFileIsLookedAtBeforeItComesToItsPlace() async throws {
         try await TestFolder.with { folder in

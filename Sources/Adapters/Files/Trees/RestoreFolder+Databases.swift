@@ -33,8 +33,11 @@ extension RestoreFolder {
         try? directory.unlink(found.index)
         for (log, status) in found.logs where (try? directory.status(of: log))?.inode == status.inode {
             if status.size == 0, (try? directory.unlink(log)) != nil { continue }
-            let other = log + Array(".before-restore".utf8)
-            if (try? directory.rename(log, in: directory, to: other)) != nil {
+            // An earlier restore may have set one aside under that name.
+            let names = (1...1000).lazy.map { log + Array((".before-restore" + ($0 > 1 ? ".\($0)" : "")).utf8) }
+            if let other = names.first(where: { (try? directory.status(of: $0)) == nil }),
+                (try? directory.rename(log, in: directory, to: other)) != nil
+            {
                 notes.append("renamed the existing \(PathText.text(log)) to \(PathText.text(other))")
             } else {
                 notes.append("delete \(PathText.text(log)) before opening the database, or SQLite will apply it")
