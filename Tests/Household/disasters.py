@@ -58,7 +58,7 @@ def story(internet, is_host, instructions):
     lost, other = (hub, garden) if is_host else (garden, hub)
     for machine in lost, other:
         readme.fill_home(machine)
-        readme.back_up_daily(machine, is_host=machine is hub)
+        readme.back_up_daily(machine)
     lost.write(f"{LETTERS}/to-mia", "Dear Mia\n")
     lost.configure(f'[[backup]]\nname = "letters"\npaths = ["{LETTERS}"]')
     lost.sudo("systemctl reload quloud")

@@ -93,12 +93,9 @@ def fill_home(machine):
     subprocess.run(["chown", "-hR", "1000:1000", machine.path("~")], check=True)
 
 
-def back_up_daily(machine, is_host=False):
+def back_up_daily(machine):
     """Adds README's backup set, and waits for its first backup."""
     machine.sudo(first(commands("Every day"), "quloud sets add"))
-    if is_host:
-        # The reload restarts the broker, and the node's own first attempt may come before the friends are back.
-        eventually("the host backs up", lambda: machine.sudo("quloud backup documents", None).status == 0)
     eventually(f"{machine.name} has backed up its set",
                lambda: "documents" in machine.sudo("quloud snapshots", None).output and is_green(machine))
 

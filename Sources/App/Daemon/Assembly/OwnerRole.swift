@@ -97,6 +97,7 @@ extension OwnerSchedule.Plan {
         audits = configuration.audit.automatic
         samplePerDay = configuration.audit.samplePerDay
         heals = configuration.heal.automatic
+        reconnectTime = configuration.runsSharedBroker ? .seconds(15) : .zero
     }
 }
 

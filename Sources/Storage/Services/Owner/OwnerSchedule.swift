@@ -10,6 +10,8 @@ package actor OwnerSchedule {
         /// Replicas challenged once a day, whether they are due or not.
         package var samplePerDay = 0
         package var heals = true
+        /// How long after the start peers may still be reconnecting, because this node's broker started with it.
+        package var reconnectTime = Duration.zero
         package init() {}
     }
 
