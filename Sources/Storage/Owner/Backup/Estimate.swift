@@ -1,4 +1,5 @@
 import QuloudCore
+import Synchronization
 
 /// What a backup would save, and how much of it would have to be read.
 package struct EstimateResult: Sendable, Equatable {
@@ -8,6 +9,8 @@ package struct EstimateResult: Sendable, Equatable {
     /// Files that are new, or have changed since they were read last.
     package var changedFiles = 0
     package var changedBytes: Int64 = 0
+    /// Patterns that would decide nothing.
+    package var idleExcludes: [[UInt8]] = []
 }
 
 /// Tells what a backup would do, and does nothing.
@@ -28,8 +31,10 @@ package struct Estimate: Sendable {
         let exceptions = TreeWalk.Exceptions(
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
             forcesReading: task.forcesReading)
-        let look = LookAhead(
+        var look = LookAhead(
             tree: tree, survey: survey, exceptions: exceptions, oneFileSystem: context.settings.oneFileSystem)
+        let effective = Mutex<Set<Int>>([])
+        look.deciding = { pattern in effective.withLock { _ = $0.insert(pattern) } }
         var result = EstimateResult()
         var volumes = VolumeTable()
         try await look.run { folder, entries in
@@ -49,6 +54,8 @@ package struct Estimate: Sendable {
                 observer(.note(Note(.fileListed, subject: path, cached == nil ? "new" : "changed")))
             }
         }
+        let used = effective.withLock { $0 }
+        result.idleExcludes = exceptions.rules.sources.enumerated().filter { !used.contains($0.offset) }.map(\.element)
         return result
     }
 }

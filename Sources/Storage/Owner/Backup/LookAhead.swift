@@ -8,6 +8,8 @@ struct LookAhead: Sendable {
     let exceptions: TreeWalk.Exceptions
     let oneFileSystem: Bool
     private let named: NamedPaths
+    /// Called with the number of each exclude pattern that decides about a path.
+    var deciding: @Sendable (Int) -> Void = { _ in }
 
     init(tree: any SourceTree, survey: BackupSurvey.Result, exceptions: TreeWalk.Exceptions, oneFileSystem: Bool) {
         self.tree = tree
@@ -75,7 +77,9 @@ struct LookAhead: Sendable {
     private func isKept(_ name: [UInt8], isDirectory: Bool?, in folder: Folder) -> Bool {
         guard !exceptions.rules.isEmpty else { return true }
         let path = TreeWalk.join(folder.system, name)
-        return exceptions.rules.verdict(on: path, in: folder.root, isDirectory: isDirectory).verdict != .leaveOut
+        let (verdict, pattern) = exceptions.rules.verdict(on: path, in: folder.root, isDirectory: isDirectory)
+        if let pattern { deciding(pattern) }
+        return verdict != .leaveOut
     }
 
     /// Those that were not seen yet; their folders are gone through later.

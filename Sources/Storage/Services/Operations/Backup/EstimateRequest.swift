@@ -21,7 +21,8 @@ package struct EstimateRequest: Operation {
         }
         return EstimateReport(
             files: result.files, directories: result.directories, bytes: result.bytes,
-            changedFiles: result.changedFiles, changedBytes: result.changedBytes)
+            changedFiles: result.changedFiles, changedBytes: result.changedBytes,
+            idleExcludes: result.idleExcludes.map { RawText(bytes: $0) })
     }
 }
 
@@ -32,4 +33,6 @@ package struct EstimateReport: Codable, Sendable, Equatable {
     /// New and changed files, which the backup would read.
     package var changedFiles: Int
     package var changedBytes: Int64
+    /// Exclude patterns that would have no effect.
+    package var idleExcludes: [RawText]?
 }
