@@ -32,6 +32,13 @@ import Testing
         #expect(try series(of: ["mail", "photos"]) == expected)
     }
 
+    @Test func aPolicyOfOneMistypedTagIsRefused() {
+        var rule = KeepRule()
+        rule.tags = ["typo"]
+        let request = ApplyPolicyRequest(rule, sets: [], isDry: false)
+        #expect(throws: Failure.self) { try request.series(in: [snapshot(1), snapshot(2)]) }
+    }
+
     @Test func anUnknownSetIsRefused() {
         let failure = #expect(throws: Failure.self) { try series(of: ["photos", "films"]) }
         #expect(failure?.message == "backup set films has no snapshots")

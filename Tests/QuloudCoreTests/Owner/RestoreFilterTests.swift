@@ -25,6 +25,12 @@ import Testing
         #expect(taken == expected)
     }
 
+    @Test func aFinalSlashMatchesOnlyFolders() throws {
+        let (chosen, cache) = (try filter([], ["cache/"]), try path("docs/cache"))
+        #expect(chosen.matches(cache) && !chosen.matches(cache, isFolder: true))
+        #expect(!chosen.matches(try path("docs/cache/a")))
+    }
+
     @Test func onlyTheFoldersAboveAMatchLeadToIt() throws {
         var chosen = try filter(["*.jpg"], [])
         chosen.lead(to: try path("docs/old/c.jpg"))
@@ -32,7 +38,7 @@ import Testing
         #expect(leading == ["docs", "docs/old"])
     }
 
-    @Test(arguments: ["", "[a", "a\\"])
+    @Test(arguments: ["", "[a", "a\\", "!a.jpg"])
     func anInvalidPatternIsRefused(text: String) {
         let failure = #expect(throws: Failure.self) { try filter([text], []) }
         #expect(failure?.kind == .usage)

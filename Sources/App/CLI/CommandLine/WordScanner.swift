@@ -60,7 +60,9 @@ struct WordScanner {
     private mutating func short(_ word: RawText) throws(UsageError) {
         var letters = word.bytes.dropFirst()
         while let letter = letters.first {
-            guard let option = Self.options.first(where: { $0.letter?.asciiValue == letter }) else {
+            // The command's own letters come first: -i is --include for restore, as in restic.
+            let own = result.positionals.first.flatMap { CommandDefinition.named($0.text) }?.options ?? []
+            guard let option = (own + Self.options).first(where: { $0.letter?.asciiValue == letter }) else {
                 throw unknownOption("-\(String(decoding: letters, as: UTF8.self).prefix(1))")
             }
             letters = letters.dropFirst()

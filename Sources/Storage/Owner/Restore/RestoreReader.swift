@@ -104,7 +104,7 @@ actor RestoreReader {
         case .special(let path, let attributes, let special):
             try await writer.take(.special(path, attributes, special))
         case .hardLink(let path, let original):
-            if isSelected(original), await superseded?(original) != true {
+            if isSelected(original, isFolder: false), await superseded?(original) != true {
                 try await writer.take(.hardLink(path, original: original))
             } else {
                 orphanLinks[original, default: []].append(path)
@@ -350,15 +350,15 @@ actor RestoreReader {
 
     // MARK: Selection
 
-    private func isSelected(_ path: TreePath) -> Bool {
-        selection.contains { $0.contains(path) } && filter?.matches(path) != false
+    private func isSelected(_ path: TreePath, isFolder: Bool = true) -> Bool {
+        selection.contains { $0.contains(path) } && filter?.matches(path, isFolder: isFolder) != false
     }
 
     /// Directories above what is selected are made too.
     private func isWanted(_ record: ManifestRecord) -> Bool {
         guard let path = record.path else { return false }
+        guard case .directory = record else { return isSelected(path, isFolder: false) }
         if isSelected(path) { return true }
-        guard case .directory = record else { return false }
         return filter?.leads(through: path) ?? selection.contains { path.contains($0) }
     }
 

@@ -18,8 +18,8 @@ struct RestoreCommand: Command {
     static let definition = CommandDefinition(
         name: "restore", summary: "restore files from a snapshot",
         options: [
-            Option("to", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
-            Option("include", value: "PATTERN", isRepeatable: true, isRaw: true),
+            Option("to", letter: "t", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
+            Option("include", letter: "i", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("dry-run", letter: "n"),
         ],
@@ -35,14 +35,14 @@ struct RestoreCommand: Command {
             SET@TIME. If you give paths, "latest" and a set's name mean the newest snapshot that contains them.
 
             Options:
-              --to DIR            folder to restore into; created if it does not exist (alias: --target)
+              --to DIR, -t        folder to restore into; created if it does not exist (alias: --target)
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
-                                  from the newest snapshot that has it
+                                  from the newest snapshot that has it. Not with patterns or --dry-run
               --overwrite         replace existing files that differ (default: report and skip them), and
                                   restore the mode, owner and times of existing files and folders
-              --include PATTERN   restore only matching files and folders; may be repeated. A pattern that
-                                  starts with "/" matches full paths, and any other one at every depth
+              --include PATTERN, -i   restore only matching files and folders; may be repeated. A pattern
+                                  that starts with "/" matches full paths, and any other one at every depth
               --exclude PATTERN, -e   skip matching files and folders; may be repeated
               --dry-run, -n       only show what would be restored; -v lists each entry
 

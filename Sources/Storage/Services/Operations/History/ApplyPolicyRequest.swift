@@ -38,6 +38,16 @@ package struct ApplyPolicyRequest: Operation {
             throw DatedSelector.noSnapshots(of: unknown)
         }
         let chosen = all.filter { sets.isEmpty || sets.contains($0.notes.set) }
+        var others = rule
+        others.tags = []
+        // A mistyped tag would leave only the newest snapshot.
+        if !rule.tags.isEmpty, others.isEmpty, !chosen.isEmpty,
+            !chosen.contains(where: { $0.notes.tags.contains(where: rule.tags.contains) })
+        {
+            throw Failure(
+                .usage, "no snapshot has the tag \(rule.tags.joined(separator: " or ")); nothing was forgotten",
+                hint: "check the tag, or use --keep-last 1 to keep only the newest snapshot")
+        }
         let groups = Dictionary(grouping: chosen) { snapshot -> [[UInt8]] in
             guard snapshot.notes.set.isEmpty else { return [Array(snapshot.notes.set.utf8)] }
             return [[], Array(snapshot.host.utf8)] + snapshot.roots.sorted().map { snapshot.base.appending($0) }

@@ -19,10 +19,17 @@ package struct RestorePreviewRequest: Operation {
             snapshot: choice.snapshot.id.description, takenAt: choice.snapshot.createdAt.milliseconds,
             target: request.target, overwrite: request.overwrite)
         let target = try? await owner.tree.resolve(request.target.bytes)
+        let filter = try selection.filter()
+        func isSelected(_ path: TreePath) -> Bool {
+            filter.matches(path) && (choice.paths.isEmpty || choice.paths.contains { $0.contains(path) })
+        }
+        var brought: Set<TreePath> = []
         var listing = EntryListing(emit)
         try await selection.walk(choice, in: owner.browser) { entry in
             if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
-            guard entry.kind == .file, entry.original == nil else { return }
+            // Of the names of one file, the first that is selected brings the content.
+            let isFirst = entry.original.map { !isSelected($0) && brought.insert($0).inserted } ?? true
+            guard entry.kind == .file, isFirst else { return }
             report.files += 1
             report.bytes += entry.size
             if let target, (try? await owner.tree.resolve(target.appending(entry.path))) != nil { report.existing += 1 }

@@ -27,7 +27,7 @@ package struct RestoreSelection: Codable, Sendable, Equatable {
             var page = top == .base ? [] : [try await browser.entry(at: top, in: snapshot)].compactMap(\.self)
             var last: TreePath?
             repeat {
-                for entry in page where filter.matches(entry.path) {
+                for entry in page where filter.matches(entry.path, isFolder: entry.kind == .directory) {
                     count += 1
                     try await take(entry)
                 }
