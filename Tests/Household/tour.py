@@ -256,6 +256,7 @@ class Tour:
     def the_configuration_is_changed_by_commands(self):
         before = self.configuration.read_text()
         self.sudo("quloud config set holder.capacity 7 apples", 2).says("apples")
+        self.sudo("quloud config set fabric.ca_file /etc/quloud/none.pem", 2).says("cannot start with this change")
         expect(self.configuration.read_text() == before, "a refused value changes nothing")
         self.sudo("quloud config example").says("(?m)^#public_host = ")
         self.garden.write(f"{TAX}/2025/receipt.pdf", "one spade\n")

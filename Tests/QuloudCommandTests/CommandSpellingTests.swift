@@ -179,7 +179,7 @@ import Testing
         ("notify add pigeon a", "notify: unknown kind \"pigeon\""), ("notify add mail", "notify needs TARGET"),
         ("notify test --name a", "--name does not apply to `quloud notify test`"),
         ("notify send", "notify: unknown action \"send\""),
-        ("config set quorum", "config set needs a VALUE in UTF-8"), ("config edit", "config: unknown action \"edit\""),
+        ("config set quorum", "config set needs a VALUE"), ("config edit", "config: unknown action \"edit\""),
     ]
 
     @Test(arguments: refused) func mistakesAreRefused(line: String, message: String) {

@@ -28,6 +28,6 @@ import Testing
             """
         let local = "node.data_dir = \"/srv/q\"\nbroker.listen = \"0.0.0.0:4222\"\nholder.blob_dir = \"/mnt/b\"\n"
         let stored = PortableSettings(try configuration(local + portable)).stored
-        #expect(try configuration(String(decoding: stored, as: UTF8.self)) == configuration(portable))
+        #expect(try configuration(String(decoding: stored, as: UTF8.self)).settings == configuration(portable).settings)
     }
 }

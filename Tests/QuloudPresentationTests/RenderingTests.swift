@@ -67,7 +67,7 @@ import Testing
 
     @Test func workThatWasPartlyDoneIsAWarning() {
         let failure = Failure(.partly, ["a", "b"], hint: "wait")
-        #expect(failure.text(json: false) == "warning: a\nwarning: b\nhint: wait\n")
+        #expect(failure.text(json: false, isWarning: true) == "warning: a\nwarning: b\nhint: wait\n")
         #expect(failure.text(json: true) == #"{"error":"a; b","errors":["a","b"],"hint":"wait","code":3}"# + "\n")
     }
 }

@@ -31,8 +31,7 @@ struct Main {
     }
 
     private static func end(_ error: any Error, _ options: GlobalOptions) -> Never {
-        let failure = Failure(explaining: error)
-        Output(options).failure(failure)
-        exit(failure.kind.rawValue)
+        Output(options).failure(error)
+        exit(Failure(explaining: error).kind.rawValue)
     }
 }

@@ -59,7 +59,11 @@ struct Output: Sendable {
     }
 
     /// One without a message has been told already.
-    func failure(_ failure: Failure) { if !failure.messages.isEmpty { error(failure.text(json: options.json)) } }
+    func failure(_ cause: any Error) {
+        let failure = Failure(explaining: cause)
+        guard !failure.messages.isEmpty else { return }
+        error(failure.text(json: options.json, isWarning: cause is Shortfall && failure.kind == .partly))
+    }
 
     /// A progress line on a terminal; silent elsewhere, with `--quiet` and with `--json`.
     func progress() -> ProgressLine? {

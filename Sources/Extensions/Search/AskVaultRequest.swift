@@ -19,7 +19,9 @@ package struct AskVaultRequest: Operation {
         let found: [Passage]
         do {
             guard try await !index.contents().isEmpty else {
-                throw Failure(.notFound, "vault \(vault) has no indexed text", hint: "quloud vault index \(vault)")
+                throw Failure(
+                    .notFound, "vault \(vault) has no indexed text",
+                    hint: "quloud vault index \(Wording.argument(vault))")
             }
             found = try await index.passages(about: TextParts.words(of: question), limit: passages)
             try await index.close()

@@ -1,6 +1,8 @@
+import Dispatch
 import FoundationEssentials
 import Glibc
 import QuloudCore
+import QuloudServices
 import QuloudTestKit
 import Testing
 
@@ -35,6 +37,19 @@ import Testing
     private func setQuorum(_ toml: String, in file: String) throws {
         let quorum = try key("owner.quorum")
         try change(file) { try $0.set(quorum, to: toml) }
+    }
+
+    @Test func editsAtTheSameTimeAllArrive() async throws {
+        try await withFile("") { file in
+            let (name, folders) = (try key("backup.name"), try key("backup.paths"))
+            DispatchQueue.concurrentPerform(iterations: 16) { number in
+                _ = try? change(file) { edit in
+                    usleep(5000)
+                    edit.append([(name, "\"set\(number)\""), (folders, "[\"/srv\"]")])
+                }
+            }
+            #expect(try ConfigurationEdit(file).before(paths).backups.count == 16)
+        }
     }
 
     private func mode(of path: String) -> mode_t {

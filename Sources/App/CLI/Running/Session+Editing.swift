@@ -26,13 +26,42 @@ extension Session {
         let configuration = try edit.save(paths)
         for warning in configuration.warnings where !known.contains(warning.message) { output.warning(warning.message) }
         do {
-            let isRunning = QuloudNode.isRunning(try existingNode().configuration)
-            if isRunning { _ = try await perform(ReloadRequest()) }
-            return Edited(configuration: configuration, isReloaded: isRunning)
+            return Edited(configuration: configuration, isReloaded: try await reload())
         } catch {
             let failure = Failure(explaining: error)
-            try edit.undo()
+            guard try edit.undo() else {
+                throw Failure(failure.kind, failure.messages + ["\(file) has the change"], hint: failure.hint)
+            }
             throw Failure(failure.kind, failure.messages + ["\(file) was left as it was"], hint: failure.hint)
+        }
+    }
+
+    /// Waits until the daemon runs with the file's settings.
+    /// - Returns: false if there is no daemon.
+    private func reload() async throws -> Bool {
+        guard QuloudNode.isRunning(try existingNode().configuration) else { return false }
+        do {
+            _ = try await onceRestarted(ReloadRequest())
+        } catch let failure as Failure where [.notFound, .locked].contains(failure.kind) {
+            // A command has the data directory, or had it.
+            guard QuloudNode.isRestarting(failure) else { return false }
+            throw failure
+        }
+        guard let reason = try await onceRestarted(StatusRequest()).machine.configurationChange?.problem else {
+            return true
+        }
+        throw Failure(.usage, "the daemon cannot start with this change: \(reason)", hint: "correct the value")
+    }
+
+    private func onceRestarted<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
+        let configuration = try existingNode().configuration
+        let end = ContinuousClock.now + .seconds(120)
+        while true {
+            do {
+                return try await QuloudNode.perform(operation, configuration: configuration, logger: .silent) { _ in }
+            } catch  where QuloudNode.isRestarting(error) && ContinuousClock.now < end {
+                try await Task.sleep(for: .milliseconds(200))
+            }
         }
     }
 

@@ -51,7 +51,7 @@ extension Session {
     }
 
     /// Ends a command whose result is shown already.
-    func conclude(_ shortfall: Failure?) throws { if let shortfall { throw shortfall } }
+    func conclude(_ shortfall: Failure?) throws { if let shortfall { throw Shortfall(failure: shortfall) } }
 
     /// Runs `work` so that signals interrupt it.
     func watching<Value: Sendable>(

@@ -66,7 +66,8 @@ extension Session {
         guard let file = try locate() else {
             throw Failure(
                 .notFound, "no configuration file was found",
-                hint: "run `quloud init` to set up a node, or specify the file with --config FILE")
+                hint: "run `quloud init` or `quloud join` to set up a node, `quloud recover` to replace a lost one, "
+                    + "or specify the file with --config FILE")
         }
         guard let loaded = try loadIfThere(file, []) else {
             throw Failure(

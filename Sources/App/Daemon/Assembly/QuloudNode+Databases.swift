@@ -43,7 +43,7 @@ extension QuloudNode {
             guard DatabaseFormat.isDatabase(start) else {
                 throw Failure(
                     .usage, "\(path) is not an SQLite database, or is encrypted",
-                    hint: "back up other databases with a dump command; see \"before\" in node.example.toml")
+                    hint: "back up other databases with a dump command; see \"before\" in `quloud config example`")
             }
             try appendSet(
                 [

@@ -215,7 +215,9 @@ package enum QuloudNode {
                     logger.tell(
                         .configurationRefused, "cannot start with the new configuration; reverting to the previous one",
                         [.error: .string(reason)])
-                    (reload, before) = (Reload(configuration: old, load: load), nil)
+                    (reload, before) = (
+                        Reload(configuration: old, load: load, refused: (reload.configuration, reason)), nil
+                    )
                     continue
                 }
                 guard asked.current == nil, let next = reload.next.current else { return }
@@ -372,9 +374,18 @@ package enum QuloudNode {
         }
     }
 
-    /// Whether a daemon runs with this configuration's data directory.
+    /// Whether a daemon or a command works in this configuration's data directory. A daemon that is reloading has no
+    /// socket for a moment, but keeps the lock.
     package static func isRunning(_ configuration: Configuration) -> Bool {
-        RunningNode(socket: DataDirectory(path: configuration.node.dataDirectory).controlSocket).isThere
+        let directory = DataDirectory(path: configuration.node.dataDirectory)
+        guard directory.hasNode else { return false }
+        do throws(DirectoryLockError) {
+            try DirectoryLock(Array(directory.path.utf8)).close()
+            return false
+        } catch {
+            if case .alreadyLocked = error { return true }
+            return RunningNode(socket: directory.controlSocket).isThere
+        }
     }
 
     /// Whether a node that was asked will answer in a moment, when it has begun anew.

@@ -6,6 +6,8 @@ struct Reload: Sendable {
     /// What the node works by.
     let configuration: Configuration
     let load: @Sendable () throws -> Configuration
+    /// The configuration with which the node just failed to start, so that it went back to this one.
+    var refused: (Configuration, reason: String)?
     /// What it is to work by.
     let next = Promise<Configuration>()
 
@@ -23,7 +25,9 @@ struct Reload: Sendable {
     /// Compares settings, not bytes, so a new comment is no change.
     var pendingChange: MachineStatus.ConfigurationChange? {
         do {
-            return try load() == configuration ? nil : MachineStatus.ConfigurationChange(problem: nil)
+            let settings = try load().settings
+            guard settings != configuration.settings else { return nil }
+            return MachineStatus.ConfigurationChange(problem: settings == refused?.0.settings ? refused?.reason : nil)
         } catch {
             return MachineStatus.ConfigurationChange(problem: Failure(explaining: error).message)
         }

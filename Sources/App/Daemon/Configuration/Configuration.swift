@@ -24,6 +24,14 @@ package struct Configuration: Sendable, Equatable {
     package var notifies: [Notify] = []
     /// Retired keys that are still set.
     package var warnings: [ConfigurationProblem] = []
+
+    /// For comparing: warnings name lines of the file, which a new comment shifts.
+    var settings: Configuration {
+        var settings = self
+        settings.warnings = []
+        return settings
+    }
+
     /// The one of each that is being read.
     var backup = Backup()
     var notify = Notify()

@@ -4,21 +4,37 @@ import QuloudFiles
 import QuloudSystem
 
 /// Changes to a configuration file that leave the rest of it as it is. Nothing is written before `save`.
-package struct ConfigurationEdit: ~Copyable {
+package struct ConfigurationEdit {
     private let file: String
     private let original: [UInt8]
     private var editor: TOMLEditor
     /// Two commands that edit at once would otherwise lose one of the changes.
     private let lock: FileDescriptor?
 
+    /// Blocks while another command edits the file.
     package init(_ file: String) throws {
         self.file = file
-        let folder = try? FileDescriptor.open(Array(Self.folder(of: file).utf8), O_RDONLY | O_DIRECTORY)
-        // The folder may be the data directory too, whose lock a running node keeps.
-        for _ in 0..<50 where folder.map({ flock($0.number, LOCK_EX | LOCK_NB) != 0 }) == true { usleep(20_000) }
-        lock = folder
+        lock = try Self.lock(file)
         original = try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax)
         editor = TOMLEditor(original)
+    }
+
+    /// nil if the file cannot be opened, which reading it explains, or if its file system has no locks.
+    private static func lock(_ file: String) throws(Failure) -> FileDescriptor? {
+        for _ in 0..<1500 {
+            guard let opened = try? FileDescriptor.open(Array(file.utf8), O_RDONLY | O_NONBLOCK) else { return nil }
+            do {
+                try opened.lock()
+                // The command before may have replaced the file since it was opened.
+                var (locked, named) = (stat(), stat())
+                guard fstat(opened.number, &locked) == 0, stat(file, &named) == 0 else { return nil }
+                if locked.st_ino == named.st_ino { return opened }
+            } catch {
+                guard error.code == EWOULDBLOCK else { return nil }
+                usleep(20_000)
+            }
+        }
+        throw Failure(.locked, "another process has locked \(file)", hint: "try again when it has finished")
     }
 
     private static func folder(of file: String) -> String {
@@ -78,12 +94,21 @@ package struct ConfigurationEdit: ~Copyable {
     @discardableResult
     package func save(_ paths: ConfigurationPaths) throws -> Configuration {
         let configuration = try resolve(editor.bytes, paths)
+        defer { withExtendedLifetime(lock) {} }
         try write(editor.bytes)
         return configuration
     }
 
     /// Puts back what was there before `save`.
-    package func undo() throws(Failure) { try write(original) }
+    /// - Returns: false if the file was changed again since, and so was left alone.
+    @discardableResult
+    package func undo() throws -> Bool {
+        let lock = try Self.lock(file)
+        defer { withExtendedLifetime(lock) {} }
+        guard try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax) == editor.bytes else { return false }
+        try write(original)
+        return true
+    }
 
     /// Through a symbolic link, and with the mode and owner that the file has.
     private func write(_ bytes: [UInt8]) throws(Failure) {
@@ -111,5 +136,6 @@ package struct ConfigurationEdit: ~Copyable {
             try edit.set(key, to: key.text(key.value(of: override.value)))
         }
         try edit.write(edit.editor.bytes)
+        withExtendedLifetime(edit.lock) {}
     }
 }

@@ -42,7 +42,9 @@ extension ConfigurationKey {
             default: return text(value)
             }
         } catch {
-            throw Failure(.usage, "\(title): \(error.message)", hint: documentation)
+            throw Failure(
+                .usage, "\(title): \(error.message)",
+                hint: "nothing was changed; `quloud config example` explains the key")
         }
     }
 }

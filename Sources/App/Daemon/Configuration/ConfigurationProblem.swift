@@ -41,6 +41,6 @@ extension ConfigurationError: ExplainedError {
     package var failure: Failure {
         Failure(
             .usage, problems.map(\.description),
-            hint: "see node.example.toml for all keys; run `quloud doctor` to check the rest of the setup")
+            hint: "correct the value; `quloud config example` explains every key")
     }
 }

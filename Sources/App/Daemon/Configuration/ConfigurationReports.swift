@@ -43,8 +43,17 @@ package struct ConfiguredSet: Encodable, Sendable {
     package let excludes: [String]
     /// The retention policy in words; missing if all snapshots are kept.
     package let keep: String?
+    /// The set's other keys that differ from their defaults, with their values in TOML.
+    package let options: [String: String]
 
     package init(_ set: Configuration.Backup) {
+        var one = Configuration()
+        one.backup = set
+        let others = ConfigurationKey.backupKeys.filter { key in
+            !["name", "paths", "schedule", "excludes"].contains(key.name) && !key.name.hasPrefix("keep.")
+                && key.read(one) != key.defaultValue
+        }
+        options = Dictionary(uniqueKeysWithValues: others.map { ($0.name, $0.text($0.read(one))) })
         (name, paths, excludes) = (set.name, set.paths, set.excludes)
         (schedule, keep) = (set.schedule.isEmpty ? nil : set.schedule, set.keep.text)
     }

@@ -16,7 +16,7 @@ extension Recoverability {
                 .attention, .keyUnobtainable, of: vault,
                 "\(people) cannot obtain the key to vault \(name): \(keys.first?.problem ?? "")",
                 hint: "start the offline nodes and run `quloud requests`, or choose other trustees with "
-                    + "`quloud vault trust \(name) FRIEND...`")
+                    + "`quloud vault trust \(Wording.argument(name)) FRIEND...`")
         }
     }
 

@@ -2,10 +2,10 @@ import QuloudCore
 import QuloudSystem
 
 extension Failure {
-    /// `error: …` for each message (`warning: …` if the work was partly done) and `hint: …`, or one JSON object.
-    package func text(json: Bool) -> String {
+    /// `error: …` for each message (or `warning: …`) and `hint: …`, or one JSON object.
+    package func text(json: Bool, isWarning: Bool = false) -> String {
         guard json else {
-            let label = kind == .partly ? "warning: " : "error: "
+            let label = isWarning ? "warning: " : "error: "
             let lines =
                 messages.map { label + SafeText.line($0) } + (hint.map { ["hint: " + SafeText.line($0)] } ?? [])
             return lines.joined(separator: "\n") + "\n"

@@ -97,8 +97,8 @@ package struct NodeServices: Sendable {
         }
         throw Failure(
             .notFound, "this node is not a broker host",
-            hint: "run this command on the broker host; to open this node's own broker to others, set "
-                + "`[broker] listen = \"0.0.0.0:4222\"` and run `quloud reload`")
+            hint: "run this command on the broker host; to open this node's own broker to others, run "
+                + "`quloud config set broker.listen 0.0.0.0:4222` (on loopback, set broker.public_host too)")
     }
 }
 

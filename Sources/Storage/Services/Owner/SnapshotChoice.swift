@@ -40,7 +40,7 @@ package struct SnapshotChoice: Sendable {
         if !latest.isEmpty {
             throw Failure(
                 .notFound, "no snapshot contains \(typed.map(\.text).joined(separator: " and "))",
-                hint: "run `quloud snapshots` to list the snapshots, and `quloud ls SNAPSHOT` to see the files in one")
+                hint: "a relative path starts at \(directory); run `quloud find -i NAME` to search by name")
         }
         throw Failure(
             .notFound, "\(missing?.text ?? "") is not in snapshot \(named.id.short)",

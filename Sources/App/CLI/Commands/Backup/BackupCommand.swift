@@ -72,7 +72,8 @@ struct BackupCommand: Command {
               --vault NAME        encrypt with this vault's keys (default: "default"); the vault is created
                                   if it does not exist
               --tag WORD          add a tag to the snapshot; may be repeated
-              --files-from FILE   read more paths from FILE, one per line; "-" means standard input
+              --files-from FILE   read more paths from FILE, one per line and taken literally, without
+                                  comments or wildcards; "-" means standard input
               --stdin NAME        save standard input as a file called NAME; empty input is an error
               --stdin-from-command   run PROGRAM and save its output; if it fails, no snapshot is
                                   made. Safer than a pipe, which hides the exit status
@@ -247,8 +248,8 @@ extension BackupCommand {
                 try session.conclude(report, text: report.text, report.shortfall)
             } catch {
                 let failure = Failure(explaining: error)
-                guard sets.count > 1, failure.kind != .interrupted else { throw failure }
-                session.output.failure(failure)
+                guard sets.count > 1, failure.kind != .interrupted else { throw error }
+                session.output.failure(error)
                 if worst == nil || worst?.kind == .partly { worst = Failure(failure.kind, []) }
             }
         }

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
+import QuloudServices
 import QuloudSystem
 
 /// `quloud sets add`
@@ -71,16 +72,16 @@ struct EditSetCommand: Command {
         var changes = settings
         func change(_ key: String, from old: [String], adding added: [String], removing removed: [String]) throws {
             guard !added.isEmpty || !removed.isEmpty else { return }
-            if let missing = removed.first(where: { !old.contains($0) }) {
+            if let missing = removed.first(where: { !old.hasExactly($0) }) {
                 throw UsageError(
                     "\(missing) is not among the \(key) of \(name)",
                     hint: old.isEmpty ? "the set has none" : "use one of: \(old.joined(separator: ", "))")
             }
-            let kept = unset.contains(key) ? [] : old.filter { !removed.contains($0) }
-            changes.words[key] = kept + added.filter { !kept.contains($0) }
+            let kept = unset.contains(key) ? [] : old.filter { !removed.hasExactly($0) }
+            changes.words[key] = kept + added.filter { !kept.hasExactly($0) }
         }
         let gone = removedPaths.map { typed in
-            set.paths.first { session.absolute($0) == session.absolute(typed) } ?? typed
+            set.paths.first { session.absolute(RawText($0)) == session.absolute(RawText(typed)) } ?? typed
         }
         try change("paths", from: set.paths, adding: session.existing(addedPaths), removing: gone)
         try change("excludes", from: set.excludes, adding: settings.words["excludes"] ?? [], removing: removedExcludes)
@@ -115,6 +116,11 @@ extension [Configuration.Backup] {
     }
 }
 
+extension [String] {
+    /// Strings that differ in Unicode normalisation are equal, but name different folders.
+    fileprivate func hasExactly(_ text: String) -> Bool { contains { $0.utf8.elementsEqual(text.utf8) } }
+}
+
 extension Session {
     fileprivate func absolute(_ path: String) -> String {
         String(decoding: absolute(RawText(path)).bytes, as: UTF8.self)
@@ -129,12 +135,22 @@ extension Session {
             hint: "check the path, or mount its disk first")
     }
 
+    /// With its next time, which shows how it was understood.
+    private static func explained(_ text: String) -> String {
+        guard let schedule = try? Schedule(text) else { return text }
+        let time = TimeText.current
+        return
+            "\(text) (for example \(time.date(schedule.next(after: Timestamp(milliseconds: time.now)).milliseconds)))"
+    }
+
     fileprivate func show(_ name: String, _ verb: String, _ edited: Edited) throws {
         let set = ConfiguredSet(edited.configuration.backups[try edited.configuration.backups.index(named: name)])
         var facts = Facts()
         facts.add("paths", set.paths.joined(separator: ", "))
         if !set.excludes.isEmpty { facts.add("excludes", set.excludes.joined(separator: ", ")) }
-        facts.add("schedule", set.schedule ?? "manual; run `quloud backup \(Wording.argument(name))`")
+        facts.add(
+            "schedule", set.schedule.map(Self.explained) ?? "manual; run `quloud backup \(Wording.argument(name))`")
+        for (key, value) in set.options.sorted(by: { $0.key < $1.key }) { facts.add(key, value) }
         facts.add("keep", set.keep ?? "all snapshots")
         try conclude(set, text: "\(verb) the backup set \(name); \(edited.effect)\n\(facts.text)", nil)
     }

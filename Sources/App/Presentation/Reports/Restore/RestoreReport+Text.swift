@@ -12,12 +12,15 @@ extension RestoreReport {
         let missed =
             missed > 0
             ? "\n\(HumanText.count(missed, "file or folder", "files or folders")) could not be read, or changed while "
-                + "being read, when this snapshot was made; an older one may have more (see `quloud snapshots`)" : ""
+                + "being read, at the time of the backup; an older snapshot may have more (see `quloud snapshots`)" : ""
         let source =
             parts.map { HumanText.count($0.count, "snapshot") }
             ?? "snapshot \(shortID(snapshot)) of \(time.date(takenAt))"
         let each = (parts ?? []).map { part in
             let origin = "snapshot \(shortID(part.snapshot)) of \(time.date(part.takenAt))"
+            if part.files == 0, part.problems == 0, parts?.first != part {
+                return "\n  \(SafeText.line(part.name)): no further files in \(origin)"
+            }
             return "\n  \(SafeText.line(part.name)): \(HumanText.count(part.files, "file")), "
                 + "\(HumanText.bytes(Int(part.bytes))), from \(origin)"
                 + (part.problems > 0 ? "; \(HumanText.number(part.problems)) not restored" : "")

@@ -25,6 +25,10 @@ package struct InviteRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
         let hub = try node.requiredHub()
         let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
+        if replaces == true, node.friends.node(called: friend) == nil {
+            let text = "no member has this name, so the new machine will replace nobody; `quloud friends` lists them"
+            emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
+        }
         if replaces == true { await warnIfOnline(in: node, emit: emit) }
         let invitation = try await hub.invite(
             friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)

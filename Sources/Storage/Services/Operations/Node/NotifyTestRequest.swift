@@ -15,7 +15,7 @@ package struct NotifyTestRequest: Operation {
         guard !known.isEmpty else {
             throw Failure(
                 .notFound, "no notifications are configured",
-                hint: "add a `[[notify]]` to the configuration (see node.example.toml), then run `quloud reload`")
+                hint: "add one with `quloud notify add`; see `quloud help notify`")
         }
         let chosen =
             try names.isEmpty
