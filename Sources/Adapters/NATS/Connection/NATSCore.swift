@@ -218,6 +218,8 @@ final class NATSCore: @unchecked Sendable {
         do throws(NATSError) {
             try attach(id)
         } catch {
+            // The library has just given up on the connection, and `reopen` attaches every subscription again.
+            guard error.kind != .disconnected else { return }
             subscriptions[id] = nil
             throw error
         }
@@ -236,7 +238,8 @@ final class NATSCore: @unchecked Sendable {
         let closure = UnsafeMutableRawPointer(bitPattern: id)
         let status = natsConnection_Subscribe(&created, handle, subscription.subject, onMessage, closure)
         guard status == NATS_OK, let new = created else {
-            throw NATSError(.unexpected, "subscribe to", subscription.subject, detail: LibraryStatus.text(status))
+            let kind: NATSError.Kind = status == NATS_CONNECTION_CLOSED ? .disconnected : .unexpected
+            throw NATSError(kind, "subscribe to", subscription.subject, detail: LibraryStatus.text(status))
         }
         let limits = (Int32(clamping: subscription.countMax), Int32(clamping: subscription.bytesMax))
         natsSubscription_SetPendingLimits(new, limits.0, limits.1)
