@@ -129,7 +129,7 @@ import Testing
         try folder.open(Array("a".utf8), O_WRONLY | O_CREAT, mode: 0o640).write([1, 2])
         try folder.link(Array("a".utf8), in: folder, as: Array("b".utf8))
         try disk.killProcess()
-        #expect(throws: Errno(EIO, "make the directory")) { try folder.makeDirectory(Array("c".utf8), mode: 0o700) }
+        #expect(throws: Errno(EIO, "create the folder")) { try folder.makeDirectory(Array("c".utf8), mode: 0o700) }
         #expect(disk.flipBit(9, of: "b"))
         #expect(try AtomicFile.read(path(disk, "a"), sizeMax: 10) == [1, 0])
         #expect(disk.bytes("b") == [1, 0])

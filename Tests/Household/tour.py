@@ -276,8 +276,9 @@ class Tour:
                and "# for the accountant" in comments, "comments survive")
         expect(self.sudo("quloud config get capacity").output == "100 GiB\n", "the default applies again")
         expect(self.json("quloud notify list") == [], "the channel is gone")
-        expect(self.json("quloud sets list")[-1] == {"name": "tax papers", "paths": [TAX], "excludes": ["*.tmp"]},
-               "the set is listed as it was edited")
+        listed = self.json("quloud sets list")[-1]
+        expect(listed == {"name": "tax papers", "paths": [TAX], "excludes": ["*.tmp"], "options": {}},
+               f"the set is listed as it was edited: {listed}")
         self.garden.configure('tags = ["yearly"]')
         self.sudo("quloud config check").says("node.toml is valid")
         self.sudo("quloud reload")

@@ -237,12 +237,19 @@ import Testing
     @Test func oneOptionNameMeansTheSameInEveryCommand() {
         for option in WordScanner.options {
             let others = WordScanner.options.filter { $0.name == option.name }
-            #expect(
-                others.allSatisfy { ($0.value == nil) == (option.value == nil) && $0.letter == option.letter },
-                "--\(option.name)")
-            let sameLetter = WordScanner.options.filter { $0.letter != nil && $0.letter == option.letter }
+            #expect(others.allSatisfy { ($0.value == nil) == (option.value == nil) }, "--\(option.name)")
+            #expect(Set(others.compactMap(\.letter)).count <= 1, "--\(option.name)")
+            // As in restic, -i is --include for restore and --ignore-case for find.
+            guard let letter = option.letter, letter != "i" else { continue }
+            let sameLetter = WordScanner.options.filter { $0.letter == letter }
             #expect(sameLetter.allSatisfy { $0.name == option.name }, "--\(option.name)")
         }
+    }
+
+    @Test func aLetterMeansTheOptionOfItsCommand() throws {
+        func scan(_ words: RawText...) throws -> [String] { try WordScanner.scan(words).order }
+        #expect(try scan("restore", "latest", "-i", "*.jpg", "-t", "/srv") == ["include", "to"])
+        #expect(try scan("find", "-i", "*.jpg") == ["ignore-case"])
     }
 
     /// Options may precede the command, so the scanner must know their arity without it.
