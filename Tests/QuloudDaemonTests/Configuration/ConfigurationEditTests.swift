@@ -52,6 +52,11 @@ import Testing
         }
     }
 
+    @Test func aFullDiskIsNotBlamedOnPermissions() {
+        #expect(ConfigurationEdit.hint(forWriteError: ENOSPC).hasPrefix("free some space"))
+        #expect(ConfigurationEdit.hint(forWriteError: EACCES).hasSuffix("with sudo"))
+    }
+
     private func mode(of path: String) -> mode_t {
         var status = stat()
         return lstat(path, &status) == 0 ? status.st_mode : 0

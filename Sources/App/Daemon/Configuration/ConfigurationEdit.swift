@@ -122,10 +122,18 @@ package struct ConfigurationEdit {
             try AtomicFile.write(bytes, to: Array(path.utf8), permissions: mode, replacing: true)
         } catch {
             throw Failure(
-                .failed, "cannot write \(file): \(error)", hint: "run the command as the file's owner, or with sudo")
+                .failed, "cannot write \(file): \(error)", hint: Self.hint(forWriteError: error.code))
         }
         // Only root can give a file away. Anybody else had the right to replace it.
         if isKnown { lchown(path, status.st_uid, status.st_gid) }
+    }
+
+    static func hint(forWriteError code: Int32) -> String {
+        switch code {
+        case EACCES, EPERM: "run the command as the file's owner, or with sudo"
+        case ENOSPC, EDQUOT: "free some space on that disk, then run the command again"
+        default: "check that the disk works and is mounted for writing"
+        }
     }
 
     /// Writes values that the program chose, whatever else is wrong with the file.
