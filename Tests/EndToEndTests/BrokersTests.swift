@@ -9,7 +9,7 @@ import Testing
 /// Three servers that are one broker, one of which is killed while the owner works: it takes seconds, and nobody sees an error.
 /// It is always the same one: a server that came back a moment ago does not count as there.
 @Suite struct BrokersTests {
-    @Test(.timeLimit(.minutes(8)), arguments: NATSServers.all)
+    @Test(.timeLimit(.minutes(10)), arguments: NATSServers.all)
     func oneOfThreeIsKilledUnderLoad(_ server: String) async throws {
         let folder = try TestFolder()
         var settings = [

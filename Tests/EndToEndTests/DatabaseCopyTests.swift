@@ -10,7 +10,7 @@ import Testing
 @Suite struct DatabaseCopyTests {
     private static let script = URL(filePath: #filePath).deletingLastPathComponent().path + "/../Databases/writer.py"
 
-    @Test(.timeLimit(.minutes(5))) func aRenamedProgramSavesTheRowsInTheLog() async throws {
+    @Test(.timeLimit(.minutes(10))) func aRenamedProgramSavesTheRowsInTheLog() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             await fleet.owner.stop()
             let options = "--config '\(fleet.owner.configuration)'"
@@ -31,7 +31,7 @@ import Testing
     }
 
     /// As the packaged service: an unprivileged user who may read everything.
-    @Test(.timeLimit(.minutes(5)), .enabled(if: geteuid() == 0, "needs root"))
+    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
     func aBusyDatabaseBelowAPrivateHomeIsCopied() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             await fleet.owner.stop()

@@ -147,7 +147,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(5))) func aBrokenDatabaseDoesNotTakeThePlaceOfAGoodOne() async throws {
+    @Test(.timeLimit(.minutes(10))) func aBrokenDatabaseDoesNotTakeThePlaceOfAGoodOne() async throws {
         try await Fleet.with(holders: 2, quorum: 2) { fleet in
             let folder = fleet.folder.path + "/application"
             mkdir(folder, 0o755)

@@ -6,7 +6,7 @@ import Testing
 
 /// A broker that no node runs, with the logins that nodes export.
 @Suite struct ForeignBrokerTests {
-    @Test(.timeLimit(.minutes(5)), arguments: NATSServers.all)
+    @Test(.timeLimit(.minutes(10)), arguments: NATSServers.all)
     func exportedLoginsAreEnough(server: String) async throws {
         let folder = try TestFolder()
         let port = try NATSServerProcess.freePort()

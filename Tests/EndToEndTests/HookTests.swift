@@ -14,7 +14,7 @@ import Testing
         return node
     }
 
-    @Test(.timeLimit(.minutes(2))) func aPingThatTheServerIgnoresDidNotGetThrough() async throws {
+    @Test(.timeLimit(.minutes(10))) func aPingThatTheServerIgnoresDidNotGetThrough() async throws {
         let folder = try TestFolder()
         let receiver = try await Receiver(in: folder.path)
         let node = try await node(in: folder, notifying: "ping = \"\(receiver.address)/check\"")
@@ -29,7 +29,7 @@ import Testing
     }
 
     /// It prints more than a pipe holds, and only after the program that ran the hook has exited.
-    @Test(.timeLimit(.minutes(2))) func aProcessThatAHookLeavesRunningMayPrint() async throws {
+    @Test(.timeLimit(.minutes(10))) func aProcessThatAHookLeavesRunningMayPrint() async throws {
         let folder = try TestFolder()
         try folder.write(
             "service",

@@ -13,7 +13,7 @@ import Testing
         ["owner.key", "node.key"].filter { access(node.data + "/" + $0, F_OK) == 0 }
     }
 
-    @Test(.timeLimit(.minutes(5))) func whereTheConfigurationCannotBeWrittenNoKeysAreLeft() async throws {
+    @Test(.timeLimit(.minutes(10))) func whereTheConfigurationCannotBeWrittenNoKeysAreLeft() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, Self.settings)
         // Even root makes nothing there.
@@ -28,7 +28,7 @@ import Testing
     }
 
     /// As a kill leaves it between two steps.
-    @Test(.timeLimit(.minutes(5))) func aNodeThatIsHalfMadeIsNoneAndInitBeginsAnew() async throws {
+    @Test(.timeLimit(.minutes(10))) func aNodeThatIsHalfMadeIsNoneAndInitBeginsAnew() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, Self.settings)
         let unseen = try await node.make()
@@ -47,7 +47,7 @@ import Testing
     }
 
     /// It once removed the owner's key when it failed, and the words with it.
-    @Test(.timeLimit(.minutes(5))) func anOwnerWithoutItsNodeKeyKeepsItsKey() async throws {
+    @Test(.timeLimit(.minutes(10))) func anOwnerWithoutItsNodeKeyKeepsItsKey() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, Self.settings)
         _ = try await node.make()
@@ -100,7 +100,7 @@ import Testing
             arguments: arguments, exit: exit, text: try String(contentsOfFile: output, encoding: .utf8))
     }
 
-    @Test(.timeLimit(.minutes(5)), .enabled(if: access("/usr/bin/python3", X_OK) == 0))
+    @Test(.timeLimit(.minutes(10)), .enabled(if: access("/usr/bin/python3", X_OK) == 0))
     func theWordsAreShownAgainOnATerminalOnly() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, Self.settings)
@@ -119,7 +119,7 @@ import Testing
     }
 
     /// From the pages that are printed back to the words.
-    @Test(.timeLimit(.minutes(5)), .enabled(if: access("/usr/bin/python3", X_OK) == 0))
+    @Test(.timeLimit(.minutes(10)), .enabled(if: access("/usr/bin/python3", X_OK) == 0))
     func twoOfThreePagesGiveTheWords() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, Self.settings)

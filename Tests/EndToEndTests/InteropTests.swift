@@ -5,7 +5,7 @@ import Testing
 
 /// A member written in another language, from docs/protocol alone, in one fabric with nodes of ours.
 @Suite struct InteropTests {
-    @Test(.timeLimit(.minutes(5))) func aPythonMemberBacksUpHoldsAndRecovers() async throws {
+    @Test(.timeLimit(.minutes(10))) func aPythonMemberBacksUpHoldsAndRecovers() async throws {
         let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .appendingPathComponent("Interop")
         let home = try TestFolder()

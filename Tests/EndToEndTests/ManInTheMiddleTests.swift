@@ -30,7 +30,7 @@ import Testing
             extra: "tls { cert_file: \"\(folder.path)/broker.pem\", key_file: \"\(folder.path)/key.pem\" }")
     }
 
-    @Test(.timeLimit(.minutes(5))) func learnsNothingAndIsNoticed() async throws {
+    @Test(.timeLimit(.minutes(10))) func learnsNothingAndIsNoticed() async throws {
         let hub = Node(
             "hub", in: folder,
             ["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1"])

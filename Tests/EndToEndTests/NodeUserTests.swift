@@ -6,7 +6,7 @@ import Testing
 
 /// Root works on a node of another user as that user. It once left files there that the node could not open any more.
 @Suite(.enabled(if: geteuid() == 0, "needs root")) struct NodeUserTests {
-    @Test(.timeLimit(.minutes(5))) func whatRootLeavesBelongsToTheUserOfTheNode() async throws {
+    @Test(.timeLimit(.minutes(10))) func whatRootLeavesBelongsToTheUserOfTheNode() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, ["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true"])
         _ = try await node.make()

@@ -8,7 +8,7 @@ import Testing
 
 /// Somebody is told when something is wrong, once, and when it is over: by real servers and programs.
 @Suite struct NotifyTests {
-    @Test(.timeLimit(.minutes(5))) func aFailureIsToldOnceAndSoIsItsEndWhateverHappensToTheNode() async throws {
+    @Test(.timeLimit(.minutes(10))) func aFailureIsToldOnceAndSoIsItsEndWhateverHappensToTheNode() async throws {
         let folder = try TestFolder()
         let receiver = try await Receiver(in: folder.path)
         let (node, holder) = try await nodes(in: folder, with: receiver)

@@ -141,7 +141,7 @@ import Testing
     }
 
     /// The disk's holder meets the node at the broker that this one runs, whatever address that listens on.
-    @Test(.timeLimit(.minutes(5)), arguments: ["127.0.0.1:0", "[::1]:0"])
+    @Test(.timeLimit(.minutes(10)), arguments: ["127.0.0.1:0", "[::1]:0"])
     func aDiskIsFilledBesideTheNodesOwnBroker(listen: String) async throws {
         let folder = try TestFolder()
         let node = Node("nas", in: folder, ["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true"])

@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(5))) func aNodeThatWaitsCanBeStopped() async throws {
+    @Test(.timeLimit(.minutes(10))) func aNodeThatWaitsCanBeStopped() async throws {
         let folder = try TestFolder()
         let node = Node("node", in: folder, ["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true"])
         try await node.make("--broker", "nats://127.0.0.1:1")

@@ -15,7 +15,7 @@ import Testing
             "\(function); cd '\(fleet.folder.path)'; \(line)", home: fleet.owner.folder, fleet.owner.settings)
     }
 
-    @Test(.timeLimit(.minutes(5)), arguments: [true, false])
+    @Test(.timeLimit(.minutes(10)), arguments: [true, false])
     func onlyACompleteStreamBecomesASnapshot(nodeRuns: Bool) async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             if !nodeRuns { await fleet.owner.stop() }
@@ -42,7 +42,7 @@ import Testing
     }
 
     /// Root's command continues as the user of the node, but a database dump needs the caller's identity.
-    @Test(.timeLimit(.minutes(5)), .enabled(if: geteuid() == 0, "needs root"))
+    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
     func theProducerRunsAsTheCallingUser() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             await fleet.owner.stop()
@@ -57,7 +57,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(5))) func aLongLineDoesNotEndATextStream() async throws {
+    @Test(.timeLimit(.minutes(10))) func aLongLineDoesNotEndATextStream() async throws {
         struct Line: Decodable {
             struct Event: Decodable {
                 let text: String

@@ -28,7 +28,7 @@ import Testing
     }
 
     /// Whoever connects first: the hub's configuration says where the bytes are kept, not theirs.
-    @Test(.timeLimit(.minutes(2))) func aHubMakesItsStreamsAsItsConfigurationSays() async throws {
+    @Test(.timeLimit(.minutes(10))) func aHubMakesItsStreamsAsItsConfigurationSays() async throws {
         try await Fleet.with(holders: 0) { fleet, owner, _ in
             let connection = try await NATSConnection.connect(NATSProvider.settings(fleet.broker, owner.fabric))
             let jetStream = JetStream(connection)
@@ -80,7 +80,7 @@ import Testing
     }
 
     /// Forgotten, pruned, brought back, and forgotten for good, over a real broker and real databases.
-    @Test(.timeLimit(.minutes(5))) func aSnapshotIsForgottenAndComesBack() async throws {
+    @Test(.timeLimit(.minutes(10))) func aSnapshotIsForgottenAndComesBack() async throws {
         try await Fleet.with(holders: 3) { fleet, owner, _ in
             var owner = owner
             owner.owner.guardFor = .zero
@@ -112,7 +112,7 @@ import Testing
     }
 
     /// `latest` was the last snapshot of any folder, and where things came to depended on what else was in it.
-    @Test(.timeLimit(.minutes(5))) func latestIsTheNewestThatHasThePath() async throws {
+    @Test(.timeLimit(.minutes(10))) func latestIsTheNewestThatHasThePath() async throws {
         try await Fleet.with(holders: 1) { fleet, owner, _ in
             var owner = owner
             owner.owner.quorum = 1

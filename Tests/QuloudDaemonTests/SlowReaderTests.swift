@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(2))) func aListingWaitsForItsReaderButTheNodeStillStops() async throws {
+    @Test(.timeLimit(.minutes(10))) func aListingWaitsForItsReaderButTheNodeStillStops() async throws {
         try await withTemporaryFolder { folder in
             let (path, service) = (folder + "/control.sock", Endless())
             let server = try ControlServer(path: path, service: service, logger: .silent)

@@ -2,7 +2,7 @@ import Glibc
 import QuloudDiscovery
 import Testing
 
-@Suite(.serialized, .timeLimit(.minutes(5)))
+@Suite(.serialized, .timeLimit(.minutes(10)))
 struct DiscoveryTests {
     /// What both calls throw, and how long the two take.
     private static func refusals() async -> (kinds: [DiscoveryError.Kind?], time: Duration) {

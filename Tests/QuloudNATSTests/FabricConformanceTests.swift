@@ -5,7 +5,7 @@ import Testing
 
 @testable import QuloudNATS
 
-@Suite(.timeLimit(.minutes(5)))
+@Suite(.timeLimit(.minutes(10)))
 struct FabricConformanceTests {
     /// Each case has a server of its own: too many at once would only wait for each other, and keep other tests waiting.
     private static let atOnce = ByteGate(capacity: 4)

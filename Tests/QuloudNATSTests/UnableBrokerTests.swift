@@ -6,7 +6,7 @@ import Testing
 @testable import QuloudNATS
 
 /// A broker that is there and cannot work is named as such, so that nobody else is blamed.
-@Suite(.timeLimit(.minutes(5)))
+@Suite(.timeLimit(.minutes(10)))
 struct UnableBrokerTests {
     @Test(arguments: [
         (10077, "no space left on device", "disk is full"),

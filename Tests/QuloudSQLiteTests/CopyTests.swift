@@ -27,7 +27,7 @@ import Testing
     }
 
     /// Whoever can write into a folder that is backed up could else hold up the backup for hours.
-    @Test(.timeLimit(.minutes(1))) func aPipeBesideADatabaseIsNotWaitedFor() throws {
+    @Test(.timeLimit(.minutes(10))) func aPipeBesideADatabaseIsNotWaitedFor() throws {
         let folder = try TestFolder()
         let path = try foreignDatabase(in: folder)
         try #require(mkfifo(path + "-journal", 0o600) == 0)

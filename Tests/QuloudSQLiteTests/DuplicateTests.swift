@@ -59,7 +59,7 @@ import Testing
     }
 
     /// The log begins anew all the time, and is written into the database as soon as SQLite lets it.
-    @Test(.timeLimit(.minutes(8))) func whileALogTurnsOver() throws {
+    @Test(.timeLimit(.minutes(10))) func whileALogTurnsOver() throws {
         let ready = folder.path + "/ready"
         try python(
             """

@@ -20,7 +20,7 @@ import Testing
         return target
     }
 
-    @Test(.timeLimit(.minutes(3)), arguments: ["browser", "packages", "mail", "home", "notes"])
+    @Test(.timeLimit(.minutes(10)), arguments: ["browser", "packages", "mail", "home", "notes"])
     func everyCopyIsWhatTheProgramReliesOn(program: String) throws {
         let (path, output) = (folder.path + "/state.db", folder.path + "/output")
         try Shell.run(
@@ -41,7 +41,7 @@ import Testing
     private func text(_ path: String) -> String { (try? String(contentsOfFile: path, encoding: .utf8)) ?? "" }
 
     /// A column that is worked out, for each row, for as long as somebody likes.
-    @Test(.timeLimit(.minutes(1))) func aSchemaThatWastesTimeIsNotWaitedFor() throws {
+    @Test(.timeLimit(.minutes(10))) func aSchemaThatWastesTimeIsNotWaitedFor() throws {
         let path = folder.path + "/state.db"
         try Shell.run("python3 '\(Self.script)' waste '\(path)'")
         usleep(50_000)

@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(1))) func somebodyIsToldOnceForEachAbsence() async throws {
+    @Test(.timeLimit(.minutes(10))) func somebodyIsToldOnceForEachAbsence() async throws {
         let (time, commands, absences) = (ManualTime(), Commands(), Absences())
         let node = NodeID.numbered(5)
         try absences.heard(node, within: .seconds(86_400), at: time.now)

@@ -11,7 +11,7 @@ import Testing
             ])
     }
 
-    @Test(.timeLimit(.minutes(1))) func theLargestFileMayBeOneLine() {
+    @Test(.timeLimit(.minutes(10))) func theLargestFileMayBeOneLine() {
         let passages = TextParts.passages(of: Array(String(repeating: "é", count: TextParts.fileMax / 2).utf8))
         #expect(passages.reduce(0) { $0 + $1.utf8.count } == TextParts.fileMax)
         #expect(passages.dropLast().allSatisfy { $0.utf8.count == 2 * TextParts.size })

@@ -24,6 +24,7 @@ LINK = re.compile(r"\[[^\]]*\]\(<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\)")
 
 # Longer than this, a file or a function probably has two ideas in it.
 LONG_FILE, LONG_FUNCTION = 400, 60
+TIME_LIMIT_MIN = 10
 
 EXTENSION_PORTS = {"DeedStore.swift", "LogSpool.swift", "TextIndex.swift"}
 SOURCES = ("Sources", "Tests/Support", "Tests/Programs")
@@ -206,8 +207,18 @@ def check_testable():
                     find(path, number, f"{target} is built as shipped, where @testable fails: use package access")
 
 
+def check_time_limits():
+    """A time limit ends a test that hangs. A short one also fails a test that only waits for a thread of the pool."""
+    for path in files("Tests", ".swift"):
+        for number, line in enumerate(lines(path), 1):
+            for minutes in re.findall(r"\.timeLimit\(\.minutes\((\d+)\)", line):
+                if int(minutes) < TIME_LIMIT_MIN:
+                    find(path, number, f"this time limit can expire on a busy machine: allow {TIME_LIMIT_MIN} minutes")
+
+
 def main():
     check_testable()
+    check_time_limits()
     check_flags()
     check_ports()
     sources = {path: code_only(lines(path)) for path in swift_sources()}

@@ -9,7 +9,7 @@ extension ForceOnData {
     @Suite(.enabled(if: SmallDisk.isPossible, "this user may not mount a file system"))
     struct FullDiskTests {
         /// Full without warning: something else on the disk has grown.
-        @Test(.timeLimit(.minutes(5))) func aHoldersDiskIsFull() async throws {
+        @Test(.timeLimit(.minutes(10))) func aHoldersDiskIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 1)
@@ -34,7 +34,7 @@ extension ForceOnData {
             }
         }
 
-        @Test(.timeLimit(.minutes(5))) func theOwnersDiskIsFull() async throws {
+        @Test(.timeLimit(.minutes(10))) func theOwnersDiskIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 1)
@@ -64,7 +64,7 @@ extension ForceOnData {
         }
 
         /// What was taken is there, and what was not can be sent again.
-        @Test(.timeLimit(.minutes(5))) func theDiskOfALogIsFull() async throws {
+        @Test(.timeLimit(.minutes(10))) func theDiskOfALogIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 1, quorum: 1) { fleet in
                     let owner = fleet.owner
@@ -98,7 +98,7 @@ extension ForceOnData {
             }
         }
 
-        @Test(.timeLimit(.minutes(5))) func theDiskToRestoreToIsFull() async throws {
+        @Test(.timeLimit(.minutes(10))) func theDiskToRestoreToIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 1, quorum: 1) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 6)

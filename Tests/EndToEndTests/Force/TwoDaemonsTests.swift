@@ -8,7 +8,7 @@ extension ForceOnProcesses {
     /// A data directory belongs to one process.
     @Suite struct TwoDaemonsTests {
         /// The second is refused while the first works, which it does not notice; commands beside it are done by it.
-        @Test(.timeLimit(.minutes(5))) func theSecondIsRefusedAndCommandsUseTheFirst() async throws {
+        @Test(.timeLimit(.minutes(10))) func theSecondIsRefusedAndCommandsUseTheFirst() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder)

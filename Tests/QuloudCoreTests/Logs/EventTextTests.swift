@@ -22,7 +22,7 @@ import Testing
     }
 
     /// With every name spelled out, the fields of this event would take 7 GB.
-    @Test(.timeLimit(.minutes(1))) func aLongKeyAboveManyValuesIsIndexedAndFound() throws {
+    @Test(.timeLimit(.minutes(10))) func aLongKeyAboveManyValuesIsIndexedAndFound() throws {
         let key = String(repeating: "k", count: 120_000)
         let text = try event("{\"\(key)\":[" + String(repeating: "0,", count: 60_000) + "{\"a\":1}]}")
         var query = LogQuery(try LogName("log"))

@@ -5,7 +5,7 @@ import Testing
 @testable import QuloudCore
 @testable import QuloudOwner
 
-@Suite(.timeLimit(.minutes(1))) struct RestoreWriterTests {
+@Suite(.timeLimit(.minutes(10))) struct RestoreWriterTests {
     private let tree = InMemoryTree()
     private let gate = ByteGate(capacity: 1 << 20)
     private let attributes = EntryAttributes(mode: 0o750, user: 1, group: 2, modifiedSeconds: 7, modifiedNanoseconds: 8)

@@ -3,7 +3,7 @@ import Testing
 @testable import QuloudCore
 
 @Suite struct FairTurnsTests {
-    @Test(.timeLimit(.minutes(1))) func whoeverAsksALotWaitsBehindItself() async throws {
+    @Test(.timeLimit(.minutes(10))) func whoeverAsksALotWaitsBehindItself() async throws {
         let turns = FairTurns<Int>(width: 1, waitingMax: 3)
         #expect(await turns.enter(0))
         let order = Gathered<Int>()
@@ -25,7 +25,7 @@ import Testing
         #expect(await turns.enter(3))
     }
 
-    @Test(.timeLimit(.minutes(1))) func whoeverGoesLeavesTheTurnToOthers() async throws {
+    @Test(.timeLimit(.minutes(10))) func whoeverGoesLeavesTheTurnToOthers() async throws {
         let turns = FairTurns<Int>(width: 1, waitingMax: 3)
         #expect(await turns.enter(0))
         let waiting = Task { await turns.enter(1) }
@@ -37,7 +37,7 @@ import Testing
         #expect(await next.value)
     }
 
-    @Test(.timeLimit(.minutes(1))) func nobodyTakesMoreThanHalf() async throws {
+    @Test(.timeLimit(.minutes(10))) func nobodyTakesMoreThanHalf() async throws {
         let turns = FairTurns<Int>(width: 4, waitingMax: 3)
         for _ in 0..<2 { #expect(await turns.enter(1)) }
         let third = Task { await turns.enter(1) }

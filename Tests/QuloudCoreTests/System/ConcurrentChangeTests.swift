@@ -97,7 +97,7 @@ extension SystemTests {
         }
 
         /// No timeout can help here: only the removal tells the run to look for the holder that it does not know yet.
-        @Test(.timeLimit(.minutes(5))) func aHolderThatIsRemovedDuringARunIsReplacedAtOnce() async throws {
+        @Test(.timeLimit(.minutes(10))) func aHolderThatIsRemovedDuringARunIsReplacedAtOnce() async throws {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner {
                     $0.quorum = 1

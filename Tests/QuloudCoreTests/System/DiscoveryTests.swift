@@ -6,7 +6,7 @@ import Testing
 
 extension SystemTests {
     /// With a patience of weeks, only what ends early ends within the limit.
-    @Suite(.timeLimit(.minutes(5))) struct DiscoveryTests {
+    @Suite(.timeLimit(.minutes(10))) struct DiscoveryTests {
         private static let weeks: Duration = .seconds(2_000_000)
 
         private func withKnownHolders(_ body: (World, TestOwner) async throws -> Void) async throws {

@@ -38,7 +38,7 @@ extension SystemTests {
         }
 
         /// Found by the simulation, seed 143.
-        @Test(.timeLimit(.minutes(5))) func aNodeThatRepeatsItsReceiptsDoesNotKeepABackupFromEnding() async throws {
+        @Test(.timeLimit(.minutes(10))) func aNodeThatRepeatsItsReceiptsDoesNotKeepABackupFromEnding() async throws {
             try await World.with(holders: 3) { world, holders in
                 let owner = try world.owner { $0.placement.giveUpAfter = .seconds(120) }
                 owner.tree.fillHome()

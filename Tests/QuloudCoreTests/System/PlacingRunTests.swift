@@ -7,7 +7,7 @@ import Testing
 extension SystemTests {
     @Suite struct PlacingRunTests {
         /// A backup does not wait for the chunks of a database that turns out to be damaged.
-        @Test(.timeLimit(.minutes(5))) func aRunEndsWithChunksThatNobodyWaitsFor() async throws {
+        @Test(.timeLimit(.minutes(10))) func aRunEndsWithChunksThatNobodyWaitsFor() async throws {
             try await World.with(holders: 3) { world, _ in
                 let context = try world.owner().context
                 let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }

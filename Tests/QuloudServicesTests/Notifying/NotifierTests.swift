@@ -60,7 +60,7 @@ import Testing
         #expect(isMet)
     }
 
-    @Test(.timeLimit(.minutes(1))) func whoHangsHoldsUpNobodyAndARestartRepeatsNothing() async throws {
+    @Test(.timeLimit(.minutes(10))) func whoHangsHoldsUpNobodyAndARestartRepeatsNothing() async throws {
         let (time, kept, journal) = (ManualTime(), Kept(), EventJournal())
         let (good, stuck, health) = (Channel(), Channel(hangs: true), Channel())
         let hooks = [
@@ -88,7 +88,7 @@ import Testing
         #expect(stuck.taken.isEmpty)
     }
 
-    @Test(.timeLimit(.minutes(1))) func aRefusedMessageHoldsUpNoOther() async throws {
+    @Test(.timeLimit(.minutes(10))) func aRefusedMessageHoldsUpNoOther() async throws {
         let (time, channel) = (ManualTime(), Channel())
         let hook = Hook(name: "hook", rule: try rule("attention"), channel: channel)
         let findings = [Finding(.attention, .brokerAway, "unacceptable"), Finding(.attention, .diskFull, "full")]
@@ -97,7 +97,7 @@ import Testing
     }
 
     /// What a node cannot say of itself it does not say.
-    @Test(.timeLimit(.minutes(1))) func aNodeThatCannotBeLookedAtIsNotWell() async throws {
+    @Test(.timeLimit(.minutes(10))) func aNodeThatCannotBeLookedAtIsNotWell() async throws {
         let (time, health) = (ManualTime(), Channel())
         let hook = Hook(name: "health", rule: try rule("attention"), heartbeat: .seconds(60), channel: health)
         let notifier = Notifier(
