@@ -57,12 +57,14 @@ enum Worker {
         setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
     }
 
+    /// Without pipes: no world opens one, but a sanitizer does when it first starts its symbolizer.
     private static func openDescriptors() -> Int {
-        guard let folder = opendir("/proc/self/fd") else { return 0 }
-        defer { closedir(folder) }
-        var count = 0
-        while readdir(folder) != nil { count += 1 }
-        return count
+        let names = (try? FileDescriptor.open(Array("/proc/self/fd".utf8), O_RDONLY | O_DIRECTORY).names()) ?? []
+        return names.count { name in
+            var status = stat()
+            let path = "/proc/self/fd/" + String(decoding: name, as: UTF8.self)
+            return stat(path, &status) == 0 && status.st_mode & S_IFMT != S_IFIFO
+        }
     }
 
     private static func say(_ line: String) { StandardStream.output.write("@ \(line)\n") }
