@@ -210,7 +210,7 @@ def waste(path):
         CREATE TABLE t(a);
         WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 100000) INSERT INTO t SELECT i FROM n;
         PRAGMA writable_schema = ON;
-        UPDATE sqlite_master SET sql = 'CREATE TABLE t(a, b AS (length(hex(zeroblob(1000000 + a)))) NOT NULL)';
+        UPDATE sqlite_master SET sql = 'CREATE TABLE t(a, b AS (length(hex(zeroblob(50000000 + a)))) NOT NULL)';
         """)
 
 
