@@ -26,6 +26,8 @@ let package = Package(
         debianLibrary("CAvahi", package: "libavahi-client-dev"),
         debianLibrary("CMicroHTTPD", pkgConfig: "libmicrohttpd", package: "libmicrohttpd-dev"),
         debianLibrary("CNATS", package: "libnats-dev"),
+        debianLibrary("CSSL", pkgConfig: "libssl", package: "libssl-dev"),
+        debianLibrary("CMiniUPnP", package: "libminiupnpc-dev"),
         .target(name: "CTOML", path: "Sources/Libraries/C/CTOML"),
         .target(name: "CFuse", path: "Sources/Libraries/C/CFuse", linkerSettings: [.linkedLibrary("fuse3")]),
         .target(name: "CSystem", path: "Sources/Libraries/C/CSystem"),
@@ -51,6 +53,7 @@ let package = Package(
             name: "QuloudOwner", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudZstd"],
             path: "Sources/Storage/Owner"),
         .target(name: "QuloudHolder", dependencies: ["QuloudCore", "QuloudCrypto"], path: "Sources/Storage/Holder"),
+        .target(name: "QuloudLinks", dependencies: ["QuloudCore", "QuloudCrypto"], path: "Sources/Storage/Links"),
         .target(
             name: "QuloudServices", dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudSystem"],
             path: "Sources/Storage/Services"),
@@ -90,6 +93,12 @@ let package = Package(
         .target(
             name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem"],
             path: "Sources/Adapters/Files"),
+        .target(
+            name: "QuloudTLS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CSSL"],
+            path: "Sources/Adapters/TLS"),
+        .target(
+            name: "QuloudNetwork", dependencies: ["QuloudCore", "QuloudSystem", "CMiniUPnP"],
+            path: "Sources/Adapters/Network"),
         .target(name: "QuloudHTTP", dependencies: ["QuloudSystem", "CCurl"], path: "Sources/Adapters/HTTP"),
         .target(name: "QuloudDiscovery", dependencies: ["CAvahi"], path: "Sources/Adapters/Discovery"),
         .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"], path: "Sources/Adapters/Mount"),
@@ -117,7 +126,7 @@ let package = Package(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles",
-                "QuloudHTTP", "QuloudHolder", "QuloudMigration", "QuloudNATS", "QuloudOwner", "QuloudPage",
+                "QuloudHTTP", "QuloudHolder", "QuloudLinks", "QuloudMigration", "QuloudNATS", "QuloudNetwork", "QuloudTLS", "QuloudOwner", "QuloudPage",
                 "QuloudPresentation", "QuloudSQLite", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores",
                 "QuloudSystem", "CTOML",
             ], path: "Sources/App/Daemon"),
@@ -181,6 +190,14 @@ let package = Package(
         .testTarget(
             name: "QuloudNATSTests",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudNATS", "QuloudOwner", "QuloudSystem", "QuloudTestKit"]),
+        .testTarget(
+            name: "QuloudTLSTests",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "QuloudTLS", "QuloudTestKit"]),
+        .testTarget(
+            name: "QuloudLinksTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudLinks", "QuloudOwner", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "QuloudDiscoveryTests", dependencies: ["QuloudDiscovery", "QuloudSystem", "QuloudTestKit", "CAvahi"]),
         .testTarget(

@@ -15,11 +15,11 @@ STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
 STORAGE = modules("Core Owner Holder Services")
 EXTENSIONS = modules("Databases EventLogs Search Sharing")
-ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration")
+ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network")
 ADAPTER = STANDARD | modules("Core Crypto System")
 EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
 VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
-DAEMON = VIEW | ADAPTERS | modules("Crypto Stores Presentation Page")
+DAEMON = VIEW | ADAPTERS | modules("Crypto Links Stores Presentation Page")
 
 IMPORTS = {
     "Sources/Libraries/Crypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
@@ -29,6 +29,7 @@ IMPORTS = {
     "Sources/Storage/Core": PURE,
     "Sources/Storage/Owner": PURE | modules("Core"),
     "Sources/Storage/Holder": PURE | modules("Core"),
+    "Sources/Storage/Links": PURE | modules("Core"),
     "Sources/Storage/Services": modules("Core Owner Holder System") | {"FoundationEssentials", "Synchronization"},
     "Sources/Extensions/Databases": EXTENSION,
     "Sources/Extensions/EventLogs": EXTENSION,
@@ -36,6 +37,8 @@ IMPORTS = {
     "Sources/Extensions/Sharing": EXTENSION,
     "Sources/Extensions/Stores": ADAPTER | EXTENSIONS | modules("SQLite Files"),
     "Sources/Adapters/NATS": ADAPTER | {"CNATS"},
+    "Sources/Adapters/TLS": ADAPTER | {"CSSL"},
+    "Sources/Adapters/Network": ADAPTER | {"CMiniUPnP"},
     "Sources/Adapters/SQLite": ADAPTER | {"CSQLite"},
     "Sources/Adapters/Files": ADAPTER,
     "Sources/Adapters/Migration": ADAPTER,

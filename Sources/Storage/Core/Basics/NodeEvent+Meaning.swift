@@ -1,7 +1,7 @@
 extension NodeEvent {
     package var severity: EventMeaning.Severity { meaning.severity }
 
-    package var meaning: EventMeaning { ofNode ?? ofFabric ?? ofOwner ?? ofHolder }
+    package var meaning: EventMeaning { ofNode ?? ofFabric ?? ofLinks ?? ofOwner ?? ofHolder }
 
     private var ofNode: EventMeaning? {
         switch self {
@@ -68,6 +68,18 @@ extension NodeEvent {
         case .guestsUnheard:
             .init(.warning, "The broker host cannot receive requests from joining nodes or members.", [.error])
         case .memberUnheard: .init(.warning, "The broker host could not answer a member's request.", [.reason])
+        default: nil
+        }
+    }
+
+    private var ofLinks: EventMeaning? {
+        switch self {
+        case .linkOpened: .init(.debug, "A direct link to a peer was opened.", [.subject], isKept: false)
+        case .linkClosed: .init(.debug, "A direct link to a peer ended.", [.subject], isKept: false)
+        case .linkPortFailed:
+            .init(.warning, "The node cannot listen on its link port, or cannot save its peers' addresses.", [.subject])
+        case .portMapped: .init(.info, "The router forwards a port to this node.", [.subject])
+        case .portMappingFailed: .init(.warning, "The router did not forward a port to this node.", [.subject])
         default: nil
         }
     }

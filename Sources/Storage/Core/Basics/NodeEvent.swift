@@ -47,6 +47,13 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case guestsUnheard = "guests.unheard"
     case memberUnheard = "member.unheard"
 
+    // Direct links.
+    case linkOpened = "link.opened"
+    case linkClosed = "link.closed"
+    case linkPortFailed = "link.port_failed"
+    case portMapped = "port.mapped"
+    case portMappingFailed = "port.mapping_failed"
+
     // The owner's work.
     case backupFinished = "backup.finished"
     case backupFailed = "backup.failed"

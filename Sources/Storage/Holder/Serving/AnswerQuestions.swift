@@ -62,6 +62,9 @@ package struct AnswerQuestions: Sendable {
             case .locate: return try await locate(question)
             case .announce: return try await announce(question)
             case .hello: return try hello(question)
+            case .chain: return try await ForwardChunk(context).answer(question)
+            // The links answer it before it gets here; without them, silence tells the peer to use the relay.
+            case .link: return nil
             case .head: return try await KeepHeads(context).answer(question)
             case .keep: return try await keepHead(question)
             case .witness: return try await BearWitness(context).answer(question, replays: replays)
@@ -139,7 +142,7 @@ package struct AnswerQuestions: Sendable {
         switch await context.read(claim.holding, claim.terms) {
         case .sealed(let bytes):
             context.counters.update { $0.retrieved += 1 }
-            try await context.limits.up.pass(bytes.count)
+            if !question.isLocal { try await context.limits.up.pass(bytes.count) }
             return bytes
         case .damaged: return outcome([.damaged], to: question)
         case .missing: return outcome([.missing], to: question)

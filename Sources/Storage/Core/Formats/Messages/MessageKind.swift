@@ -39,6 +39,8 @@ package enum MessageKind: UInt8, Sendable {
     case storeRefusal = 37
     case helloRequest = 38
     case hello = 39
+    case linkRequest = 40
+    case linkResponse = 41
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

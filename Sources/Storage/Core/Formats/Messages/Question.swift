@@ -4,7 +4,12 @@ package struct Question: Sendable {
     package let returnAddress: ReturnAddress
     /// The member who signed it for this node, or for all; nil when nobody did.
     package let sender: NodeID?
-    package init(kind: QuestionKind, request: [UInt8], returnAddress: ReturnAddress, sender: NodeID?) {
+    /// It came over a link on the LAN, where rate limits do not apply.
+    package let isLocal: Bool
+    package init(
+        kind: QuestionKind, request: [UInt8], returnAddress: ReturnAddress, sender: NodeID?, isLocal: Bool = false
+    ) {
+        self.isLocal = isLocal
         self.sender = sender
         self.kind = kind
         self.request = request
@@ -20,12 +25,17 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     case presence
     /// Which version a node runs.
     case hello
+    /// Where a node accepts links.
+    case link
+    /// A chunk, for a holder that has the owner's ticket for it.
+    case chain
 
     /// Asked of every node at once.
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
-        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello: false
+        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello, .link, .chain:
+            false
         }
     }
 }

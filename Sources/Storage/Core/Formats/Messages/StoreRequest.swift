@@ -92,6 +92,9 @@ package struct StoreRequest: Sendable, Equatable {
         return request
     }
 
+    /// For whoever made the request, and need not check it.
+    package static func unverified(_ bytes: [UInt8]) throws(MessageError) -> StoreRequest { try parse(bytes).0 }
+
     private static func parse(_ bytes: [UInt8]) throws(MessageError) -> (StoreRequest, Schnorr.Proof) {
         do {
             var reader = try WireReader(bytes, expecting: .storeRequest)

@@ -1,0 +1,63 @@
+/// What an owner knows of its links to other nodes. The fabric uses them by itself; this is for work that goes on
+/// while the broker is away.
+package protocol DirectLinks: Sendable {
+    /// Whether a request could reach some holder without the broker.
+    var reachesAnyHolder: Bool { get }
+    /// Whether the node is linked over the LAN, where rate limits do not apply.
+    func isLocal(_ node: NodeID) -> Bool
+    /// As `OwnerFabric.askAll`, but only linked nodes are asked.
+    func askLinked<Answer: Sendable>(
+        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Answer?
+    ) async -> [Answer]
+}
+
+/// How this node reaches a peer.
+package enum PeerPath: Sendable, Equatable {
+    /// - Parameter isIncoming: the peer dialled, so this node's port is open to it.
+    case direct(Endpoint, isLocal: Bool, isIncoming: Bool)
+    case relayed(Obstacle)
+
+    package enum Obstacle: String, Sendable, Equatable, Codable {
+        /// Neither side has needed a link yet.
+        case untried
+        /// It did not tell its addresses: it is offline, runs an older version, or has links turned off.
+        case unanswered
+        /// Neither side could connect to the other's addresses.
+        case unreachable
+    }
+}
+
+/// Where a machine is on the network.
+package struct OwnNetwork: Sendable, Equatable {
+    package struct Subnet: Sendable, Equatable {
+        package let address: IPAddress
+        package let prefixLength: Int
+
+        package init(_ address: IPAddress, prefixLength: Int) {
+            (self.address, self.prefixLength) = (address, prefixLength)
+        }
+
+        package func contains(_ other: IPAddress) -> Bool {
+            guard other.bytes.count == address.bytes.count else { return false }
+            return zip(address.bytes, other.bytes).enumerated().allSatisfy { index, pair in
+                let bits = min(8, max(0, prefixLength - 8 * index))
+                return (pair.0 ^ pair.1) >> (8 - bits) == 0
+            }
+        }
+    }
+
+    /// Where peers may dial this node, the most promising first; none if it does not listen.
+    package var addresses: [LinkAddress]
+    /// Of its LAN interfaces. A VPN is none of them, because it runs over the internet line.
+    package var subnets: [Subnet]
+
+    package init(addresses: [LinkAddress] = [], subnets: [Subnet] = []) {
+        (self.addresses, self.subnets) = (addresses, subnets)
+    }
+
+    /// A public IPv4 subnet is shared with the provider's other customers, so it is no LAN.
+    package func isLocal(_ ip: IPAddress) -> Bool {
+        (ip.scope == .privateNetwork || ip.scope == .global && ip.isIPv6) && subnets.contains { $0.contains(ip) }
+    }
+}
