@@ -10,6 +10,7 @@ package struct Configuration: Sendable, Equatable {
     package var node = Node()
     package var fabric = Fabric()
     package var broker = Broker()
+    package var links = Links()
     package var holder = Holder()
     package var owner = Owner()
     package var audit = Audit()
@@ -30,6 +31,14 @@ package struct Configuration: Sendable, Equatable {
         var settings = self
         settings.warnings = []
         return settings
+    }
+
+    /// Whether the node's own broker listens on loopback, or all addresses of another one are on loopback.
+    package var isBrokerOnLoopback: Bool {
+        switch fabric.broker {
+        case .embedded: HostAndPort(broker.listen, allowingPortZero: true)?.isLoopback == true
+        case .urls(let urls): urls.allSatisfy { HostAndPort(brokerURL: $0)?.isLoopback == true }
+        }
     }
 
     /// The one of each that is being read.
@@ -82,6 +91,17 @@ package struct Configuration: Sendable, Equatable {
             tlsCertificateFile.isEmpty
                 && (!publicHost.isEmpty || HostAndPort(listen, allowingPortZero: true)?.isLoopback == false)
         }
+    }
+
+    /// Direct connections to other members.
+    package struct Links: Sendable, Equatable {
+        package var enabled = true
+        /// `host:port`, or empty to choose automatically.
+        package var listen = ""
+        /// Empty, or what `HostAndPort(_:defaultPort:)` reads.
+        package var publicHost = ""
+        package var mapsPorts = false
+        package var findsOnLAN = true
     }
 
     /// What the node keeps for others.

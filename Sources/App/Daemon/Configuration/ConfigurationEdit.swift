@@ -137,7 +137,7 @@ package struct ConfigurationEdit {
     }
 
     /// Writes values that the program chose, whatever else is wrong with the file.
-    static func set(_ overrides: [ConfigurationOverride], in file: String) throws {
+    package static func set(_ overrides: [ConfigurationOverride], in file: String) throws {
         var edit = try ConfigurationEdit(file)
         for override in overrides {
             guard let key = ConfigurationKey.named(override.key) else { continue }

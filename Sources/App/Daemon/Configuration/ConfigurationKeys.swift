@@ -5,7 +5,8 @@ import QuloudServices
 extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
-        nodeKeys + fabricKeys + brokerKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys + logKeys
+        nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys
+        + logKeys
 
     /// The key with the path `section.name`.
     package static func named(_ path: String) -> ConfigurationKey? { byPath[path] }
@@ -17,6 +18,7 @@ extension ConfigurationKey {
         ("node", "General settings."),
         ("fabric", "The connection to the network. All nodes use one broker, a NATS server with JetStream."),
         ("broker", "The embedded broker. Used only if [fabric] broker is \"embedded\"."),
+        ("links", "Direct links, over which members exchange data without the broker. Requires invitations."),
         ("holder", "The holder role: storing encrypted chunks for peers."),
         ("owner", "The owner role: backing up this machine's folders."),
         ("audit", "Audits, in which holders prove that they still store every byte."),
@@ -49,90 +51,6 @@ extension ConfigurationKey {
             "node", "region", \.node.region,
             "The node's approximate location, shown to owners that store data on it. At most 64 characters.",
             check: ConfigurationCheck.label),
-    ]
-
-    private static let fabricKeys: [ConfigurationKey] = [
-        .broker(
-            "fabric", "broker", \.fabric.broker,
-            """
-            The broker's URL, such as "nats://nas.example:4222" or "tls://nas.example:4222", or a list of the URLs of \
-            one cluster. With "embedded", the node runs its own broker.
-            """
-        ),
-        .text("fabric", "user", \.fabric.user, "The user name for logging in to the broker. Requires password_file."),
-        .path("fabric", "password_file", \.fabric.passwordFile, "A file containing that user's password. Mode 0600."),
-        .path("fabric", "token_file", \.fabric.tokenFile, "A file containing a login token. Mode 0600."),
-        .path("fabric", "credentials_file", \.fabric.credentialsFile, "A NATS credentials file (.creds). Mode 0600."),
-        .path("fabric", "nkey_seed_file", \.fabric.nkeySeedFile, "A file containing an nkey seed. Mode 0600."),
-        .path(
-            "fabric", "ca_file", \.fabric.caFile,
-            "CA certificates (PEM) for verifying the broker's certificate. If empty, the system's CAs are used."),
-        .text(
-            "fabric", "tls_name", \.fabric.tlsName,
-            "The name to expect in the broker's certificate. If empty, the URL's host name. Set by `quloud join`."),
-        .path(
-            "fabric", "tls_cert_file", \.fabric.tlsCertificateFile,
-            "This node's client certificate (PEM), if the broker requires one."),
-        .path("fabric", "tls_key_file", \.fabric.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
-        .duration(
-            "fabric", "connect_timeout", \.fabric.connectTimeout, in: .seconds(1)...(.seconds(120)),
-            "The timeout for each connection attempt: 1s to 2m."),
-        .duration(
-            "fabric", "patience", \.fabric.patience, in: .seconds(10)...(.seconds(86_400)),
-            "How long an operation waits for an unreachable or failing broker: 10s to 24h."),
-        .number(
-            "fabric", "stream_replicas", \.fabric.streamReplicas, in: 0...5,
-            """
-            How many servers of a broker cluster store each message in transit: 1 to 5. 0 means three, if the cluster \
-            has that many.
-            """
-        ),
-    ]
-
-    private static let brokerKeys: [ConfigurationKey] = [
-        .path(
-            "broker", "server", \.broker.server,
-            "The path to nats-server. If empty, the node searches PATH and the usual locations."),
-        .text(
-            "broker", "listen", \.broker.listen,
-            """
-            The address to listen on. Port 0 picks a free port and remembers it in data_dir. Use "0.0.0.0:4222" to let \
-            other machines join, each with its own login; see `quloud help invite`.
-            """,
-            check: ConfigurationCheck.listenAddress),
-        .text(
-            "broker", "public_host", \.broker.publicHost,
-            """
-            The host name or address that invitations give to other machines. If you set tls_cert_file, the \
-            certificate must include it. If empty, this machine's local address or host name.
-            """
-        ),
-        .bytes(
-            "broker", "memory_max", \.broker.memoryMax, in: 32 << 20...1 << 40,
-            """
-            The broker's memory limit: 32 MiB to 1 TiB. Chunks in transit use up to three quarters of it. The server \
-            gets the rest, but at least 64 MiB.
-            """
-        ),
-        .bytes(
-            "broker", "store_max", \.broker.storeMax, in: 32 << 20...1 << 50,
-            "The disk space limit for the broker's streams: 32 MiB to 1024 TiB."),
-        .choice(
-            "broker", "data_in", \.broker.dataIn,
-            """
-            Where the broker buffers chunks until enough holders have stored them: "memory" or "file". Both are safe, \
-            because owners resend anything that the broker loses. Use "file" if owners often go offline.
-            """
-        ),
-        .text(
-            "broker", "user", \.broker.user,
-            "The name of a broker user with full access. Requires password_file."),
-        .path("broker", "password_file", \.broker.passwordFile, "A file containing that user's password. Mode 0600."),
-        .path(
-            "broker", "tls_cert_file", \.broker.tlsCertificateFile,
-            "Your own certificate (PEM) for the broker. If empty, the node creates one when other machines can connect."
-        ),
-        .path("broker", "tls_key_file", \.broker.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
     ]
 
     private static let holderKeys: [ConfigurationKey] = [

@@ -101,6 +101,9 @@ extension ConfigurationKey {
             return DurationText.ambiguity(of: text).map { ["read as minutes, but " + $0] } ?? []
         case (.text, .string(let text)) where name == "keep.within":
             return DurationText.ambiguity(of: text).map { ["nothing is forgotten, because " + $0] } ?? []
+        case (.text, .string(let text)) where path == "broker.public_host":
+            // No error: earlier versions start with any value, and an upgrade must not stop a broker host.
+            return ConfigurationCheck.publicHost(text).map { ["ignored, because \(quoted(text)) \($0)"] } ?? []
         default: return []
         }
     }

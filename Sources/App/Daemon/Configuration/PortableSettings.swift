@@ -17,6 +17,8 @@ struct PortableSettings: Sendable {
     private static let localKeys: Set = [
         "node.data_dir", "holder.enabled", "holder.blob_dir", "holder.allow_unsafe_filesystem", "owner.enabled",
         "owner.passphrase_file", "owner.read_only",
+        // Consent to open ports is for one router. The other [links] keys are privacy choices, which must come back.
+        "links.listen", "links.public_host", "links.map_ports",
     ]
     /// Members reach the broker under this name, whichever machine runs it.
     static let publicHost = "broker.public_host"

@@ -44,8 +44,7 @@ struct HubCommand: Command {
 extension HostAndPort {
     /// As people type it: without a port it is the usual one.
     static func broker(_ text: String) throws(UsageError) -> HostAndPort {
-        let hasPort = HostAndPort(text, allowingPortZero: false) != nil
-        guard let address = HostAndPort(hasPort ? text : "\(text):4222", allowingPortZero: false) else {
+        guard let address = HostAndPort(text, defaultPort: brokerPort) else {
             throw UsageError(
                 "\"\(text)\" is not a valid address",
                 hint: "use HOST or HOST:PORT, such as hub.example or 192.168.1.20:4222")

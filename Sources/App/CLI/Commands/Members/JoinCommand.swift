@@ -18,7 +18,7 @@ struct JoinCommand: Command {
         name: "join", summary: "join a network with an invite code",
         options: [
             Option("data-dir", value: "DIR"), Option("quorum", value: "N", alias: "replicas"), Option("no-owner"),
-            Option("no-holder"),
+            Option("no-holder"), Option("map-ports"),
             Option("recover"), Option("words-file", value: "FILE"),
         ],
         help: """
@@ -28,6 +28,10 @@ struct JoinCommand: Command {
             short invite code needs no address if both machines are on the same LAN and run Avahi. If this
             machine has no node yet, creates one as `quloud init` does and shows its 24-word recovery phrase.
             An existing node keeps its keys and switches to the new broker.
+
+            Options:
+              --map-ports         ask the router (UPnP) to forward the link port to this machine, so that other
+                                  members can connect directly. This opens the port to the internet
 
             Options for a new node:
               --data-dir DIR      folder for keys, databases and the data stored for peers
@@ -60,7 +64,8 @@ struct JoinCommand: Command {
         let node = InitCommand(
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
             quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
-            owner: !arguments.flag("no-owner"), holder: !arguments.flag("no-holder"))
+            owner: !arguments.flag("no-owner"), holder: !arguments.flag("no-holder"),
+            mapsPorts: arguments.flag("map-ports"))
         guard node.owner || node.holder else {
             throw UsageError(
                 "--no-owner and --no-holder together leave the node with no role", hint: "use only one of them"
@@ -85,6 +90,8 @@ struct JoinCommand: Command {
         let words = try await recovery?.askForWords(session) ?? []
         let found = try session.nodeToBe(overriding: node.overrides)
         let joined = try await join(found.configuration, in: found.file)
+        // Unlike the other options, this one also applies to an existing node.
+        if node.mapsPorts { try ConfigurationEdit.set(InitCommand(mapsPorts: true).overrides, in: found.file) }
         if let recovery {
             session.output.note(
                 "joined the network of \(joined.welcome.hostName); "

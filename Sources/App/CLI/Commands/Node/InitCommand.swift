@@ -12,6 +12,7 @@ struct InitCommand: Command {
     var owner = true
     var holder = true
     var force = false
+    var mapsPorts = false
 
     /// What was given, for the configuration file.
     var overrides: [ConfigurationOverride] {
@@ -22,6 +23,7 @@ struct InitCommand: Command {
         add("node.data_dir", dataDirectory, "--data-dir")
         add("fabric.broker", broker, "--broker")
         add("broker.listen", listen, "--listen")
+        add("links.map_ports", mapsPorts ? "true" : nil, "--map-ports")
         add("holder.enabled", holder ? nil : "false", "--no-holder")
         add("owner.enabled", owner ? nil : "false", "--no-owner")
         add("owner.quorum", quorum.map(String.init), "--quorum")
@@ -34,6 +36,7 @@ struct InitCommand: Command {
             Option("data-dir", value: "DIR"), Option("broker", value: "ADDRESS"),
             Option("quorum", value: "N", alias: "replicas"),
             Option("listen", value: "ADDRESS"), Option("no-owner"), Option("no-holder"), Option("force"),
+            Option("map-ports"),
         ] + BrokerLogin.options,
         help: """
             Usage: quloud init [options]
@@ -50,6 +53,8 @@ struct InitCommand: Command {
                                   on this node (default: "embedded")
             \(BrokerLogin.help)
               --listen ADDRESS    address that the embedded broker listens on (default: 127.0.0.1:0)
+              --map-ports         ask the router (UPnP) to forward the broker's port and the link port to this
+                                  machine, which opens them to the internet
               --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
                                   (alias: --replicas)
               --no-owner          do not back up this machine
@@ -68,7 +73,8 @@ struct InitCommand: Command {
             broker: try arguments.setting("broker", for: "fabric.broker"), login: try BrokerLogin(arguments),
             quorum: quorum,
             listen: try arguments.setting("listen", for: "broker.listen"), owner: !arguments.flag("no-owner"),
-            holder: !arguments.flag("no-holder"), force: arguments.flag("force"))
+            holder: !arguments.flag("no-holder"), force: arguments.flag("force"), mapsPorts: arguments.flag("map-ports")
+        )
         if let broker = command.broker, broker != "embedded", command.listen != nil {
             throw UsageError(
                 "--listen applies only to the embedded broker, but --broker names an external one",
