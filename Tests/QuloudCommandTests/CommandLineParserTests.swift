@@ -74,6 +74,7 @@ import Testing
             RestoreCommand(snapshot: .id("3f"), paths: ["a", "b"], to: "d", overwrite: true)
         ),
         ("audit", AuditCommand()),
+        ("audit --from-source", AuditCommand(fromSource: true)),
         ("audit --all --node 8b", AuditCommand(node: "8b")),
         ("audit --sample 460 --chunk 1f", AuditCommand(scope: .sample(460), chunk: "1f")),
         ("heal", HealCommand()), ("heal --accept-losses", HealCommand(acceptsLosses: true)),

@@ -42,7 +42,8 @@ struct LyingHolder: Sendable {
                             SHA256.hash(request.seed.bytes + chunk.value.bytes),
                             Standing(leaseUntil: context.time.now.advanced(by: .seconds(86_400))))
                     }
-                    return ProofResponse(node: keys.id, time: context.time.now, answers: answers).signed(
+                    let sums = request.wantsSums ? ProofSums() : nil
+                    return ProofResponse(node: keys.id, time: context.time.now, answers: answers, sums: sums).signed(
                         by: keys.identity, request: SHA256.hash(question.request))
                 }
             }

@@ -53,6 +53,7 @@ import Testing
     @Test func anAuditNamesWhatIsLostAndWhoIsSilent() {
         let report = with(Samples.audit) {
             $0.valid = 3598
+            ($0.bySums, $0.byChunkProof) = (3570, 30)
             $0.lost = [Samples.replica("the node's proof was wrong", label: "nas\u{1B}")]
             $0.silent = [Samples.silent, with(Samples.silent) { $0.givenUp = 40 }]
             $0.released = 1
@@ -61,7 +62,8 @@ import Testing
         #expect(
             report.text == """
                 audited 3,600 copies: 3,598 valid, 0 undecided, 41 lost
-                verified 12.0 GiB in 30 s; 10 chunks compared with local files, 2 copies checked by aggregate proof
+                verified 12.0 GiB in 30 s; 3,570 copies checked by aggregate proof, \
+                30 compared with local files (10 chunks)
                 released 1 excess copy on peers that are back online
                 a sample of this size has a 99.0 % chance of catching a peer that has lost 1 % of its copies
                 node 8b1f00112233 (nas) is offline; its copies will be replaced after 3 d (5 h so far); \
@@ -80,6 +82,21 @@ import Testing
                     + "the running node will continue it\n"
             ))
         #expect(slow.loss?.kind == .partly && Samples.audit.loss == nil)
+    }
+
+    @Test func anAuditWithoutTheBrokerNamesWhoWasNotChecked() {
+        var report = with(Samples.audit) {
+            ($0.challenged, $0.wasBrokerUnreachable) = (0, true)
+            $0.unasked = [UnaskedNodeReport(node: Samples.other, label: "nas", replicas: 12)]
+        }
+        let line =
+            "node 8b1f00112233 (nas) was not checked: the broker is unreachable and there is no direct link; "
+            + "12 copies not audited\n"
+        #expect(report.text.hasSuffix(line))
+        #expect(report.loss?.kind == .partly)
+        report.lost = [Samples.replica("gone")]
+        #expect(report.loss?.kind == .loss)
+        #expect(report.loss?.hint?.hasPrefix("the repair has to wait for the broker") == true)
     }
 
     @Test func healingNamesWhatIsGone() {

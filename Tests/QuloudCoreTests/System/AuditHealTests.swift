@@ -19,7 +19,7 @@ extension SystemTests {
                 owner.tree.fillHome()
                 let snapshot = try await owner.backup().snapshot
                 let chunks = try await owner.replicaMap().count
-                #expect(try await owner.audit().valid == 3 * chunks)
+                #expect(try await owner.auditFromSource().valid == 3 * chunks)
                 try await harm(world, holders, owner)
                 let audit = try await owner.audit()
                 #expect(audit.challenged == 3 * chunks)
@@ -69,8 +69,9 @@ extension SystemTests {
                     for chunk in request.chunks {
                         answers.append(.proof(await proof(request, chunk), Standing(leaseUntil: .distant)))
                     }
-                    return ProofResponse(node: keys.id, time: request.context.issued, answers: answers).signed(
-                        by: keys.identity, request: SHA256.hash(question.request))
+                    return ProofResponse(
+                        node: keys.id, time: request.context.issued, answers: answers, sums: request.emptySums
+                    ).signed(by: keys.identity, request: SHA256.hash(question.request))
                 }
             }
         }
@@ -175,7 +176,7 @@ extension SystemTests {
                 owner.tree.remove("/home/large")
                 owner.tree.remove("/home/copy of large")
                 owner.tree.remove("/home/small")
-                let audit = try await owner.audit()
+                let audit = try await owner.auditFromSource()
                 #expect(audit.fromSource > 0 && audit.bySums > 0)
                 #expect(audit.valid == audit.challenged)
             }

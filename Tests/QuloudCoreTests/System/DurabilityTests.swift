@@ -47,7 +47,8 @@ import Testing
             cheat(lazy, .prove) { [keys = lazy.keys] question, _ in
                 guard let (request, _) = try? ProofRequest.parse(question.request) else { return nil }
                 return ProofResponse(
-                    node: keys.id, time: request.context.issued, answers: request.chunks.map { _ in .busy }
+                    node: keys.id, time: request.context.issued, answers: request.chunks.map { _ in .busy },
+                    sums: request.emptySums
                 ).signed(by: keys.identity, request: SHA256.hash(question.request))
             }
             let first = try await owner.audit()

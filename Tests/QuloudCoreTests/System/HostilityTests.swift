@@ -23,7 +23,8 @@ extension SystemTests {
                             return await honest(question)
                         }
                         return ProofResponse(
-                            node: keys.id, time: request.context.issued, answers: request.chunks.map { _ in .busy }
+                            node: keys.id, time: request.context.issued, answers: request.chunks.map { _ in .busy },
+                            sums: request.emptySums
                         ).signed(by: keys.identity, request: SHA256.hash(question.request))
                     }
                 }
@@ -91,7 +92,7 @@ extension SystemTests {
                 }
                 let audit = try await owner.audit()
                 let asked = world.crossings.value.count { $0.kind == .question(.prove) && $0.node == holders[0].id }
-                #expect(asked <= 2, "once, and once more")
+                #expect(asked <= 3, "once for each kind of proof, and once more")
                 #expect(audit.valid == 2 * chunks && audit.unheard == chunks)
             }
         }

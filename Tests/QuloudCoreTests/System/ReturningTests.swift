@@ -60,7 +60,8 @@ extension SystemTests {
                             return await honest(question)
                         }
                         return ProofResponse(
-                            node: keys.id, time: world.time.now, answers: request.chunks.map { _ in .busy }
+                            node: keys.id, time: world.time.now, answers: request.chunks.map { _ in .busy },
+                            sums: request.emptySums
                         ).signed(by: keys.identity, request: SHA256.hash(question.request))
                     }
                 }

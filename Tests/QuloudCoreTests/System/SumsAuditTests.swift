@@ -39,7 +39,8 @@ extension SystemTests {
                         continue
                     }
                 }
-                #expect(audit.bySums == 3 * audit.lost.count)
+                let sourced = try await owner.auditFromSource()
+                #expect(sourced.bySums == 2 * audit.lost.count, "only the chunks without a source are lost")
                 #expect(audit.valid == audit.challenged - audit.lost.count)
             }
         }

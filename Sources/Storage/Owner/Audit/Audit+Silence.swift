@@ -15,7 +15,7 @@ extension Audit {
             result.challenged -= replicas.count
             progress.update { $0.challenged -= replicas.count }
             if roll.present.contains(node) { silent.remove(node) }
-            try await audit(replicas)
+            try await audit(replicas, for: .retry)
         }
         isPatient = false
         for (node, replicas) in unanswered where answering.contains(node) {
@@ -40,10 +40,10 @@ extension Audit {
         var misses = 0
         let deadline = context.time.uptime + Self.asideMax
         for replica in replicas {
-            if misses < Self.missesMax, context.time.uptime < deadline {
+            if isUnasked(node) || (misses < Self.missesMax && context.time.uptime < deadline) {
                 silent.remove(node)
                 result.challenged -= 1
-                try await audit([replica])
+                try await audit([replica], for: .retry)
                 guard unanswered.removeValue(forKey: node) != nil else {
                     misses = 0
                     continue
@@ -52,16 +52,20 @@ extension Audit {
             misses += 1
             for changed in try await context.catalog.apply([judge(replica, .excuse)]) { count(changed) }
         }
-        silent.remove(node)
+        if !isUnasked(node) { silent.remove(node) }
     }
     /// After so many in a row nobody waits for the rest.
     private static let missesMax = 4
 
-    /// Only while the broker works: it brings other answers, or gives its time.
-    func note(owing: Set<NodeID>) async throws {
+    /// Only of nodes that answer otherwise, or while the broker works: it brings other answers, or gives its time.
+    func note(owing candidates: Set<NodeID>) async throws {
+        let owing = candidates.subtracting(result.unasked.keys)
         guard !owing.isEmpty else { return }
+        let partialBroadcasts = context.partialBroadcasts
         let here = try await Discovery(context).holders(expecting: owing, isForThem: true).map(\.node)
-        let hiding = isScheduled ? context.attendance.vanishedAgain(owing.subtracting(here)) : []
+        // Without the broker, a node that is gone may only have lost its link.
+        let mayHide = isScheduled && context.partialBroadcasts == partialBroadcasts
+        let hiding = mayHide ? context.attendance.vanishedAgain(owing.subtracting(here)) : []
         if !hiding.isEmpty { _ = try await context.leadOverBroker() }
         let meant = owing.intersection(here).union(hiding)
         for (node, silence) in try await rolls.note(missed: meant, owesProof: true) {

@@ -8,6 +8,7 @@ extension Audit {
         case content(StockResponse.Content)
         /// It does not answer, or does not know of this.
         case nothing
+        case outOfReach
     }
 
     /// Tells whoever watches how much there is to do, and what was done of it in an earlier run.
@@ -17,7 +18,7 @@ extension Audit {
         for node in try await context.catalog.summary().byNode
         where !silent.contains(node.node.id) && (one == nil || one == node.node.id) {
             total += node.replicas.counting
-            guard let run = runs[node.node.id], !run.hasEnded else { continue }
+            guard rule.allowsFullAudit, let run = runs[node.node.id], !run.hasEnded else { continue }
             done += Int(run.share * Double(node.replicas.counting))
         }
         progress.update { [total, done] in
@@ -64,7 +65,11 @@ extension Audit {
 
     /// What was read so far counts, if the node shows its sums. The rest is asked for in lists.
     private func breakOff(_ run: StockRun, at node: KnownNode) async throws {
-        _ = try await close(run, at: node)
+        do {
+            _ = try await close(run, at: node)
+        } catch is OutOfReach {
+            return leaveUnasked(node.id)
+        }
         try await context.catalog.keep(stockRun: run.ended(at: context.time.now).encoded, of: node.id)
     }
 
@@ -87,7 +92,7 @@ extension Audit {
             for (node, answer, took) in answers {
                 guard var run = runs[node.id] else { continue }
                 if case .content(let content) = answer, StockPace.isIdle(content, after: took) { run.noteIdle() }
-                switch try await take(answer, of: node, run, askedAt: now) {
+                switch try await step(after: answer, of: node, run, askedAt: now) {
                 case .goesOn(let next):
                     runs[node.id] = next
                     first[node.id] = min(first[node.id] ?? 0, next.share)
@@ -118,7 +123,7 @@ extension Audit {
                 guard let run = runs[node.id] else { continue }
                 group.addTask { [time = context.time] in
                     let start = time.uptime
-                    let answer = try await self.ask(node.id, run.isBegun ? .goOn : .begin, run)
+                    let answer = try await self.request(node.id, run.isBegun ? .goOn : .begin, run)
                     return (node, answer, time.uptime - start)
                 }
             }
@@ -140,6 +145,19 @@ extension Audit {
         case goesOn(StockRun)
         case isDone
         case isImpossible
+    }
+
+    /// A node that is out of reach keeps its run as it was last stored, and goes on from there in a later audit.
+    private func step(
+        after answer: StockAnswer, of node: KnownNode, _ run: StockRun, askedAt: Timestamp
+    ) async throws -> Step {
+        do {
+            if case .outOfReach = answer { throw OutOfReach() }
+            return try await take(answer, of: node, run, askedAt: askedAt)
+        } catch is OutOfReach {
+            leaveUnasked(node.id)
+            return .isImpossible
+        }
     }
 
     private func take(_ answer: StockAnswer, of node: KnownNode, _ run: StockRun, askedAt: Timestamp) async throws
@@ -285,8 +303,16 @@ extension Audit {
         try await audit(replicas.filter { $0.node == node && $0.state.counts })
     }
 
+    /// - Throws: `OutOfReach`, which must not be taken for a missing answer.
     func ask(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> StockAnswer {
+        let answer = try await request(node, wish, run)
+        if case .outOfReach = answer { throw OutOfReach() }
+        return answer
+    }
+
+    private func request(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> StockAnswer {
         let (context, sent) = (context, Captured())
+        let start = context.time.uptime
         do {
             let response = try await context.fabric.ask(node, .prove, timeout: Self.stockPatience) { address in
                 let head = RequestContext.fresh(
@@ -300,6 +326,7 @@ extension Audit {
             return .content(response.content)
         } catch {
             try Task.checkCancellation()
+            if context.isOutOfReach(error, askedAt: start) { return .outOfReach }
             guard !error.isOfBroker else { throw error }
             return .nothing
         }

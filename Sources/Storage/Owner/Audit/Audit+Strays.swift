@@ -4,6 +4,8 @@ import QuloudCore
 extension Audit {
     /// What is not found in time, the next audit finds.
     func releaseStrays(at node: NodeID, behind start: ChunkID?, upTo end: ChunkID?) async throws {
+        // A holder that was not asked may keep the head that shows this catalog to be old.
+        guard result.unasked.isEmpty else { return }
         var (position, strangers) = (start, 0)
         let deadline = context.time.uptime + Self.asideMax
         while case .content(.names(let names, let isAll)) = try await ask(node, .names, freshRun(behind: position)) {
@@ -15,13 +17,23 @@ extension Audit {
             let unknown = here.filter { !known.contains($0) }
             let strays = try await settled(unknown)
             if !strays.isEmpty, strays.count <= Limits.batchMax {
-                try await ReleaseChunks(context).release(strays, at: node)
+                try await release(strays: strays, at: node)
             }
             strangers += strays.count
             guard context.time.uptime < deadline, here.count == names.count,
                 StockPace.leadOn(names, isAll: isAll, behind: position, strangers: strangers)
             else { return }
             position = names.last
+        }
+    }
+
+    private func release(strays: [ChunkID], at node: NodeID) async throws {
+        let start = context.time.uptime
+        do {
+            try await ReleaseChunks(context).release(strays, at: node)
+        } catch {
+            guard context.isOutOfReach(error, askedAt: start) else { throw error }
+            throw OutOfReach()
         }
     }
 

@@ -1,8 +1,7 @@
 import QuloudCore
-import QuloudCrypto
 
-/// Challenges holders and records what comes of it. Holders read every byte; the owner needs no stored copy: it makes the
-/// sealed chunk again from its unchanged source, or has the holder prove it by sums that it can check without the data.
+/// Challenges holders and records what comes of it. Holders read every byte, and the owner needs no stored copy.
+/// `ProofRule` chooses the kind of proof.
 package actor Audit {
     package enum Scope: Sendable {
         case all(on: NodeID?)
@@ -12,11 +11,11 @@ package actor Audit {
     }
 
     let context: OwnerContext
-    private let resealer: SourceResealer
+    let resealer: SourceResealer
     let rolls: RollCall
     private let observer: Observer
     let progress: ProgressMeter<AuditProgress>
-    private var nodes: [NodeID: KnownNode] = [:]
+    private(set) var nodes: [NodeID: KnownNode] = [:]
     /// Nodes that are not asked any more in this run.
     var silent: Set<NodeID> = []
     /// Nodes that answered when this run began. One that was given up is neither here nor silent, until it is back.
@@ -30,8 +29,10 @@ package actor Audit {
     /// Nodes that answered a challenge in this run.
     var answering: Set<NodeID> = []
     /// How nodes did in this round.
-    private var records: [NodeID: NodeRecord] = [:]
+    var records: [NodeID: NodeRecord] = [:]
     var result = AuditResult()
+    private let isFromSource: Bool
+    var rule: ProofRule
 
     /// Replicas planned at once, and taken by one run over those that are due.
     private static let pageSize = 384
@@ -42,7 +43,12 @@ package actor Audit {
     /// A grace period that ends within a run.
     private static let shortGrace: Duration = .seconds(30)
 
-    package init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+    /// - Parameter fromSource: asks for a per-chunk proof wherever the source is unchanged.
+    package init(
+        _ context: OwnerContext, tree: any SourceTree, fromSource: Bool = false, observer: @escaping Observer
+    ) {
+        isFromSource = fromSource
+        rule = ProofRule(fromSource: fromSource)
         self.context = context
         self.observer = observer
         resealer = SourceResealer(context, tree: tree)
@@ -54,12 +60,15 @@ package actor Audit {
     package func run(
         _ scope: Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil
     ) async throws -> AuditResult {
+        let partialBroadcasts = context.partialBroadcasts
         try await look(scope)
         for node in try await context.catalog.nodes() { nodes[node.id] = node }
+        rule = ProofRule(fromSource: isFromSource, newReplicas: try await newReplicas())
         switch scope {
         case .all(let node):
             if wanted == nil { try await foresee(on: node) }
-            let done = wanted == nil ? try await takeStock(at: try await largeNodes(node)) : []
+            let takesStock = wanted == nil && rule.allowsFullAudit
+            let done = takesStock ? try await takeStock(at: try await largeNodes(node)) : []
             var position: (chunk: ChunkID, node: NodeID)?
             while true {
                 let page = try await context.catalog.replicas(after: position, on: node, limit: Self.pageSize)
@@ -75,18 +84,25 @@ package actor Audit {
         case .sample(let count):
             for start in stride(from: 0, to: count, by: Self.pageSize) {
                 let positions = (start..<min(start + Self.pageSize, count)).map { _ in context.entropy.unit() }
-                try await audit(try await context.catalog.replicas(at: positions))
+                try await audit(try await context.catalog.replicas(at: positions), for: .sample)
             }
         }
         try await askAgain()
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }
         progress.finish()
+        result.wasBrokerAway = !result.unasked.isEmpty || context.partialBroadcasts > partialBroadcasts
         if case .due = scope, result.challenged == 0, result.givenUp == 0 { return result }
         try await context.catalog.note(
             AuditNote(
                 finishedAt: context.time.now, challenged: result.challenged, valid: result.valid,
-                suspect: result.unheard, lost: result.lost.count + result.givenUp))
+                suspect: result.unheard + result.unchecked, lost: result.lost.count + result.givenUp))
         return result
+    }
+
+    private func newReplicas() async throws -> [NodeID: Int] {
+        var counts: [NodeID: Int] = [:]
+        for one in try await context.catalog.summary().byNode { counts[one.node.id] = one.replicas.unproved }
+        return counts
     }
 
     /// Whether a run over what is due would find anything: on nodes that did not let a question go by a moment ago, or of nodes
@@ -136,7 +152,16 @@ package actor Audit {
     func take(_ roll: Roll) {
         for (node, silence) in roll.silent { result.silent[node, default: .init()].silence = silence }
         for (node, count) in roll.givenUp { result.silent[node, default: .init()].givenUp += count }
+        for node in roll.unasked { leaveUnasked(node) }
     }
+
+    /// The broker is away and the node has no link: this run neither asks nor judges it any more.
+    func leaveUnasked(_ node: NodeID) {
+        silent.insert(node)
+        if !isUnasked(node) { result.unasked[node] = 0 }
+    }
+
+    func isUnasked(_ node: NodeID) -> Bool { result.unasked[node] != nil }
 
     /// What is due on nodes that are there, and what was lost by the silence of nodes that are back; one page in all.
     private func due() async throws -> [Replica] {
@@ -160,64 +185,10 @@ package actor Audit {
         return found
     }
 
-    // MARK: Challenges
-
-    /// One page of replicas: reference digests first, then all nodes at once.
-    func audit(_ replicas: [Replica]) async throws {
-        try Task.checkCancellation()
-        var waiting: [Replica] = []
-        for replica in replicas {
-            // A node whose key is none can answer nothing, and must not keep the others from being asked.
-            let isHeard = !silent.contains(replica.node) && nodes[replica.node]?.agreementKey.isUsable == true
-            if isHeard { waiting.append(replica) } else { result.note(unanswered: replica) }
-        }
-        guard !waiting.isEmpty else { return }
-        let chunks = try await context.catalog.chunks(Array(Set(waiting.map(\.chunk))))
-        waiting = try await releasingSurplus(waiting, chunks)
-        result.challenged += waiting.count
-        progress.update {
-            $0.challenged += waiting.count
-            $0.total = max($0.total, $0.challenged)
-        }
-        let prepared = try await plan(waiting, chunks: chunks).prepared(by: resealer)
-        result.fromSource += prepared.fromSource
-        result.bySums += prepared.bySums
-        var challenges = prepared.challenges
-        let byPair = Dictionary(waiting.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
-        while !challenges.isEmpty { challenges = try await ask(challenges, byPair) }
-        try await context.note(records)
-        records = [:]
-    }
-
-    /// Asks all nodes at once. Returns what is to be asked for in smaller parts.
-    private func ask(_ challenges: [Challenge], _ replicas: [ReplicaID: Replica]) async throws -> [Challenge] {
-        let (time, isPatient) = (context.time, isPatient)
-        return try await withThrowingTaskGroup(of: (Challenge, Challenge.Answered, took: Duration).self) { group in
-            for challenge in challenges {
-                group.addTask {
-                    let asked = time.uptime
-                    return (challenge, try await challenge.ask(isPatient: isPatient), time.uptime - asked)
-                }
-            }
-            var smaller: [Challenge] = []
-            for try await (challenge, answered, took) in group {
-                if case .wrongSums = answered, challenge.chunks.count > 1 {
-                    smaller += challenge.halves
-                } else {
-                    try await conclude(challenge, answered, replicas, after: took)
-                }
-            }
-            return smaller
-        }
-    }
-
-    /// What was lost by the node's silence is not asked for again at once: nothing came of it now.
-    private func excuse(_ node: NodeID) {
-        context.attendance.excuse(node, until: context.time.uptime + context.settings.retryAfter)
-    }
+    // MARK: Consequences
 
     /// What a node was given up with, and others hold by now, it may let go.
-    private func releasingSurplus(
+    func releasingSurplus(
         _ replicas: [Replica], _ chunks: [ChunkID: CatalogChunk]
     ) async throws -> [Replica] {
         let doubled = try await otherPieces(besides: replicas.filter { !$0.state.counts }, chunks)
@@ -226,10 +197,16 @@ package actor Audit {
             return doubled.contains(replica.id) || chunks[replica.chunk].map { $0.liveReplicas >= $0.quorum } ?? false
         }
         let surplus = replicas.filter(isSurplus)
-        // Others may be about to go.
-        guard !surplus.isEmpty, context.attendance.leaving.isEmpty else { return replicas }
+        // Others may be about to go, and nothing is known of those that were not asked.
+        guard !surplus.isEmpty, context.attendance.leaving.isEmpty, result.unasked.isEmpty else { return replicas }
         try await context.catalog.letGo(surplus.map(\.id))
-        _ = try await ReleaseChunks(context).run(at: Set(surplus.map(\.node)))
+        let start = context.time.uptime
+        do {
+            _ = try await ReleaseChunks(context).run(at: Set(surplus.map(\.node)))
+        } catch {
+            // The releases are on record, and the schedule repeats them.
+            guard context.isOutOfReach(error, askedAt: start) else { throw error }
+        }
         result.released += surplus.count
         return replicas.filter { !isSurplus($0) }
     }
@@ -252,72 +229,6 @@ package actor Audit {
             })
     }
 
-    /// Challenges of bounded size, node by node.
-    private func plan(_ replicas: [Replica], chunks: [ChunkID: CatalogChunk]) async throws -> [Challenge] {
-        var challenges: [Challenge] = []
-        for (id, group) in Dictionary(grouping: replicas, by: \.node) {
-            guard let node = nodes[id] else { continue }
-            var batch: [CatalogChunk] = []
-            var bytes = 0
-            for chunk in Set(group.map(\.chunk)).sorted().compactMap({ chunks[$0] }) {
-                batch.append(chunk)
-                bytes += chunk.sealedSize
-                if bytes >= context.settings.auditBatchBytes || batch.count >= Limits.batchMax {
-                    challenges.append(try await Challenge(context, node: node, chunks: batch))
-                    batch = []
-                    bytes = 0
-                }
-            }
-            if !batch.isEmpty { challenges.append(try await Challenge(context, node: node, chunks: batch)) }
-        }
-        return challenges
-    }
-
-    private func conclude(
-        _ challenge: Challenge, _ answered: Challenge.Answered, _ replicas: [ReplicaID: Replica], after took: Duration
-    ) async throws {
-        let node = challenge.node
-        let asked = challenge.chunks.compactMap { replicas[ReplicaID($0.id, at: node.id)] }
-        let (answers, expires, isWrong): ([ChunkID: ProofAnswer], Timestamp, Bool)
-        switch answered {
-        case .answers(let given, let end): (answers, expires, isWrong) = (given, end, false)
-        case .wrongSums(let given, let end): (answers, expires, isWrong) = (given, end, true)
-        case .silent:
-            silent.insert(node.id)
-            unanswered[node.id, default: []] += asked
-            return
-        }
-        let sizes = Dictionary(challenge.chunks.map { ($0.id, $0.sealedSize) }, uniquingKeysWith: { $1 })
-        answering.insert(node.id)
-        var changes: [ReplicaChange] = []
-        var trashed: [Replica] = []
-        for replica in asked {
-            let answer = answers[replica.chunk]
-            let given = challenge.evidence(replica.chunk, answer, expires: expires)
-            let evidence = isWrong && given == .proof ? .wrongProof : given
-            changes.append(judge(replica, evidence))
-            if !replica.state.counts, evidence == .excuse { excuse(node.id) }
-            guard evidence == .proof, case .proof(_, let standing) = answer else { continue }
-            result.provenBytes += Int64(sizes[replica.chunk, default: 0])
-            // The holder's books are compared with the owner's: what ends earlier than was believed is so recorded, and what
-            // lies in the trash although it is wanted is renewed at once.
-            if standing.endsAt != replica.leaseUntil {
-                changes.append(ReplicaChange(replica, .lease(until: standing.endsAt)))
-            }
-            if standing.trashedUntil != nil { trashed.append(replica) }
-        }
-        let changed = try await context.catalog.apply(changes)
-        for replica in changed { count(replica) }
-        try await countLost(changes, besides: Set(changed.map(\.id)))
-        records[node.id, default: NodeRecord()] += NodeRecord(changes, after: took)
-        if !trashed.isEmpty { _ = try await RenewLeases(context).renew(trashed, at: node.id) }
-        try await rolls.note(answered: [node.id], challenge: true)
-        progress.update {
-            $0.answered += asked.count
-            $0.bytes = result.provenBytes
-        }
-    }
-
     func judge(_ replica: Replica, _ evidence: LossRule.Evidence) -> ReplicaChange {
         let verb = LossRule.verb(for: replica, evidence, context.terms)
         switch evidence {
@@ -328,38 +239,9 @@ package actor Audit {
         return ReplicaChange(replica, verb)
     }
 
-    /// A restore beside this may have heard first that the node has none.
-    private func countLost(_ changes: [ReplicaChange], besides counted: Set<ReplicaID>) async throws(CatalogError) {
-        let condemned = changes.filter { change in
-            guard case .lose = change.verb else { return false }
-            return change.known.counts && !counted.contains(ReplicaID(change.chunk, at: change.node))
-        }
-        guard !condemned.isEmpty else { return }
-        let rows = try await context.catalog.replicas(of: condemned.map(\.chunk))
-        for change in condemned {
-            if let row = rows[change.chunk]?.first(where: { $0.node == change.node }) { count(row) }
-        }
-    }
-
     func count(_ changed: Replica) {
         if case .suspect = changed.state { result.note(suspect: changed) }
         guard case .lost = changed.state else { return }
         result.lost.append(AuditResult.Finding(chunk: changed.chunk, node: changed.node, state: changed.state))
-    }
-}
-
-extension NodeRecord {
-    /// Of one challenge that was answered.
-    fileprivate init(_ changes: [ReplicaChange], after took: Duration) {
-        self.init()
-        for change in changes {
-            switch change.verb {
-            case .prove: proofs += 1
-            // A lease that ended is the owner's own fault.
-            case .lose(let reason, _) where change.known.counts && reason != .expired: failures += 1
-            case .lose, .suspect, .postpone, .hasten, .lease: break
-            }
-        }
-        (challenges, milliseconds) = (1, took.wholeMilliseconds)
     }
 }

@@ -24,20 +24,27 @@ package struct AuditResult: Sendable, Equatable {
     /// By what their nodes said or proved; see `silent` for those of nodes that say nothing.
     package var lost: [Finding] = []
     package var silent: [NodeID: SilentNode] = [:]
+    /// Nodes without a link while the broker was away, with the replicas that this audit would have challenged.
+    package var unasked: [NodeID: Int] = [:]
+    package var wasBrokerAway = false
     /// How far nodes came that take days for all that they keep: they go on without anybody waiting for them.
     package var slow: [NodeID: Double] = [:]
     /// Surplus of nodes that had been given up and came back: they may let it go.
     package var released = 0
     /// Reference copies made again from the owner's files.
     package var fromSource = 0
-    /// Replicas that were proved by sums, for which no reference copy is needed.
+    /// Replicas that were checked by aggregate proof, for which no reference copy is needed.
     package var bySums = 0
+    /// Replicas that were checked by per-chunk proof, against a reference copy.
+    package var byChunkProof = 0
     /// Bytes that holders read to answer.
     package var provenBytes: Int64 = 0
     /// Replicas lost by their nodes' silence.
     package var givenUp: Int { silent.values.reduce(0) { $0 + $1.givenUp } }
     /// Replicas of nodes that were silent.
     package var unheard: Int { silent.values.reduce(0) { $0 + $1.replicas } }
+    /// Replicas of nodes that were not asked.
+    package var unchecked: Int { unasked.values.reduce(0, +) }
     /// Replicas that were neither proved nor lost; the first `suspectMax` of them.
     package var suspect: [Finding] = []
     package static let suspectMax = 10_000

@@ -10,6 +10,8 @@ package struct CardAudit: Sendable {
         package var lost: [ChunkID] = []
         /// No answer, or none yet.
         package var open = 0
+        /// The open copies were not asked for: the broker is away, and the node has no link.
+        package var isUnasked = false
         package init() {}
     }
 
@@ -44,7 +46,15 @@ package struct CardAudit: Sendable {
         while let batch = waiting.popLast() {
             try Task.checkCancellation()
             let question = Self.question(to: node, for: batch, seed: context.entropy.bytes32())
-            guard let answer = try await question.ask(by: context), let sums = answer.sums else {
+            let start = context.time.uptime
+            var response: ProofQuestion.Answer?
+            do {
+                response = try await question.ask(by: context)
+            } catch {
+                guard context.isOutOfReach(error, askedAt: start) else { throw error }
+                outcome.isUnasked = true
+            }
+            guard let answer = response, let sums = answer.sums else {
                 outcome.open += batch.count + waiting.reduce(0) { $0 + $1.count }
                 break
             }

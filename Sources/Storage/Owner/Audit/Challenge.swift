@@ -3,12 +3,20 @@ import QuloudCrypto
 
 /// One challenge to one node: many chunks, a fresh seed, and what the right answers would be built from.
 struct Challenge: Sendable {
+    /// What an aggregate proof is checked with.
+    private struct SumKeys: Sendable {
+        let factors: ProofFactors
+        var parts: [ChunkID: ProofSums.Part] = [:]
+    }
+
     let context: OwnerContext
     let node: KnownNode
     private(set) var chunks: [CatalogChunk]
     let seed: Bytes32
-    /// Of the epoch of all its chunks, for one that is answered by sums: those are checked without any of the data.
-    private let proofs: ProofKeys?
+    /// For one that is answered by sums: those are checked without any of the data.
+    private let proofs: SumKeys?
+    /// Its chunks were found to have no reference copy, so only halving can narrow down a failure.
+    let lacksSources: Bool
     /// `D` of each chunk under this seed; absent where no reference copy could be had.
     private var digests: [ChunkID: Bytes32] = [:]
 
@@ -20,6 +28,7 @@ struct Challenge: Sendable {
         self.node = node
         self.chunks = chunks
         proofs = nil
+        lacksSources = false
         seed = context.entropy.bytes32()
         let right = try await context.vaults.claims(to: chunks.map(\.handle))
         var keys: [ChunkID: [UInt8]] = [:]
@@ -31,29 +40,49 @@ struct Challenge: Sendable {
     }
 
     /// The same node and keys, and some of the chunks.
-    private init(_ other: Challenge, _ chunks: [CatalogChunk], by proofs: ProofKeys?) {
+    private init(_ other: Challenge, _ chunks: [CatalogChunk], by proofs: SumKeys?, lacksSources: Bool) {
         (context, node, keys) = (other.context, other.node, other.keys)
-        (self.chunks, self.proofs) = (chunks, proofs)
+        (self.chunks, self.proofs, self.lacksSources) = (chunks, proofs, lacksSources)
         seed = context.entropy.bytes32()
     }
 
-    /// Takes out what nobody has a reference copy of: that is proved by sums, epoch by epoch.
+    var isAggregate: Bool { proofs != nil }
+
+    /// The same chunks under a new seed, for a proof of each. It has to be prepared.
+    var perChunk: Challenge { Challenge(self, chunks, by: nil, lacksSources: false) }
+
+    /// The same chunks, for aggregate proofs.
+    func aggregated() async throws -> [Challenge] { try await aggregated(chunks, lacksSources: false) }
+
+    /// Takes out the chunks that have no reference copy, and returns aggregate challenges for them.
     mutating func takeUnexpected() async throws -> [Challenge] {
         let unexpected = chunks.filter { digests[$0.id] == nil }
         guard !unexpected.isEmpty else { return [] }
         let taken = Set(unexpected.map(\.id))
         chunks.removeAll { taken.contains($0.id) }
-        var made: [Challenge] = []
-        for (epoch, group) in Dictionary(grouping: unexpected, by: \.epoch).sorted(by: { $0.key < $1.key }) {
-            made.append(Challenge(self, group, by: try await context.vaults.ownership(of: epoch).proofs))
+        return try await aggregated(unexpected, lacksSources: true)
+    }
+
+    /// One challenge, unless some chunks are from under another recovery phrase and have other factors.
+    private func aggregated(_ chunks: [CatalogChunk], lacksSources: Bool) async throws -> [Challenge] {
+        var groups: [SumKeys] = []
+        for (epoch, members) in Dictionary(grouping: chunks, by: \.epoch).sorted(by: { $0.key < $1.key }) {
+            let own = try await context.vaults.ownership(of: epoch).proofs
+            let index = groups.firstIndex { $0.factors.seed.constantTimeEquals(own.factors.seed) } ?? groups.endIndex
+            if index == groups.endIndex { groups.append(SumKeys(factors: own.factors)) }
+            for chunk in members { groups[index].parts[chunk.id] = own.part(chunk) }
         }
-        return made
+        return groups.map { group in
+            Challenge(self, chunks.filter { group.parts[$0.id] != nil }, by: group, lacksSources: lacksSources)
+        }
     }
 
     /// For sums that were wrong: which chunk it is, the halves tell.
     var halves: [Challenge] {
         let middle = chunks.count / 2
-        return [chunks[..<middle], chunks[middle...]].map { Challenge(self, Array($0), by: proofs) }
+        return [chunks[..<middle], chunks[middle...]].map {
+            Challenge(self, Array($0), by: proofs, lacksSources: lacksSources)
+        }
     }
 
     /// Works out the right answer for one of its chunks.
@@ -83,8 +112,8 @@ struct Challenge: Sendable {
     /// Whether sums, if there are any, are those of the chunks that the node says it has.
     private func holds(_ answer: ProofQuestion.Answer) -> Bool {
         guard let proofs, let sums = answer.sums else { return true }
-        let proved = chunks.filter { answer.isProof(of: $0.id) }
-        return proofs.factors.hold(sums, of: proved.map(proofs.part), seed: seed, node: node.id)
+        let proved = proofs.parts.values.filter { answer.isProof(of: $0.id) }
+        return proofs.factors.hold(sums, of: proved, seed: seed, node: node.id)
     }
 
     func evidence(_ chunk: ChunkID, _ answer: ProofAnswer?, expires: Timestamp) -> LossRule.Evidence {
@@ -105,10 +134,8 @@ struct Challenge: Sendable {
 
 extension [Challenge] {
     /// Ready to be asked: each chunk is made again once, and digested under every node's seed; what has no source is asked for by sums.
-    /// - Returns: also how many chunks were made again, and how many copies are left to sums.
-    func prepared(
-        by resealer: SourceResealer
-    ) async throws -> (challenges: [Challenge], fromSource: Int, bySums: Int) {
+    /// - Returns: also how many chunks were made again.
+    func prepared(by resealer: SourceResealer) async throws -> (challenges: [Challenge], fromSource: Int) {
         var users: [ChunkID: (chunk: CatalogChunk, indices: [Int])] = [:]
         for (index, challenge) in enumerated() {
             for chunk in challenge.chunks { users[chunk.id, default: (chunk, [])].indices.append(index) }
@@ -121,8 +148,6 @@ extension [Challenge] {
             for index in use.indices { challenges[index].expect(id, sealed) }
         }
         for index in indices { bySums += try await challenges[index].takeUnexpected() }
-        return (
-            challenges.filter { !$0.chunks.isEmpty } + bySums, fromSource, bySums.reduce(0) { $0 + $1.chunks.count }
-        )
+        return (challenges.filter { !$0.chunks.isEmpty } + bySums, fromSource)
     }
 }

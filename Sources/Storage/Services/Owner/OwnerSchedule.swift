@@ -22,6 +22,7 @@ package actor OwnerSchedule {
     private var holdersAtLastHeal: Set<NodeID> = []
     private var nextHeal: Duration = .zero
     private var nextSample: Duration
+    private var nextDueAudit: Duration = .zero
     private var prunedAt: Timestamp?
     /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
     private let delay: Duration
@@ -250,6 +251,7 @@ package actor OwnerSchedule {
             nextSample = now + Self.hour * 24
             try await audit(.sample(plan.samplePerDay))
         }
+        guard now >= nextDueAudit else { return }
         while try await Audit.isDue(context) {
             try Task.checkCancellation()
             guard try await audit(.due) > 0 else { return }
@@ -260,6 +262,10 @@ package actor OwnerSchedule {
     @discardableResult
     private func audit(_ scope: Audit.Scope) async throws -> Int {
         let result = try await owner.audit(scope, observer: observer)
+        // Replicas at a holder that cannot be asked stay due, and would start an audit at every tick.
+        if !result.unasked.isEmpty, result.challenged == 0, result.provenBytes == 0 {
+            nextDueAudit = context.time.uptime + RetryRule.longestPause
+        }
         return result.challenged + result.released
     }
 

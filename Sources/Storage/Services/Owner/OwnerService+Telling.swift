@@ -56,6 +56,8 @@ extension OwnerService {
             text += "; \(Wording.number(result.lost.count)) lost on \(list(Set(result.lost.map(\.node))))"
         }
         if !result.silent.isEmpty { text += "; no proof from \(list(Set(result.silent.keys)))" }
+        let unasked = Set(result.unasked.filter { $0.value > 0 }.keys)
+        if !unasked.isEmpty { text += "; could not ask \(list(unasked)) without the broker" }
         if result.released > 0 {
             text += "; released \(Wording.count(result.released, "excess copy", "excess copies"))"
         }

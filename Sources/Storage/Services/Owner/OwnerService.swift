@@ -75,14 +75,18 @@ package struct OwnerService: Sendable {
         }
     }
 
-    /// - Parameter wanted: leaves out chunks for which it is false.
+    /// While the broker is away, it checks the holders that have a link and does not wait for the others.
+    /// - Parameters:
+    ///   - wanted: leaves out chunks for which it is false.
+    ///   - fromSource: asks for a per-chunk proof wherever the source is unchanged.
     package func audit(
-        _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil,
+        _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil, fromSource: Bool = false,
         observer: @escaping Observer
     ) async throws -> AuditResult {
         let (result, took) = try await timed {
             try await taking(.audit, observer) { observer in
-                try await Audit(context, tree: tree, observer: observer).run(scope, only: wanted)
+                try await Audit(context.withoutWaiting, tree: tree, fromSource: fromSource, observer: observer)
+                    .run(scope, only: wanted)
             }
         }
         await tell(result, took)

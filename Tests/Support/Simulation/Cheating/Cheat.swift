@@ -43,6 +43,8 @@ package enum Cheat: String, Sendable, CaseIterable {
 package enum Asking: String, Sendable, CaseIterable {
     /// The owner has the files, and compares.
     case proofs = "proof of each"
+    /// The owner has the files, and compares only where sums are wrong.
+    case narrowing = "sums, then each"
     /// The files are gone.
     case lists = "sums over lists"
     /// The node goes through everything.

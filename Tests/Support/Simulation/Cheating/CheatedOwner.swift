@@ -64,8 +64,9 @@ struct CheatedOwner: Sendable {
     func audit(_ asking: Asking, _ scope: Audit.Scope = .all(on: nil)) async throws -> AuditResult {
         var settings = context.settings
         settings.stockFrom = asking == .stock ? 1 : .max
+        let files = asking == .proofs || asking == .narrowing ? tree : InMemoryTree()
         return try await Audit(
-            context.with(settings), tree: asking == .proofs ? tree : InMemoryTree(), observer: { _ in }
+            context.with(settings), tree: files, fromSource: asking == .proofs, observer: { _ in }
         ).run(scope)
     }
 
@@ -105,7 +106,7 @@ struct CheatedOwner: Sendable {
         holders[0].cheat(.letsGo, of: chunks, with: holders[1])
         let start = clock.uptime
         while clock.uptime - start < context.settings.coverWithin {
-            if try await Audit.isDue(context) { _ = try await audit(.proofs, .due) }
+            if try await Audit.isDue(context) { _ = try await audit(.narrowing, .due) }
             if try await !lostCopies().isEmpty { break }
             scheduler.pass(.seconds(4 * 3600))
         }

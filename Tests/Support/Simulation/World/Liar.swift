@@ -101,9 +101,10 @@ final class Liar: Sendable {
 
     private func signed(_ question: Question, _ answer: (Int) -> ProofAnswer) -> [UInt8]? {
         guard let (request, _) = try? ProofRequest.parse(question.request) else { return nil }
-        return ProofResponse(node: keys.id, time: request.context.issued, answers: request.chunks.indices.map(answer))
-            .signed(
-                by: keys.identity, request: SHA256.hash(question.request))
+        return ProofResponse(
+            node: keys.id, time: request.context.issued, answers: request.chunks.indices.map(answer),
+            sums: request.wantsSums ? ProofSums() : nil
+        ).signed(by: keys.identity, request: SHA256.hash(question.request))
     }
 
     func overhears(_ crossing: Crossing) {

@@ -17,6 +17,8 @@ struct AuditCommand: Command {
     var node: String?
     /// Only replicas of this chunk: its id, or the beginning of it.
     var chunk: String?
+    /// Per-chunk proofs wherever the source is unchanged.
+    var fromSource = false
     /// Written, to let somebody else audit.
     var newCard: RawText?
     /// Of somebody in whose place this node asks.
@@ -26,7 +28,7 @@ struct AuditCommand: Command {
         name: "audit", summary: "verify that peers still store your backups",
         options: [
             Option("all", alias: "read-data"), Option("sample", value: "N"), Option("node", value: "ID"),
-            Option("chunk", value: "ID"),
+            Option("chunk", value: "ID"), Option("from-source"),
             Option("write-card", value: "FILE", isRaw: true), Option("card", value: "FILE", isRaw: true),
         ],
         help: """
@@ -36,11 +38,16 @@ struct AuditCommand: Command {
             copy is lost, the command names the chunk, the holder and the reason, and exits with status 4. Run
             `quloud heal` to replace lost copies. `quloud check` is the same command.
 
+            Most copies are checked by aggregate proof, which needs no local data. While the broker is
+            unreachable, only peers with a direct link are checked; if any is left out, the exit status is 3.
+
             Options:
               --all               audit every copy (default; alias: --read-data)
               --sample N          audit N copies chosen at random
               --node ID           audit only the copies on this peer; a prefix of its id is enough
               --chunk ID          audit only the copies of this chunk; a prefix of its id is enough
+              --from-source       compare every copy with its local file, if that is unchanged, instead of
+                                  using aggregate proofs; this reads and encrypts the files again
               --write-card FILE   write an audit token to FILE. It lets another member audit the data backed
                                   up so far, but not read or delete it. Never give it to one of your
                                   holders, which could use it to forge proofs
@@ -61,9 +68,15 @@ struct AuditCommand: Command {
         if newCard != nil, card != nil {
             throw UsageError("--write-card and --card cannot be combined", hint: "use only one of them")
         }
+        let fromSource = arguments.flag("from-source")
+        if fromSource, newCard != nil || card != nil {
+            throw UsageError(
+                "--from-source cannot be combined with --write-card or --card",
+                hint: "an audit token allows only aggregate proofs")
+        }
         return AuditCommand(
             scope: sample.map(Scope.sample) ?? .all, node: arguments.value("node"), chunk: arguments.value("chunk"),
-            newCard: newCard, card: card)
+            fromSource: fromSource, newCard: newCard, card: card)
     }
 }
 
@@ -77,7 +90,7 @@ extension AuditCommand {
             let report = try await session.perform(CardAuditRequest(session.absolute(card)))
             return try session.conclude(report, text: report.text(.current), report.loss)
         }
-        var request = AuditRequest(node: node, chunk: chunk)
+        var request = AuditRequest(node: node, chunk: chunk, fromSource: fromSource ? true : nil)
         if case .sample(let count) = scope { request.sample = count }
         let report = try await session.perform(request)
         try session.conclude(report, text: report.text, report.loss)

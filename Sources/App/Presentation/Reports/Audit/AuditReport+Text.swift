@@ -4,13 +4,17 @@ import QuloudServices
 extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
-        guard challenged > 0 || !silent.isEmpty || !slow.isEmpty else { return "no copies to audit" }
+        guard challenged > 0 || !silent.isEmpty || !slow.isEmpty || !unaskedHolders.isEmpty else {
+            return "no copies to audit"
+        }
+        // An older daemon does not report it.
+        let compared = byChunkProof ?? max(0, challenged - bySums)
         var lines = [
             "audited \(HumanText.count(challenged, "copy", "copies")): \(HumanText.number(valid)) valid, "
                 + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
             "verified \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
-                + "\(HumanText.count(fromSource, "chunk")) compared with local files, "
-                + "\(HumanText.count(bySums, "copy", "copies")) checked by aggregate proof",
+                + "\(HumanText.count(bySums, "copy", "copies")) checked by aggregate proof, "
+                + "\(HumanText.number(compared)) compared with local files (\(HumanText.count(fromSource, "chunk")))",
         ]
         if released > 0 {
             lines.append(
@@ -26,6 +30,7 @@ extension AuditReport {
                 + "\(HumanText.percent($0.share)); the running node will continue it"
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
+        lines += unaskedHolders.map(\.text)
         return lines.joined(separator: "\n") + "\n" + findings
     }
 
@@ -42,28 +47,45 @@ extension AuditReport {
 
     private var lostCount: Int { lost.count + silent.reduce(0) { $0 + $1.givenUp } }
 
+    private var unaskedHolders: [UnaskedNodeReport] { unasked ?? [] }
+
     /// What is lost, or could not be asked; nil when all was proved.
     package var loss: Failure? {
-        guard lostCount > 0 else {
-            if let chunksWithoutReplica, chunksWithoutReplica > 0 {
-                return Failure(
-                    .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no copy left",
-                    hint: "run `quloud heal` to upload them again from this machine")
-            }
-            guard !silent.isEmpty else {
-                return slow.isEmpty
-                    ? nil
-                    : Failure(
-                        .partly, "\(HumanText.count(slow.count, "peer")) did not finish the audit",
-                        hint: "leave the node running to finish it; `quloud status` shows the progress")
-            }
+        let wait = wasBrokerUnreachable == true ? "the repair has to wait for the broker; once it is back, " : ""
+        if lostCount > 0 {
+            return Failure(
+                .loss, "\(HumanText.count(lostCount, "copy is", "copies are")) lost",
+                hint: "\(wait)run `quloud heal` to replace \(lostCount == 1 ? "it" : "them")")
+        }
+        if let chunksWithoutReplica, chunksWithoutReplica > 0 {
+            return Failure(
+                .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no copy left",
+                hint: "\(wait)run `quloud heal` to upload them again from this machine")
+        }
+        if !unaskedHolders.isEmpty {
+            let peers = HumanText.count(unaskedHolders.count, "peer was", "peers were")
+            return Failure(
+                .partly, "\(peers) not checked: \(UnaskedNodeReport.reason)",
+                hint: "run `quloud audit` again once the broker is back")
+        }
+        if !silent.isEmpty {
             return Failure(
                 .partly, "\(HumanText.count(silent.count, "peer")) did not answer the audit",
                 hint: "bring any offline peers back online, then run `quloud audit` again")
         }
+        guard !slow.isEmpty else { return nil }
         return Failure(
-            .loss, "\(HumanText.count(lostCount, "copy is", "copies are")) lost",
-            hint: "run `quloud heal` to replace \(lostCount == 1 ? "it" : "them")")
+            .partly, "\(HumanText.count(slow.count, "peer")) did not finish the audit",
+            hint: "leave the node running to finish it; `quloud status` shows the progress")
+    }
+}
+
+extension UnaskedNodeReport {
+    static let reason = "the broker is unreachable and there is no direct link"
+
+    fileprivate var text: String {
+        let copies = HumanText.count(replicas, "copy", "copies")
+        return "\(who(node, name, label)) was not checked: \(Self.reason); \(copies) not audited"
     }
 }
 

@@ -8,15 +8,18 @@ extension CardReport {
                 + "delete data, but it allows forging proofs: never give it to a peer that stores your data"
         }
         var table = Table([("peer", .left), ("verified", .right), ("lost", .right), ("no answer", .right)])
+        var unasked = ""
         for holder in holders {
+            let name = holder.name.isEmpty ? String(holder.node.prefix(12)) : SafeText.line(holder.name)
             table.add([
-                holder.name.isEmpty ? String(holder.node.prefix(12)) : SafeText.line(holder.name),
-                HumanText.number(holder.proved), HumanText.number(holder.lost.count), HumanText.number(holder.open),
+                name, HumanText.number(holder.proved), HumanText.number(holder.lost.count),
+                HumanText.number(holder.open),
             ])
+            if holder.isUnasked == true { unasked += "\(name) was not checked: \(UnaskedNodeReport.reason)\n" }
         }
         let losses = holders.reduce(0) { $0 + $1.lost.count }
         return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.relative(issuedAt))\n"
-            + table.text
+            + table.text + unasked
             + (losses == 0 ? "" : "ask the owner to run `quloud audit` and `quloud heal` to replace the lost copies\n")
     }
 }

@@ -12,8 +12,11 @@ package struct AuditRequest: Operation {
     package var node: String?
     /// The beginning of a chunk's id; nil: every chunk.
     package var chunk: String?
+    /// True for per-chunk proofs wherever the source is unchanged. Older commands do not send it.
+    package var fromSource: Bool?
 
-    package init(sample: Int? = nil, node: String? = nil, chunk: String? = nil) {
+    package init(sample: Int? = nil, node: String? = nil, chunk: String? = nil, fromSource: Bool? = nil) {
+        self.fromSource = fromSource
         self.sample = sample
         self.node = node
         self.chunk = chunk
@@ -28,7 +31,8 @@ package struct AuditRequest: Operation {
         let isWanted: @Sendable (ChunkID) -> Bool = { $0.description.hasPrefix(prefix) }
         let (result, took) = try await owner.timed {
             try await owner.audit(
-                scope, only: prefix.isEmpty ? nil : isWanted, observer: OperationEvent.observer(emit))
+                scope, only: prefix.isEmpty ? nil : isWanted, fromSource: fromSource == true,
+                observer: OperationEvent.observer(emit))
         }
         let nodes = try await owner.context.catalog.nodes()
         var report = AuditReport(
@@ -85,6 +89,20 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var suspect: [ReplicaReport]?
     /// Always 0. It exists for scripts written against the first release.
     package var fromReplicas: Int? = 0
+    /// Copies that were verified with a per-chunk proof, against the chunks that `fromSource` counts.
+    package var byChunkProof: Int?
+    /// Holders that were not checked, because the broker is unreachable and there is no direct link to them.
+    package var unasked: [UnaskedNodeReport]?
+    /// The broker was unreachable during the audit. A repair has to wait until it is back.
+    package var wasBrokerUnreachable: Bool?
+}
+
+package struct UnaskedNodeReport: Codable, Sendable, Equatable {
+    package var node: String
+    package var label: String
+    /// The holder's copies that this audit would have checked.
+    package var replicas: Int
+    package var name: String?
 }
 
 package struct SlowNodeReport: Codable, Sendable, Equatable {
@@ -130,6 +148,11 @@ extension AuditReport {
         }
         for index in slow.indices { slow[index].name = NodeID(hex: slow[index].node).flatMap(names) }
         for index in silent.indices { silent[index].name = NodeID(hex: silent[index].node).flatMap(names) }
+        unasked = unasked?.map { holder in
+            var named = holder
+            named.name = NodeID(hex: holder.node).flatMap(names)
+            return named
+        }
     }
 
     fileprivate init(
@@ -146,6 +169,13 @@ extension AuditReport {
             slow: result.slow.sorted { $0.key < $1.key }.map {
                 SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)
             })
+        byChunkProof = result.byChunkProof
+        wasBrokerUnreachable = result.wasBrokerAway
+        // A holder that has none of the copies in question takes nothing from the audit.
+        let missed = result.unasked.filter { $0.value > 0 }.sorted { $0.key < $1.key }
+        unasked = missed.map {
+            UnaskedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
+        }
         suspect = result.suspect.map { finding in
             var replica = ReplicaReport(finding, label: labels[finding.node] ?? "")
             if case .suspect = finding.state {} else { replica.reason = "the holder did not answer" }

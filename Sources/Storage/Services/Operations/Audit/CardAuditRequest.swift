@@ -21,13 +21,14 @@ package struct CardAuditRequest: Operation {
                 hint: "ask the owner to create one with `quloud audit --write-card FILE`")
         }
         let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
-        let outcomes = try await CardAudit(card, by: context).run()
+        let outcomes = try await CardAudit(card, by: context.withoutWaiting).run()
         return CardReport(
             issuedAt: card.issued.milliseconds, chunks: card.chunks.count,
             holders: outcomes.sorted { $0.key < $1.key }.map { id, outcome in
                 CardReport.Holder(
                     node: id.description, name: node.friends.name(of: id) ?? labels[id] ?? "", proved: outcome.proved,
-                    lost: outcome.lost.map(\.description), open: outcome.open)
+                    lost: outcome.lost.map(\.description), open: outcome.open,
+                    isUnasked: outcome.isUnasked ? true : nil)
             })
     }
 }

@@ -10,6 +10,8 @@ package struct CardReport: Codable, Sendable, Equatable {
         package var lost: [String]
         /// Copies for which the audit got no result.
         package var open: Int
+        /// Present if the holder could not be asked: the broker is unreachable, and there is no direct link.
+        package var isUnasked: Bool?
     }
     /// When the audit token was created.
     package var issuedAt: Int64
