@@ -146,6 +146,27 @@ import Testing
         #expect(await hub.move == nil)
     }
 
+    @Test func furtherAddressesAreNoMove() async throws {
+        let hub = hub(Broker())
+        let before = try #require(hub.friends.roster)
+        var changes = hub.friends.changes().makeAsyncIterator()
+        await hub.advertise(["hub:4222", "lan:4222"])
+        _ = await changes.next()
+        let after = try Roster.verified(await hub.roster, by: fabric.publicKey)
+        #expect(after.number == before.number && after.issued > before.issued)
+        #expect(BrokerAddresses(listed: after.addresses) == BrokerAddresses(main: "hub:4222", others: ["lan:4222"]))
+        // An address that vanishes for a moment changes nothing that members see.
+        await hub.advertise(["hub:4222"], former: ["hub:4222", "lan:4222"])
+        #expect(hub.friends.roster == after)
+
+        try await hub.announce(move: "new:4222")
+        #expect(await hub.invitationAddress == "new:4222")
+        #expect(await hub.move?.address == "new:4222")
+        await hub.advertise(["hub:4222", "new:4222"])
+        #expect(await hub.move == nil)
+        #expect(BrokerAddresses(listed: hub.friends.roster?.addresses ?? [])?.announced == "new:4222")
+    }
+
     @Test func whoGoesIsLetGo() async throws {
         let (broker, time) = (Broker(), ManualTime())
         let hub = hub(broker, time)

@@ -50,6 +50,8 @@ package struct BrokerConfig: Sendable, Equatable {
     package var port: UInt16?
     /// The name by which other machines (and the certificate) know this one.
     package var publicHost: String?
+    /// The port that goes with `publicHost`; nil: the one that the broker listens on.
+    package var publicPort: UInt16?
     /// nil: user `quloud` with a generated password; only on loopback.
     package var login: Login?
     package var tls: TLS?
@@ -154,10 +156,12 @@ package struct BrokerConfig: Sendable, Equatable {
 
     /// How this process reaches the broker.
     func clientSettings(port: UInt16, login: Login) -> NATSSettings {
-        NATSSettings(
-            urls: addresses(port: port), name: "quloud",
+        let urls = addresses(port: port)
+        let certificateName = tls?.serverName ?? BrokerAddress.certificateName(of: urls)
+        return NATSSettings(
+            urls: urls, name: "quloud",
             credentials: .userPassword(user: login.user, password: login.password),
-            tls: tls.map { NATSSettings.TLS(authorityFile: $0.authorityFile, serverName: $0.serverName) },
+            tls: tls.map { NATSSettings.TLS(authorityFile: $0.authorityFile, serverName: certificateName) },
             reconnectWait: .milliseconds(200))
     }
 
@@ -173,7 +177,7 @@ package struct BrokerConfig: Sendable, Equatable {
         let host = publicHost ?? (listenHost == "0.0.0.0" || listenHost == "::" ? "THIS-MACHINE" : listenHost)
         var lines = [
             "[fabric]",
-            "broker = \(Self.quoted("tls://\(Self.bracketed(host)):\(port)"))",
+            "broker = \(Self.quoted("tls://\(Self.bracketed(host)):\(publicPort ?? port)"))",
             "user = \(Self.quoted(login.user))",
             "password_file = \"broker.password\"  # a file containing this broker's password, mode 0600",
         ]

@@ -29,6 +29,13 @@ package struct BrokerAddress: Equatable, Sendable {
         self.port = port
     }
 
+    /// The name to expect in the certificate if all URLs have the same IPv6 address; otherwise nil. libnats 3.4.1 would
+    /// look for the address with its brackets, and it takes only one other name for all servers.
+    package static func certificateName(of urls: [String]) -> String? {
+        let hosts = Set(urls.map { (try? BrokerAddress($0))?.host ?? "" })
+        return hosts.count == 1 ? hosts.first { $0.contains(":") } : nil
+    }
+
     private static func split(_ text: Substring) throws(NATSError) -> (String, UInt16) {
         var host = text
         var portText: Substring?

@@ -6,6 +6,7 @@ import QuloudCrypto
 package enum BrokerDoor {
     private static let patience: Duration = .seconds(20)
     private static let escrowHeader = "Quloud-Escrow"
+    private static let pushHeader = "Quloud-Pushes"
 
     /// Hands on what is said, one after the other, and sends the answers back. Runs until cancelled or the connection is closed.
     /// - Parameter answer: gets the message, and the member who signed it; nil for a guest.
@@ -53,7 +54,10 @@ package enum BrokerDoor {
     }
 
     private static func headers(of message: HostMessage) -> [(String, String)] {
-        message.escrow.map { [(escrowHeader, Hex.encode($0))] } ?? []
+        var headers: [(String, String)] = []
+        if let escrow = message.escrow { headers.append((escrowHeader, Hex.encode(escrow))) }
+        if message.hostPushes { headers.append((pushHeader, "1")) }
+        return headers
     }
 
     /// The authority that the broker at an address shows, in PEM. Whoever joins finds out whether it is the right one.
@@ -128,7 +132,7 @@ package enum BrokerDoor {
             let answer = try await connection.request(
                 subject, payload: MemberSignature.sign(message.content, for: subject, by: member),
                 headers: headers(of: message), timeout: patience)
-            return HostMessage(answer.payload, escrow: escrow(in: answer))
+            return HostMessage(answer.payload, escrow: escrow(in: answer), hostPushes: answer.header(pushHeader) == "1")
         } catch {
             throw error.kind == .noResponders
                 ? FabricError(.nobody, "no broker host is connected to this broker") : FabricError(error)

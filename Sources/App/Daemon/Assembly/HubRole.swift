@@ -10,6 +10,7 @@ struct HubRole: Sendable {
     let service: HubService
     private let identity: BrokerIdentity
     private let provider: NATSProvider
+    private let addresses: AdvertisedAddresses
     private let logger: Logger
     /// Yields whenever the list of members is saved.
     private let changes: AsyncStream<Void>
@@ -21,15 +22,20 @@ struct HubRole: Sendable {
     /// - Parameters:
     ///   - keys: of the owner.
     ///   - recorder: the owner whose custody log follows the members; nil while it may not be written.
+    ///   - reachability: finds the broker's addresses; nil leaves them as they were last advertised.
     static func open(
         _ configuration: Configuration, directory: DataDirectory, node: NodeID, provider: NATSProvider, logger: Logger,
-        keys: OwnerKeys?, retirement: @escaping @Sendable () throws -> NodeRetirement, recorder: OwnerService?
+        keys: OwnerKeys?, retirement: @escaping @Sendable () throws -> NodeRetirement, recorder: OwnerService?,
+        reachability: Reachability? = nil
     ) async throws -> HubRole? {
         guard let identity = provider.hub else { return nil }
         let file = MemberFile(directory)
+        let addresses = AdvertisedAddresses(
+            configuration: configuration, directory: directory, port: await provider.port, reachability: reachability,
+            logger: logger)
         let host = FabricHost(
             node: node, name: QuloudNode.hostName, signing: identity.keys.signing,
-            address: address(configuration.broker, port: await provider.port), channel: try identity.channel)
+            address: addresses.current[0], channel: try identity.channel)
         let beacons = InvitationBeacons(port: await provider.port)
         let (changes, changed) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         let book = try file.read()
@@ -44,10 +50,13 @@ struct HubRole: Sendable {
             try await retirement().retire($0)
         } record: {
             await record($0, in: recorder, logger)
+        } warning: {
+            addresses.warning(about: $0)
         }
+        await addresses.publish(in: service, keepsFormer: true)
         return HubRole(
-            service: service, identity: identity, provider: provider, logger: logger, changes: changes,
-            desk: try keys.map { try EscrowDesk(directory, keys: $0) })
+            service: service, identity: identity, provider: provider, addresses: addresses, logger: logger,
+            changes: changes, desk: try keys.map { try EscrowDesk(directory, keys: $0) })
     }
 
     /// Runs until cancelled.
@@ -59,8 +68,12 @@ struct HubRole: Sendable {
                 .rosterFailed, "cannot load the member list into the broker",
                 [.error: .string(Failure(explaining: error).message)])
         }
+        // Members ask whenever they connect, so only what changes after the first response has to be pushed.
+        let rosters = service.friends.changes()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await hear(found) }
+            group.addTask { for await _ in rosters { await push() } }
+            group.addTask { await addresses.follow(in: service) }
             group.addTask { await renew() }
             group.addTask { await provider.keepRoom() }
             group.addTask { for await _ in changes { await service.recordMembers() } }
@@ -82,6 +95,27 @@ struct HubRole: Sendable {
         await serving.value
     }
 
+    /// Tries until the broker takes it, because members rely on pushes for hours.
+    private func push() async {
+        var hasFailed = false
+        while !Task.isCancelled {
+            let members = await service.members.map(\.node)
+            guard !members.isEmpty else { return }
+            let roster = await service.roster
+            do throws(FabricError) {
+                return try await provider.push(roster, to: members)
+            } catch {
+                if !hasFailed, !Task.isCancelled {
+                    logger.tell(
+                        .rosterFailed, "cannot send the member list to the members yet",
+                        [.error: .string(error.description)])
+                }
+                hasFailed = true
+            }
+            try? await Task.sleep(for: .seconds(1))
+        }
+    }
+
     /// What was missed is made up for with the next change, or when the node starts.
     private static func record(_ list: MemberList, in owner: OwnerService?, _ logger: Logger) async {
         do {
@@ -98,7 +132,8 @@ struct HubRole: Sendable {
     ) async throws -> HostMessage? {
         if let member {
             let roster = try await service.answer(message.content, from: member)
-            return HostMessage(roster, escrow: try await desk?.exchange(message.escrow, with: member, at: service))
+            let escrow = try await desk?.exchange(message.escrow, with: member, at: service)
+            return HostMessage(roster, escrow: escrow, hostPushes: true)
         }
         guard FabricKeyEscrow.isEscrow(message.content) else {
             return try await service.answer(message.content).map { HostMessage($0) }
@@ -156,14 +191,6 @@ struct HubRole: Sendable {
                     [.error: .string(Failure(explaining: error).message)])
             }
         }
-    }
-
-    private static func address(_ broker: Configuration.Broker, port: UInt16) -> String {
-        let listen = HostAndPort(broker.listen, allowingPortZero: true)?.host ?? ""
-        let isAny = listen == "0.0.0.0" || listen == "::"
-        let host =
-            !broker.publicHost.isEmpty ? broker.publicHost : isAny ? NetworkAddress.own ?? QuloudNode.hostName : listen
-        return "\(host.contains(":") ? "[\(host)]" : host):\(port)"
     }
 }
 

@@ -40,11 +40,15 @@ extension NATSProvider {
         guard let roster, let escrow = try? roster.escrow(), let file = settings.tls?.authorityFile,
             let pinned = try? SmallFile.read(file, sizeMax: 4 << 20)
         else { return }
-        for url in settings.urls {
-            guard let shown = try? await BrokerDoor.authority(at: url),
-                Certificates.fingerprint(pem: shown) != Certificates.fingerprint(pem: pinned)
-            else { continue }
-            _ = try? await Self.visit(url, trusting: shown, scratch: file + ".shown") { try await $0.ask(escrow) }
+        // Side by side, because some addresses may be silent.
+        await withTaskGroup(of: (url: String, authority: [UInt8]?).self) { group in
+            for url in brokerURLs { group.addTask { (url, try? await BrokerDoor.authority(at: url)) } }
+            for await (url, authority) in group {
+                guard !Task.isCancelled, let shown = authority,
+                    Certificates.fingerprint(pem: shown) != Certificates.fingerprint(pem: pinned)
+                else { continue }
+                _ = try? await Self.visit(url, trusting: shown, scratch: file + ".shown") { try await $0.ask(escrow) }
+            }
         }
     }
 

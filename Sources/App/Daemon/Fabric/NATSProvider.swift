@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudLinks
 import QuloudNATS
 import QuloudServices
 import QuloudSystem
@@ -13,6 +14,11 @@ struct ConnectedFabric<Side: Sendable>: Sendable {
     let broker: @Sendable () -> BrokerFacts
     /// Tells whoever runs the broker what this node knows of the fabric, and returns what there is to know.
     let askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8]
+    /// Subscribes to the rosters that the broker host pushes.
+    let hostNews: @Sendable () -> AsyncStream<HostNews>
+    let exchangeAddresses: AddressExchange
+    /// This node's IP address as the broker sees it.
+    let clientIP: @Sendable () -> String?
     let close: @Sendable () async -> Void
 }
 
@@ -35,6 +41,8 @@ struct NATSProvider: Sendable {
     let hub: BrokerIdentity?
     /// What the fabric that the node joined told it; nil where its broker is the node's own.
     let roster: RosterFile?
+    /// Held while `roster` is replaced, which the daemon and a command may want to do at once.
+    let rosterLock = ByteGate(capacity: 1)
     private let log: FabricLog
 
     /// Starts the embedded broker if the configuration says so, or takes the address it names.
@@ -49,11 +57,7 @@ struct NATSProvider: Sendable {
         switch configuration.fabric.broker {
         case .urls(let urls):
             var settings = try settings(urls, configuration.fabric)
-            // The fabric may have told where its broker goes.
-            if configuration.fabric.tlsName == FabricKeys.brokerName {
-                let known = (try? RosterFile(directory).read())?.roster?.addresses ?? []
-                settings.urls += known.map { "tls://\($0)" }.filter { !settings.urls.contains($0) }
-            }
+            settings.routes = routes(configuration.fabric, directory: directory)
             settings.inbox = FabricPermissions.inbox(of: node)
             return NATSProvider(
                 settings: settings, identity: identity, fabric: fabric, broker: nil, hub: nil,
@@ -91,6 +95,23 @@ struct NATSProvider: Sendable {
         }
     }
 
+    /// The addresses in the node's newest roster; nil unless it joined by invitation.
+    static func routes(_ fabric: Configuration.Fabric, directory: DataDirectory) -> BrokerRoutes? {
+        let file = RosterFile(directory)
+        guard fabric.tlsName == FabricKeys.brokerName, file.isThere else { return nil }
+        // `Membership` reports a file that cannot be read.
+        return BrokerRoutes { ((try? file.read())?.roster?.addresses ?? []).map { "tls://\($0)" } }
+    }
+
+    /// All URLs at which the broker may be, the configured ones first.
+    var brokerURLs: [String] { settings.routes?.urls(after: settings.urls) ?? settings.urls }
+
+    /// The names and IP addresses in `brokerURLs`, without ports or brackets.
+    var brokerHosts: [String] {
+        var known: Set<String> = []
+        return brokerURLs.compactMap { HostAndPort(brokerURL: $0)?.host }.filter { known.insert($0).inserted }
+    }
+
     func close() async { await broker?.stop() }
 
     /// This node runs the broker: it answers already.
@@ -115,18 +136,29 @@ struct NATSProvider: Sendable {
 
     func owner() async throws(FabricError) -> ConnectedFabric<any OwnerFabric> {
         let side = try await JetStreamOwnerFabric.connect(to: settings, as: identity, settings: fabric, log: log)
-        return ConnectedFabric(
-            side: side, linkChanges: side.connection.linkChanges, broker: side.connection.facts,
-            askHost: side.connection.host(from: identity)
-        ) { await side.shutDown() }
+        let exchange: AddressExchange = { (node, patience, request, accept) async throws(FabricError) in
+            try await side.exchangeAddresses(with: node, patience: patience, request: request, accept: accept)
+        }
+        return connected(side as any OwnerFabric, over: side.connection, exchange) { await side.shutDown() }
     }
 
     func holder() async throws(FabricError) -> ConnectedFabric<any HolderFabric> {
         let side = try await JetStreamHolderFabric.connect(to: settings, as: identity, settings: fabric, log: log)
+        let exchange: AddressExchange = { (node, patience, request, accept) async throws(FabricError) in
+            try await side.exchangeAddresses(with: node, patience: patience, request: request, accept: accept)
+        }
+        return connected(side as any HolderFabric, over: side.connection, exchange) { await side.shutDown() }
+    }
+
+    private func connected<Side: Sendable>(
+        _ side: Side, over connection: NATSConnection, _ exchange: @escaping AddressExchange,
+        close: @escaping @Sendable () async -> Void
+    ) -> ConnectedFabric<Side> {
+        let node = NodeID(identity.publicKey)
         return ConnectedFabric(
-            side: side, linkChanges: side.connection.linkChanges, broker: side.connection.facts,
-            askHost: side.connection.host(from: identity)
-        ) { await side.shutDown() }
+            side: side, linkChanges: connection.linkChanges, broker: connection.facts,
+            askHost: connection.host(from: identity), hostNews: { RosterPush.news(for: node, over: connection) },
+            exchangeAddresses: exchange, clientIP: { connection.clientIP }, close: close)
     }
 
     /// Lets these log in to the node's own broker, and nobody else any more.
@@ -161,6 +193,10 @@ struct NATSProvider: Sendable {
         try await BrokerDoor.ask(message, as: identity, at: settings)
     }
 
+    func push(_ roster: [UInt8], to members: [NodeID]) async throws(FabricError) {
+        try await RosterPush.send(roster, to: members, at: settings)
+    }
+
     /// How a second machine joins a broker of this node's that others can reach; none otherwise.
     func joinLines() async -> [String] {
         guard let broker else { return [] }
@@ -187,7 +223,8 @@ struct NATSProvider: Sendable {
         }
         let tls = NATSSettings.TLS(
             authorityFile: given(fabric.caFile), certificateFile: given(fabric.tlsCertificateFile),
-            keyFile: given(fabric.tlsKeyFile), serverName: given(fabric.tlsName))
+            keyFile: given(fabric.tlsKeyFile),
+            serverName: given(fabric.tlsName) ?? QuloudNATS.BrokerAddress.certificateName(of: urls))
         return NATSSettings(
             urls: urls, credentials: credentials, tls: hasTLS ? tls : nil, connectTimeout: fabric.connectTimeout)
     }
@@ -217,7 +254,9 @@ struct NATSProvider: Sendable {
                 authorityFile: given(configuration.fabric.caFile))
         }
         if broker.isShared { config.tls = BrokerIdentity.files(directory) }
-        config.publicHost = given(broker.publicHost)
+        if let address = HostAndPort(broker.publicHost, defaultPort: 0) {
+            (config.publicHost, config.publicPort) = (address.host, address.port == 0 ? nil : address.port)
+        }
         config.memoryStoreMax = shareOfChunks(broker.memoryMax)
         config.fileStoreMax = Int64(broker.storeMax)
         return config

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudFiles
 import QuloudHolder
 import QuloudServices
 import QuloudSystem
@@ -9,75 +10,115 @@ struct Membership: Sendable {
     private let friends: FriendBook
     private let provider: NATSProvider
     private let isAway: @Sendable () -> Bool
+    private let news: @Sendable () -> AsyncStream<HostNews>
     private let logger: Logger
-    /// The broker has other addresses from now on.
-    private let moved: @Sendable () -> Void
     private let retirement: @Sendable () throws -> NodeRetirement
-
-    private static let usualPause: Duration = .seconds(300)
-    private static let pauseWhileAway: Duration = .seconds(3)
-    private static let tick: Duration = .seconds(1)
+    private let time = SystemTime()
 
     /// nil for whoever runs the broker, and for a node without a role.
-    init?(_ assembly: NodeAssembly, logger: Logger, moved: @escaping @Sendable () -> Void) {
-        guard let provider = assembly.provider, let file = provider.roster, assembly.broker != nil else { return nil }
-        (self.file, self.provider) = (file, provider)
-        (friends, self.logger, self.moved) = (assembly.friends, logger, moved)
+    init?(_ assembly: NodeAssembly, logger: Logger) {
+        guard let provider = assembly.provider, let file = provider.roster, let broker = assembly.broker,
+            let news = assembly.hostNews
+        else { return nil }
+        (self.file, self.provider, self.news) = (file, provider, news)
+        (friends, self.logger) = (assembly.friends, logger)
         retirement = { try NodeRetirement(assembly.directory, owner: assembly.owner, holder: assembly.holder) }
-        isAway = { assembly.broker?().isAway ?? false }
+        isAway = { broker().isAway }
     }
 
     /// Runs until cancelled.
     func run() async {
-        var next = ContinuousClock.now
-        while !Task.isCancelled {
-            // The host may be another one when the broker is back, or have other words.
-            if isAway() { next = min(next, .now + Self.pauseWhileAway) }
-            if next <= .now {
-                let isAnswered = await ask()
-                next = .now + (isAnswered ? Self.usualPause : Self.pauseWhileAway)
+        // An external broker has no host, and may not allow the subscription. `quloud join` reloads the node.
+        guard file.isThere else {
+            _ = try? await Promise<Void>().value()
+            return
+        }
+        // nil stands for the timer.
+        let (events, post) = AsyncStream.makeStream(of: Optional<HostNews>.self, bufferingPolicy: .bufferingNewest(8))
+        let listening = Task { for await item in news() { post.yield(item) } }
+        var timer: Task<Void, Never>?
+        defer {
+            listening.cancel()
+            timer?.cancel()
+        }
+        var schedule = RosterSchedule(at: time.uptime)
+        post.yield(nil)
+        for await event in events where !Task.isCancelled {
+            if let event, let known = try? file.read() {
+                schedule.heard(event, knowing: known.roster, by: known.fabricKey, at: time.uptime)
             }
-            do { try await Task.sleep(for: Self.tick) } catch { return }
+            if schedule.due <= time.uptime {
+                let outcome = await update()
+                // The host may be another one when the broker is back, and refuse the role's connection.
+                schedule.asked(isAway() ? .unanswered : outcome, at: time.uptime)
+            }
+            let pause = max(schedule.due - time.uptime, .zero)
+            timer?.cancel()
+            timer = Task { if (try? await time.sleep(for: pause)) != nil { post.yield(nil) } }
         }
     }
 
-    /// False when it has to be repeated: the host did not answer, or does not know this node.
-    @discardableResult
-    func ask(mayReturn: Bool = true) async -> Bool {
-        guard let known = try? file.read() else { return true }
+    /// Fetches the current roster for a command, unless the connection to the broker is known to be down.
+    func ask() async {
+        if !isAway() { _ = await update() }
+    }
+
+    /// Uses a short-lived connection of its own, because only a new login shows that the host has forgotten this node.
+    private func update(mayReturn: Bool = true) async -> RosterSchedule.Outcome {
         do {
-            let answer = try await provider.askHost(HostMessage(known.bytes, escrow: try? file.escrow()))
-            try await keep(answer.content, instead: known)
+            guard let known = try file.read() else { return .answered(hostPushes: false) }
+            let answer = try await send(HostMessage(known.bytes, escrow: try? file.escrow()))
+            try await keep(answer.content)
             if let escrow = answer.escrow, FabricKeyEscrow.isEscrow(escrow), let now = try file.read() {
                 try file.write(escrow: escrow)
                 // The host counts on an escrow only once it was shown.
-                _ = try await provider.askHost(HostMessage(now.bytes, escrow: escrow))
+                _ = try await send(HostMessage(now.bytes, escrow: escrow))
             }
-            return true
+            return .answered(hostPushes: answer.hostPushes)
         } catch let error as FabricError {
-            guard mayReturn, await provider.returns(after: error) == .admitted else { return false }
+            guard mayReturn, !Task.isCancelled else { return .unanswered }
+            let readmission = try? await Self.abandonIfCancelled { await provider.returns(after: error) }
+            guard readmission == .admitted else { return .unanswered }
             logger.tell(.brokerLetsIn, "the broker accepts this node's login again")
-            return await ask(mayReturn: false)
+            return await update(mayReturn: false)
         } catch {
+            guard !Task.isCancelled else { return .unanswered }
             logger.tell(
                 .rosterFailed, "cannot update the member list", [.error: .string(Failure(explaining: error).message)])
-            return false
+            return .unanswered
         }
     }
 
-    private func keep(_ told: [UInt8], instead known: RosterFile.Content) async throws {
-        guard let roster = try? Roster.verified(told, by: known.fabricKey), told != known.bytes,
-            roster.number >= known.roster?.number ?? 0
+    private func send(_ message: HostMessage) async throws -> HostMessage {
+        try await Self.abandonIfCancelled { try await provider.askHost(message) }
+    }
+
+    /// A connection attempt cannot be interrupted, so a cancelled caller leaves it to end by itself.
+    private static func abandonIfCancelled<Value: Sendable>(
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let result = Promise<Value>()
+        let task = Task {
+            do { result.fulfil(.success(try await work())) } catch { result.fulfil(.failure(error)) }
+        }
+        defer { task.cancel() }
+        return try await result.value()
+    }
+
+    private func keep(_ told: [UInt8]) async throws {
+        try await provider.rosterLock.enter(1)
+        defer { provider.rosterLock.leave(1) }
+        guard let known = try file.read(), told != known.bytes,
+            let roster = try? Roster.verified(told, by: known.fabricKey), roster.number >= known.roster?.number ?? 0
         else { return }
-        // First, because only the old roster tells who is gone.
+        // At once: a removed member's link must not stay open while its replicas are given up.
+        friends.learn(roster)
+        // Before the file is written, because only the old roster tells who is gone.
         for node in known.roster.map(roster.retired) ?? [] { try await retirement().retire(node) }
         try file.write(told, of: known.fabricKey)
-        friends.learn(roster)
-        guard let old = known.roster, !Set(roster.addresses).isSubset(of: old.addresses) else { return }
-        let addresses = roster.addresses.joined(separator: ", ")
-        logger.tell(
-            .brokerMoved, "the broker's address has changed; it is now at \(addresses)", [.address: .string(addresses)])
-        moved()
+        // Connections read the file whenever they connect, so nothing has to be reloaded.
+        guard let address = roster.addresses.first, known.roster?.addresses.contains(address) == false else { return }
+        logger.tell(.brokerMoved, "the broker has a new address, \(address)", [.address: .string(address)])
     }
 }
 

@@ -18,8 +18,7 @@ extension QuloudNode {
         if let known = try? RosterFile(directory).read() {
             let node = try? NodeKeys(secret: SecretFile.node.read(directory.nodeKey)).id
             // After a move the roster has the address that works.
-            let addresses = known.roster?.addresses ?? []
-            let moved = addresses.count > 1 ? addresses.first : nil
+            let moved = BrokerAddresses(listed: known.roster?.addresses ?? [])?.announced
             return .member(address: moved ?? address, name: node.flatMap { known.roster?.names[$0] })
         }
         let isLocal = HostAndPort(address, allowingPortZero: false)?.isLoopback == true

@@ -6,7 +6,7 @@ package struct FabricHost: Sendable {
     package let name: String
     /// Signs lists of members.
     package let signing: Ed25519.KeyPair
-    /// Where others reach its broker: `host:port`.
+    /// Where others reach its broker at the start: `host:port`.
     package let address: String
     package let channel: JoinChannel
 

@@ -3,6 +3,10 @@ package struct HostMessage: Sendable {
     package let content: [UInt8]
     /// A `FabricKeyEscrow`. It travels beside the content, where nodes that do not know of it ignore it.
     package let escrow: [UInt8]?
+    /// In a response: the host pushes every new roster, so members need not poll. It also travels beside the content.
+    package let hostPushes: Bool
 
-    package init(_ content: [UInt8], escrow: [UInt8]? = nil) { (self.content, self.escrow) = (content, escrow) }
+    package init(_ content: [UInt8], escrow: [UInt8]? = nil, hostPushes: Bool = false) {
+        (self.content, self.escrow, self.hostPushes) = (content, escrow, hostPushes)
+    }
 }

@@ -3,13 +3,13 @@ import QuloudCrypto
 /// Who uses a fabric's broker, in the words of the node that runs it. Every member keeps the newest one: it has the names of the others, and
 /// a broker whose machine was lost learns from it whom it knew.
 package struct Roster: Sendable, Equatable {
-    /// Rises with every change.
+    /// Rises with every change, except that of the machine's own addresses, which only `issued` orders.
     package let number: UInt64
     package let issued: Timestamp
     /// The node that runs the broker, and what it is called.
     package let host: NodeID
     package let hostName: String
-    /// Where the broker is reached: `host:port`, the first first.
+    /// Where the broker is reached: `host:port`, laid out as `BrokerAddresses` describes.
     package let addresses: [String]
     package let members: [Member]
 

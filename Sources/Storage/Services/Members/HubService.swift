@@ -37,7 +37,13 @@ package actor HubService {
     package nonisolated let friends = FriendBook()
     private var book: Book
     /// As members get it.
-    private var roster: [UInt8] = []
+    package private(set) var roster: [UInt8] = []
+    /// Where the broker is reached now, the main address first. Never empty.
+    package private(set) var addresses: [String]
+    /// Addresses that the roster still lists, because they may come back.
+    private var formerAddresses: [String] = []
+    /// Explains why members outside this network may not reach an address; nil if nothing is known against it.
+    package nonisolated let warning: @Sendable (String) -> String?
     /// Who has the newest one, by the token in their subjects.
     private var informed: Set<String> = []
     private let door: Door
@@ -63,8 +69,11 @@ package actor HubService {
         _ host: FabricHost, book: Book, time: any TimeSource, save: @escaping @Sendable (Book) throws -> Void,
         admit: @escaping @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void,
         retire: @escaping @Sendable (RetiredNode) async throws -> Void = { _ in },
-        record: @escaping @Sendable (MemberList) async -> Void = { _ in }
+        record: @escaping @Sendable (MemberList) async -> Void = { _ in },
+        warning: @escaping @Sendable (String) -> String? = { _ in nil }
     ) {
+        self.warning = warning
+        addresses = [host.address]
         (self.retire, self.record) = (retire, record)
         self.host = host
         self.book = book
@@ -72,26 +81,46 @@ package actor HubService {
         self.save = save
         self.admit = admit
         door = Door(book.invitations, over: host.channel)
-        roster = Self.roster(of: book, host, time.now, for: friends)
+        let listed = BrokerAddresses(announced: book.nextAddress, main: host.address)
+        roster = Self.roster(of: book, host, listed, time.now, for: friends)
     }
 
     package var members: [Member] { book.list.members.sorted { $0.name < $1.name } }
     private var hostName: String { book.hostName ?? host.name }
     /// Where the broker will be reached, and which members know.
     package var move: (address: String, informed: Set<NodeID>)? {
-        guard let address = book.nextAddress, address != host.address else { return nil }
+        guard let address = book.nextAddress, !addresses.contains(address) else { return nil }
         return (address, Set(book.list.members.map(\.node).filter { informed.contains($0.token) }))
     }
 
+    /// The address that invitations name.
+    package var invitationAddress: String { book.nextAddress ?? addresses[0] }
+
+    private var listed: BrokerAddresses {
+        BrokerAddresses(announced: book.nextAddress, main: addresses[0], others: addresses + formerAddresses)
+    }
+
+    /// Lists these addresses of the broker in the roster.
+    /// - Returns: the addresses that it lists now, without the target of a move.
+    @discardableResult
+    package func advertise(_ current: [String], former: [String] = []) -> [String] {
+        if !current.isEmpty { (addresses, formerAddresses) = (current, former) }
+        let new = listed
+        // If the number differs, `settle` is about to issue a roster.
+        if let old = friends.roster, old.number == book.list.number, old.addresses != new.listed {
+            // The number stays: a list that was lost or restored must not look newer than the members' rosters.
+            let issued = max(time.now, old.issued.advanced(by: .milliseconds(1)))
+            roster = Self.roster(of: book, host, new, issued, for: friends)
+        }
+        return [new.main] + new.others
+    }
+
     private static func roster(
-        of book: Book, _ host: FabricHost, _ now: Timestamp, for friends: FriendBook
+        of book: Book, _ host: FabricHost, _ addresses: BrokerAddresses, _ now: Timestamp, for friends: FriendBook
     ) -> [UInt8] {
-        var addresses = [host.address]
-        if let next = book.nextAddress, next != host.address { addresses.insert(next, at: 0) }
         let roster = Roster(
             number: book.list.number, issued: now, host: host.node, hostName: book.hostName ?? host.name,
-            addresses: addresses,
-            members: book.list.members)
+            addresses: addresses.listed, members: book.list.members)
         friends.learn(roster)
         return roster.signed(by: host.signing)
     }
@@ -303,7 +332,7 @@ package actor HubService {
         book.invitations = door.invitations
         try save(book)
         if friends.roster?.number != book.list.number {
-            roster = Self.roster(of: book, host, time.now, for: friends)
+            roster = Self.roster(of: book, host, listed, time.now, for: friends)
             informed = []
         }
         try await admit(

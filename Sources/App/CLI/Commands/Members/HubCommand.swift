@@ -17,7 +17,8 @@ struct HubCommand: Command {
 
             Announces the broker's future address to all members while it is still reachable at the old one.
             Wait until `quloud friends` shows that every member has the new address. Then stop this node, copy
-            its data directory and configuration to the new machine, and start it there.
+            its data directory and configuration to the new machine, and start it there. Invitations
+            name the new address from now on.
 
             Options:
               --cancel            withdraw the announcement

@@ -49,6 +49,10 @@ struct InviteCommand: Command {
         var request = InviteRequest(friend, isTicket: isTicket, within: span)
         request.replaces = replaces
         let invitation = try await session.perform(request)
+        if let warning = invitation.warning { session.output.warning(warning) }
+        if let others = invitation.otherAddresses {
+            session.output.note("if the address below does not work, try \(others.joined(separator: " or "))")
+        }
         session.output.result(invitation, text: invitation.text(.current, withCode: showsCode))
         // A ticket may be used days later.
         guard !isTicket else { return }

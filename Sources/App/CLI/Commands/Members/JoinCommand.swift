@@ -30,7 +30,7 @@ struct JoinCommand: Command {
             An existing node keeps its keys and switches to the new broker.
 
             Options:
-              --map-ports         ask the router (UPnP) to forward the link port to this machine, so that other
+              --map-ports         ask the router (UPnP) to forward the link port to this machine, so that
                                   members can connect directly. This opens the port to the internet
 
             Options for a new node:

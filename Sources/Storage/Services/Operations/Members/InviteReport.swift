@@ -9,6 +9,10 @@ package struct InviteReport: Codable, Sendable, Equatable {
     /// The broker's address for other members, as `host:port`.
     package var address: String
     package var expiresAt: Int64
+    /// Further addresses of the broker, such as the one on its LAN.
+    package var otherAddresses: [String]?
+    /// Why the invited machine may not reach `address`, and what to do about it.
+    package var warning: String?
 
     package init(name: String, number: UInt16, code: String, isTicket: Bool, address: String, expiresAt: Int64) {
         self.name = name

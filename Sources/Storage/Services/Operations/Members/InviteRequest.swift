@@ -32,9 +32,22 @@ package struct InviteRequest: Operation {
         if replaces == true { await warnIfOnline(in: node, emit: emit) }
         let invitation = try await hub.invite(
             friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)
-        return InviteReport(
+        let address = await hub.invitationAddress
+        var report = InviteReport(
             name: friend, number: invitation.code.number, code: invitation.code.description, isTicket: isTicket,
-            address: hub.host.address, expiresAt: invitation.expires.milliseconds)
+            address: address, expiresAt: invitation.expires.milliseconds)
+        let current = await hub.addresses
+        var known: Set<String> = [address]
+        let others = current.filter { known.insert($0).inserted }
+        report.otherAddresses = others.isEmpty ? nil : others
+        report.warning = current.contains(address) ? hub.warning(address) : Self.warning(ofMoveTo: address)
+        return report
+    }
+
+    /// The node cannot tell whether a name or a router's address leads to this machine yet.
+    private static func warning(ofMoveTo address: String) -> String {
+        "\(address) was announced with `quloud hub move`, and works only once the broker has moved; after the move, "
+            + "run `quloud config set broker.public_host \(Wording.argument(address))`"
     }
 
     /// Only a warning: a stolen machine may well be online, and has to be locked out.

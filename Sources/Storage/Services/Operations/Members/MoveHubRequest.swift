@@ -14,6 +14,10 @@ package struct MoveHubRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FriendsReport {
         let hub = try node.requiredHub()
         try await hub.announce(move: address)
+        if let address, await hub.addresses.contains(address) {
+            let text = "the broker already has this address, so nothing has to move; invitations name it from now on"
+            emit(.note(NoteReport(isWarning: false, isNews: true, subject: address, text: text)))
+        }
         return await FriendsReport(hub)
     }
 }

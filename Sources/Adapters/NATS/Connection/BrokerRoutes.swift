@@ -1,0 +1,104 @@
+import Dispatch
+import Synchronization
+
+/// The changing addresses of one broker, of which a member can usually reach only some.
+///
+/// libnats keeps the list that it began with, waits for each silent address in turn, and reports the last one's error.
+/// A connection with routes therefore races the addresses at every connect, and gives the library only the winner.
+package final class BrokerRoutes: Sendable, Equatable {
+    private let alternatives: @Sendable () -> [String]
+
+    /// As in RFC 8305. Where the configured address works, no other is dialled.
+    private static var headStart: DispatchTimeInterval { .milliseconds(250) }
+    private static var retryPause: DispatchTimeInterval { .seconds(1) }
+    /// Another household may run anything at a private address, even a broker.
+    private static let errorsOfStrangers: [NATSError.Kind] = [
+        .badSettings, .unknownHost, .connectionRefused, .unreachable, .notNATS, .tlsFailed, .tlsNotOffered,
+    ]
+
+    /// - Parameter alternatives: returns the URLs to try after the configured ones; called at every connect.
+    package init(alternatives: @escaping @Sendable () -> [String]) { self.alternatives = alternatives }
+
+    package static func == (left: BrokerRoutes, right: BrokerRoutes) -> Bool { left === right }
+
+    /// Each URL once, the configured ones first.
+    package func urls(after configured: [String]) -> [String] {
+        var known: Set<String> = []
+        return (configured + alternatives()).filter { known.insert($0).inserted }
+    }
+
+    /// Calls `attempt` for each address at which a broker greets, until one succeeds. Blocks.
+    /// - Parameter attempt: gets `settings` with that one URL.
+    /// - Throws: the broker's refusal, or else the error of the first configured address.
+    func connect(
+        _ settings: NATSSettings, attempt: (NATSSettings, NATSServerInfo) throws(NATSError) -> Void
+    ) throws(NATSError) {
+        let urls = urls(after: settings.urls)
+        let probes = Probes(timeout: settings.connectTimeout)
+        var untried = urls[...]
+        var refused: [String] = []
+        var failures: [String: NATSError] = [:]
+        while failures.count < urls.count {
+            if let url = untried.popFirst() { probes.start(url) }
+            guard let probe = probes.next(within: untried.isEmpty ? Self.retryPause : Self.headStart) else {
+                // A broker that is restarting must not wait for the silent addresses to time out.
+                for url in refused { probes.start(url) }
+                refused = []
+                continue
+            }
+            var single = settings
+            single.urls = [probe.url]
+            do throws(NATSError) {
+                return try attempt(single, try probe.greeting.get())
+            } catch {
+                guard Self.errorsOfStrangers.contains(error.kind) else { throw error }
+                failures[probe.url] = error
+                if error.kind == .connectionRefused { refused.append(probe.url) }
+            }
+        }
+        throw Self.explain(failures, of: urls)
+    }
+
+    private static func explain(_ failures: [String: NATSError], of urls: [String]) -> NATSError {
+        guard let first = urls.first, let error = failures[first] else {
+            return NATSError(.badSettings, "connect to", "broker", detail: "no address given")
+        }
+        let others = urls.dropFirst().compactMap { (try? BrokerAddress($0))?.description }
+        guard !others.isEmpty else { return error }
+        let details = [error.detail, "also tried " + others.joined(separator: ", ")].filter { !$0.isEmpty }
+        return NATSError(error.kind, error.operation, error.subject, detail: details.joined(separator: "; "))
+    }
+}
+
+/// Greets addresses side by side. A probe that is no longer awaited ends with its timeout.
+private final class Probes: Sendable {
+    struct Probe: Sendable {
+        let url: String
+        let greeting: Result<NATSServerInfo, NATSError>
+    }
+
+    private let timeout: Duration
+    private let finished = Mutex<[Probe]>([])
+    private let arrivals = DispatchSemaphore(value: 0)
+
+    init(timeout: Duration) { self.timeout = timeout }
+
+    func start(_ url: String) {
+        DispatchQueue(label: "quloud.nats.probe").async { [self] in
+            let greeting: Result<NATSServerInfo, NATSError>
+            do throws(NATSError) {
+                greeting = .success(try InfoProbe.greet(BrokerAddress(url), timeout: timeout))
+            } catch {
+                greeting = .failure(error)
+            }
+            let probe = Probe(url: url, greeting: greeting)
+            finished.withLock { $0.append(probe) }
+            arrivals.signal()
+        }
+    }
+
+    func next(within time: DispatchTimeInterval) -> Probe? {
+        guard arrivals.wait(timeout: .now() + time) == .success else { return nil }
+        return finished.withLock { $0.removeFirst() }
+    }
+}
