@@ -1,8 +1,13 @@
-/// What an owner knows of its links to other nodes. The fabric uses them by itself; this is for work that goes on
-/// while the broker is away.
+/// What an owner knows of its links to other nodes, beyond its fabric using them.
 package protocol DirectLinks: Sendable {
-    /// Whether a request could reach some holder without the broker.
-    var reachesAnyHolder: Bool { get }
+    /// A chunk is on its way to a holder, which cannot have confirmed it yet.
+    var isUploading: Bool { get }
+    /// Rises when a link ends whose holder has tickets. They have to be repeated, so that it gets the chunks otherwise.
+    var interruptions: Int { get }
+    /// Only the links know how often a chunk crosses the internet line. Holds until the mailbox is closed.
+    func limitUploads(in mailbox: MailboxID, to limits: [RateLimit])
+    /// Whether a request could reach some holder without the broker. May take some seconds to find out.
+    func reachesAnyHolder() async -> Bool
     /// Whether the node is linked over the LAN, where rate limits do not apply.
     func isLocal(_ node: NodeID) -> Bool
     /// As `OwnerFabric.askAll`, but only linked nodes are asked.

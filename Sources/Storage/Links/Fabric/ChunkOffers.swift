@@ -1,0 +1,119 @@
+import QuloudCore
+import Synchronization
+
+/// The chunks that an owner is placing, kept in memory for the holders that have tickets for them.
+final class ChunkOffers: Sendable {
+    struct Place: Hashable {
+        let mailbox: MailboxID
+        let chunk: ChunkID
+    }
+    struct Offer {
+        let sealed: [UInt8]
+        /// One upload to the relay at a time.
+        let relaying = ByteGate(capacity: 1)
+        var isOnRelay = false
+        /// The relay may have it, although that was never confirmed.
+        var wasRelayed = false
+        var addressees: Set<NodeID> = []
+        /// Holders that were given the bytes or a source for them, in that order. Each is told only of those before
+        /// it, so no two wait for each other.
+        var supplied: [NodeID] = []
+        /// Holders that had it before this run, as far as the tickets tell.
+        var earlier: [NodeID] = []
+        var uploaded: Set<NodeID> = []
+    }
+    private struct State {
+        var offers: [Place: Offer] = [:]
+        var limits: [MailboxID: [RateLimit]] = [:]
+        var heardAt: [NodeID: Duration] = [:]
+        var relayedAt: [NodeID: Duration] = [:]
+        var uploads = 0
+        var interruptions = 0
+    }
+
+    /// A holder that has asked for nothing for so long is not using its link.
+    private static let lately: Duration = .seconds(20)
+
+    private let state = Mutex(State())
+
+    subscript(place: Place) -> Offer? { state.withLock { $0.offers[place] } }
+
+    var isUploading: Bool { state.withLock { $0.uploads > 0 } }
+    var interruptions: Int { state.withLock(\.interruptions) }
+
+    /// A chunk that is offered again may have been lost or replaced on the relay.
+    func add(_ sealed: [UInt8], at place: Place) {
+        state.withLock { $0.offers[place, default: Offer(sealed: sealed)].isOnRelay = false }
+    }
+
+    func change(_ place: Place, _ edit: (inout Offer) -> Void) {
+        state.withLock { state in
+            guard var offer = state.offers[place] else { return }
+            edit(&offer)
+            state.offers[place] = offer
+        }
+    }
+
+    /// Returns those that the relay may have.
+    func remove(_ chunks: [ChunkID], in mailbox: MailboxID) -> [ChunkID] {
+        state.withLock { state in
+            chunks.filter { state.offers.removeValue(forKey: Place(mailbox: mailbox, chunk: $0))?.wasRelayed ?? true }
+        }
+    }
+
+    func close(_ mailbox: MailboxID) {
+        state.withLock { state in
+            state.offers = state.offers.filter { $0.key.mailbox != mailbox }
+            state.limits[mailbox] = nil
+        }
+    }
+
+    func limit(_ mailbox: MailboxID, to limits: [RateLimit]) { state.withLock { $0.limits[mailbox] = limits } }
+    func limits(of mailbox: MailboxID) -> [RateLimit] { state.withLock { $0.limits[mailbox] ?? [] } }
+
+    /// Whether a linked holder can be left to fetch the chunk itself: not if its ticket is repeated while it asks for
+    /// nothing.
+    func trusts(_ holder: NodeID, with place: Place, now: Duration) -> Bool {
+        state.withLock { state in
+            state.offers[place]?.addressees.contains(holder) != true
+                || state.heardAt[holder].map { now - $0 < Self.lately } == true
+        }
+    }
+
+    /// The link to a holder has ended.
+    func interrupt(_ holder: NodeID) {
+        state.withLock { state in
+            if state.offers.values.contains(where: { $0.addressees.contains(holder) }) { state.interruptions += 1 }
+        }
+    }
+
+    /// Decides how a holder gets a chunk, and notes that; nil if it has no ticket for it.
+    func way(for request: ChunkRequest, from holder: NodeID, isLocal: Bool, now: Duration) -> SupplyRule.Way? {
+        let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+        return state.withLock { state in
+            guard var offer = state.offers[place], offer.addressees.contains(holder) else { return nil }
+            let others = offer.addressees.subtracting([holder])
+            var facts = SupplyRule.Facts()
+            // The last in the chain has not passed it on yet, so no holder uploads it twice.
+            facts.sources = offer.supplied.prefix { $0 != holder }.reversed() + offer.earlier.filter { $0 != holder }
+            (facts.isLocal, facts.isOnRelay, facts.others) = (isLocal, offer.isOnRelay, others.count)
+            facts.isRelayExpected = others.contains { state.relayedAt[$0].map { now - $0 < Self.lately } == true }
+            let way = SupplyRule.way(for: request, facts)
+            if way != .relay, !offer.supplied.contains(holder) { offer.supplied.append(holder) }
+            if request.source == .ownerOrRelay { state.relayedAt[holder] = way == .relay ? now : nil }
+            (state.offers[place], state.heardAt[holder]) = (offer, now)
+            return way
+        }
+    }
+
+    /// Counts as an upload only the first time, or a holder could keep a run from ever giving up on it.
+    func uploading(_ place: Place, to holder: NodeID, _ upload: () async -> Void) async {
+        let isFirst = state.withLock { state in
+            guard state.offers[place]?.uploaded.insert(holder).inserted == true else { return false }
+            state.uploads += 1
+            return true
+        }
+        await upload()
+        if isFirst { state.withLock { $0.uploads -= 1 } }
+    }
+}

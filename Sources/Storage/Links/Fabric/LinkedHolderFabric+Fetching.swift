@@ -1,0 +1,124 @@
+import QuloudCore
+
+extension LinkedHolderFabric {
+    private enum Outcome {
+        case bytes([UInt8])
+        case relay
+        /// This process of the owner did not supply it; another one may.
+        case nothing
+    }
+
+    /// Another holder may itself still be waiting for the chunk, so it gets what the owner's line needs on top.
+    private static let chainPatience: Duration = .seconds(15)
+
+    package func fetch<Value: Sendable>(
+        _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
+    ) async throws(FabricError) -> Value? {
+        let matching = state.withLock { state in
+            state.tickets.values.filter {
+                $0.owner == postbox.member && $0.request.chunk == chunk && $0.request.mailbox == postbox.mailbox
+            }
+        }
+        // An owner that calls the lanes has put the chunk on the relay.
+        if let ticket = matching.filter({ $0.request.node != nil }).max(by: { $0.request.issued < $1.request.issued }),
+            let bytes = await fetchOverLinks(ticket)
+        {
+            return bytes.withUnsafeBytes(body)
+        }
+        return try await fetchFromRelay(chunk, from: postbox, size: matching.first?.request.size ?? 0, body)
+    }
+
+    private func fetchOverLinks(_ ticket: HeldTicket) async -> [UInt8]? {
+        let sessions = links.sessions(with: ticket.owner)
+        guard !sessions.isEmpty else { return nil }
+        // Before the owner is asked, because from then on it may send other holders here.
+        let forwarded = cache.expect(ticket.request)
+        defer { forwarded.fulfil(.success([])) }
+        for session in sessions {
+            switch await fetch(ticket, fromOwnerOn: session) {
+            case .bytes(let bytes):
+                forwarded.fulfil(.success(bytes))
+                return bytes
+            case .relay: return nil
+            case .nothing: continue
+            }
+        }
+        return nil
+    }
+
+    private func fetch(_ ticket: HeldTicket, fromOwnerOn session: LinkSession) async -> Outcome {
+        var source = state.withLock { $0.paces.firstSource(from: ticket.owner, now: links.time.uptime) }
+        while true {
+            let request = ChunkRequest(
+                chunk: ticket.request.chunk, mailbox: ticket.request.mailbox, source: source,
+                relay: state.withLock { $0.paces.relay(comparedWith: ticket.owner, now: links.time.uptime) })
+            switch try? await receive(.get(request), ticket.request.size, on: session, timeout: LinkPace.longest) {
+            case .answer(let bytes): return .bytes(bytes)
+            case .directions(.relay): return .relay
+            case .directions(.holders(let holders)) where source == .any:
+                for holder in holders {
+                    if let bytes = await fetch(ticket, fromHolder: holder) { return .bytes(bytes) }
+                }
+                source = .ownerOrRelay
+            default: return .nothing
+            }
+        }
+    }
+
+    private func fetch(_ ticket: HeldTicket, fromHolder holder: NodeID) async -> [UInt8]? {
+        let (owner, size, time) = (ticket.owner, ticket.request.size, links.time)
+        guard state.withLock({ $0.paces.isWorthAsking(holder, insteadOf: owner, now: time.uptime) }),
+            let session = await links.holderSession(holder, waiting: .ifPromising)
+        else { return nil }
+        let timeout = Self.chainPatience + state.withLock { $0.paces.allowance(from: owner, now: time.uptime) }
+        let response: LinkMessage?
+        do {
+            response = try await receive(.question(.chain, ticket.bytes), size, on: session, timeout: timeout)
+        } catch { return nil }
+        if response == .answer([]) { return nil }
+        guard case .answer(let bytes) = response, bytes.count == size, SealedChunk.id(of: bytes) == ticket.request.chunk
+        else {
+            state.withLock { $0.paces.noteFailure(of: holder, now: time.uptime) }
+            return nil
+        }
+        state.withLock { $0.paces.noteChained(for: owner) }
+        return bytes
+    }
+
+    /// Asks for a chunk of `size` bytes within the download limit, and notes the pace at which it comes.
+    private func receive(
+        _ request: LinkMessage, _ size: Int, on session: LinkSession, timeout: Duration
+    ) async throws -> LinkMessage? {
+        let booked = session.isLocal ? 0 : size
+        if booked > 0 { try await limits.down.pass(booked) }
+        let response = try await session.request(request, timeout: timeout)
+        guard let response, case .answer(let bytes) = response.message, !bytes.isEmpty else {
+            if booked > 0 { limits.down.charge(-booked) }
+            return response?.message
+        }
+        let now = links.time.uptime
+        state.withLock { $0.paces.note(bytes.count, took: response.took, from: .node(session.peer), now: now) }
+        return response.message
+    }
+
+    private func fetchFromRelay<Value: Sendable>(
+        _ chunk: ChunkID, from postbox: Postbox, size: Int, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
+    ) async throws(FabricError) -> Value? {
+        do { try await limits.down.pass(size) } catch { throw FabricError(.failed, "cancelled") }
+        let time = links.time
+        let passage = state.withLock { $0.relayPace.begin(size, now: time.uptime) }
+        var value: Value?
+        defer {
+            let hasArrived = value != nil
+            state.withLock { state in
+                guard hasArrived else { return state.relayPace.forget(passage) }
+                // Several fetches share the connection, which `LinkPace` allows for.
+                state.relayPace.end(passage, now: time.uptime)
+                guard let speed = state.relayPace.speed else { return }
+                state.paces.note(size, took: .seconds(Double(size) / speed), from: .relay, now: time.uptime)
+            }
+        }
+        value = try await relay.fetch(chunk, from: postbox, body)
+        return value
+    }
+}

@@ -1,0 +1,95 @@
+import QuloudCore
+
+extension LinkedOwnerFabric {
+    private typealias Place = ChunkOffers.Place
+
+    package func publish(_ sealed: [UInt8], as chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) {
+        guard sealed.count <= Limits.sealedChunkSizeMax else {
+            throw FabricError(.tooLarge, "cannot upload a chunk of \(sealed.count) bytes")
+        }
+        offers.add(sealed, at: Place(mailbox: mailbox, chunk: chunk))
+    }
+
+    package func has(_ chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) -> Bool {
+        if offers[Place(mailbox: mailbox, chunk: chunk)]?.isOnRelay == false { return true }
+        return try await relay.has(chunk, in: mailbox)
+    }
+
+    package func free(_ chunks: [ChunkID], in mailbox: MailboxID) async {
+        let relayed = offers.remove(chunks, in: mailbox)
+        if !relayed.isEmpty { await relay.free(relayed, in: mailbox) }
+    }
+
+    package func publish(_ tickets: [Ticket]) async throws(FabricError) {
+        let requests = tickets.compactMap { try? StoreRequest.unverified($0.request) }
+        await link(to: Set(requests.compactMap(\.node)))
+        for request in requests {
+            let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+            if let holder = request.node, let session = links.holderSession(holder),
+                offers.trusts(holder, with: place, now: links.time.uptime)
+            {
+                session.watch()
+            } else {
+                try await putOnRelay(place)
+            }
+        }
+        // Before the tickets leave, since a holder may ask before the broker has confirmed them.
+        for request in requests {
+            offers.change(Place(mailbox: request.mailbox, chunk: request.chunk)) { offer in
+                if let holder = request.node { offer.addressees.insert(holder) }
+                // The nodes that a piece must avoid hold other pieces.
+                if request.group == StoreRequest.noGroup { offer.earlier = request.excluded }
+            }
+        }
+        try await relay.publish(tickets)
+    }
+
+    private func link(to holders: Set<NodeID>) async {
+        await withTaskGroup(of: Void.self) { [links] group in
+            for holder in holders.sorted() where links.holderSession(holder) == nil {
+                group.addTask { _ = await links.holderSession(holder, waiting: .ifPromising) }
+            }
+        }
+    }
+
+    private func putOnRelay(_ place: Place) async throws(FabricError) {
+        guard let turn = offers[place]?.relaying else { return }
+        do { try await turn.enter(1) } catch { throw FabricError(.failed, "cancelled") }
+        defer { turn.leave(1) }
+        guard let offer = offers[place], !offer.isOnRelay else { return }
+        do { try await pass(offer.sealed.count, in: place.mailbox) } catch { throw FabricError(.failed, "cancelled") }
+        offers.change(place) { $0.wasRelayed = true }
+        do throws(FabricError) {
+            try await relay.publish(offer.sealed, as: place.chunk, in: place.mailbox)
+            offers.change(place) { $0.isOnRelay = true }
+        } catch {
+            // Other bytes lie there. Holders reject them, and the next ticket tries again.
+            guard error.kind == .occupied else { throw error }
+        }
+        // It was freed meanwhile, perhaps before it arrived.
+        if offers[place] == nil { await relay.free([place.chunk], in: place.mailbox) }
+    }
+
+    private func pass(_ bytes: Int, in mailbox: MailboxID) async throws {
+        for limit in offers.limits(of: mailbox) { try await limit.pass(bytes) }
+    }
+
+    /// Responds to a holder's request for a chunk.
+    func supply(_ request: ChunkRequest, _ id: UInt32, on session: LinkSession) async {
+        let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+        guard let way = offers.way(for: request, from: session.peer, isLocal: session.isLocal, now: links.time.uptime),
+            let sealed = offers[place]?.sealed
+        else { return await session.respond(.directions(.unknown), to: id) }
+        if case .holders(let holders) = way { return await session.respond(.directions(.holders(holders)), to: id) }
+        await offers.uploading(place, to: session.peer) {
+            // A broker that is full or away is no reason to withhold the chunk.
+            if way == .relay, (try? await putOnRelay(place)) != nil, offers[place]?.isOnRelay == true {
+                return await session.respond(.directions(.relay), to: id)
+            }
+            if !session.isLocal {
+                do { try await pass(sealed.count, in: place.mailbox) } catch { return }
+            }
+            await session.respond(.answer(sealed), to: id)
+        }
+    }
+}

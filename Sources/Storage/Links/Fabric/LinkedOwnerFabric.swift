@@ -1,0 +1,99 @@
+import QuloudCore
+
+/// An owner's fabric that takes a link where there is one, and the relay otherwise or when the link fails.
+///
+/// A published chunk stays in memory. It goes to the relay only with a ticket whose holder cannot fetch it over a link.
+package final class LinkedOwnerFabric: OwnerFabric {
+    let relay: any OwnerFabric
+    let links: PeerLinks
+    let offers = ChunkOffers()
+
+    package init(_ relay: any OwnerFabric, links: PeerLinks) {
+        (self.relay, self.links) = (relay, links)
+        let supplier = PeerLinks.Supplier(
+            supply: { [self] in await supply($1, $2, on: $0) }, lost: { [offers] in offers.interrupt($0) })
+        links.state.withLock { $0.supplier = supplier }
+    }
+
+    package func open(_ mailbox: MailboxID) async throws(FabricError) { try await relay.open(mailbox) }
+
+    package func close(_ mailbox: MailboxID) async {
+        offers.close(mailbox)
+        await relay.close(mailbox)
+    }
+
+    package func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [Delivery] {
+        try await relay.receipts(in: mailbox, limit: limit, wait: wait)
+    }
+
+    package func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError) {
+        try await relay.settle(deliveries, settlement)
+    }
+
+    package func brokerTime() async throws(FabricError) -> Timestamp { try await relay.brokerTime() }
+
+    package func askAll<Answer: Sendable>(
+        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Answer?
+    ) async throws(FabricError) -> [Answer] {
+        try await relay.askAll(kind, patience: patience, limit: limit, request: request, accept: accept)
+    }
+
+    package func ask<Answer: Sendable>(
+        _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
+    ) async throws(FabricError) -> Answer {
+        func direct(_ waiting: PeerLinks.Waiting) async throws(FabricError) -> Answer? {
+            guard let session = await links.holderSession(node, waiting: waiting) else { return nil }
+            let question = LinkMessage.question(kind, request(.link(of: links.node)))
+            let response: LinkSession.Response?
+            do throws(LinkError) { response = try await session.request(question, timeout: timeout) } catch {
+                guard !Task.isCancelled else { throw FabricError(.failed, "cancelled") }
+                return nil
+            }
+            if case .answer(let bytes) = response?.message, let answer = bytes.withUnsafeBytes(accept) { return answer }
+            let reason = response == nil ? "no response within \(timeout)" : "its response is not valid"
+            throw FabricError(.timeout, "\(kind.rawValue) request to node \(node.short) failed: \(reason)")
+        }
+        // Only chunks are worth waiting for a link.
+        if let answer = try await direct(kind == .retrieve ? .ifPromising : .never) { return answer }
+        do throws(FabricError) {
+            return try await relay.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        } catch {
+            // A holder that has lost the broker is "nobody" there, and may be linked by now.
+            guard error.isOfBroker || error.kind == .nobody,
+                let answer = try await direct(error.isOfBroker ? .once : .never)
+            else { throw error }
+            return answer
+        }
+    }
+}
+
+extension LinkedOwnerFabric: DirectLinks {
+    package var isUploading: Bool { offers.isUploading }
+    package var interruptions: Int { offers.interruptions }
+
+    package func limitUploads(in mailbox: MailboxID, to limits: [RateLimit]) { offers.limit(mailbox, to: limits) }
+
+    package func isLocal(_ node: NodeID) -> Bool { links.holderSession(node)?.isLocal == true }
+
+    package func reachesAnyHolder() async -> Bool { await links.reachesAnyHolder() }
+
+    package func askLinked<Answer: Sendable>(
+        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Answer?
+    ) async -> [Answer] {
+        let question = LinkMessage.question(kind, request(.link(of: links.node)))
+        return await withTaskGroup(of: LinkSession.Response?.self) { group in
+            for session in links.holderSessions {
+                group.addTask { try? await session.request(question, timeout: patience) }
+            }
+            var answers: [Answer] = []
+            while answers.count < limit, let response = await group.next() {
+                if case .answer(let bytes) = response?.message, let answer = accept(bytes) { answers.append(answer) }
+            }
+            group.cancelAll()
+            return answers
+        }
+    }
+}

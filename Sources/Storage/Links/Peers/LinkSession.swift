@@ -1,0 +1,220 @@
+import QuloudCore
+import Synchronization
+
+/// Requests and responses in both directions on one link. It closes the link when that falls silent.
+final class LinkSession: Sendable {
+    struct Response: Sendable {
+        let message: LinkMessage
+        /// As in `Link.start`.
+        let took: Duration
+    }
+
+    struct Handlers: Sendable {
+        let hello: @Sendable (LinkSession, LinkHello) -> Void
+        /// Calls `respond`, or stays silent.
+        let request: @Sendable (LinkSession, LinkMessage, _ id: UInt32) async -> Void
+        let closed: @Sendable (LinkSession, LinkError) -> Void
+    }
+
+    private struct State {
+        var lastID: UInt32 = 0
+        var waiting: [UInt32: Promise<Response>] = [:]
+        var working: [UInt32: Task<Void, Never>] = [:]
+        var frames: UInt64 = 0
+        var usedAt: Duration
+        var watchdog: Task<Void, Never>?
+        var failure: LinkError?
+        var isIdle: Bool { waiting.isEmpty && working.isEmpty }
+    }
+
+    /// Of one peer at a time; more are dropped, as on the relay.
+    private static let requestsMax = 64
+    private static let greeting: Duration = .seconds(15)
+    /// More is likely to follow for so long, and should find out at once if the link has died.
+    private static let watchedFor: Duration = .seconds(30)
+
+    let isIncoming: Bool
+    let isLocal: Bool
+    let openedAt: Duration
+    /// Bound the chunks that wait in memory for a slow line.
+    let retrievals = ByteGate(capacity: 8), forwards = ByteGate(capacity: 8)
+    private let link: any Link
+    private let time: any TimeSource
+    private let greeted = Promise<LinkHello>()
+    private let state: Mutex<State>
+
+    init(_ link: any Link, isIncoming: Bool, isLocal: Bool, time: any TimeSource) {
+        (self.link, self.isIncoming, self.isLocal, self.time) = (link, isIncoming, isLocal, time)
+        openedAt = time.uptime
+        state = Mutex(State(usedAt: time.uptime))
+    }
+
+    var peer: NodeID { link.peer }
+    var remote: Endpoint { link.remote }
+    /// The peer's first.
+    var hello: LinkHello? { greeted.current }
+    var isOpen: Bool { state.withLock { $0.failure == nil } }
+    var isIdle: Bool { state.withLock(\.isIdle) }
+
+    /// Returns once the peer has said hello, which also shows that it accepts this node.
+    func open(saying hello: LinkHello, _ handlers: Handlers) async throws(LinkError) {
+        link.start { [self] frame, took in
+            receive(frame, took, handlers)
+        } closed: { [self] error in
+            handlers.closed(self, end(error))
+        }
+        post(.hello(hello))
+        do throws(LinkError) {
+            guard try await wait(for: greeted, within: Self.greeting) != nil else {
+                throw LinkError(.silent, "the peer did not say hello")
+            }
+        } catch {
+            close(error)
+            throw error
+        }
+    }
+
+    func post(_ message: LinkMessage) { link.post(message.frame(id: 0)) }
+
+    func close(_ reason: LinkError) {
+        end(reason)
+        link.close()
+    }
+
+    // MARK: Asking
+
+    /// nil when the peer did not respond in time although the link worked to the end.
+    func request(_ message: LinkMessage, timeout: Duration) async throws(LinkError) -> Response? {
+        let (id, response) = try expect()
+        defer {
+            state.withLock { $0.waiting[id] = nil }
+            if response.current == nil { link.post(LinkMessage.cancel.frame(id: id)) }
+        }
+        try await send(message.frame(id: id))
+        if let response = try await wait(for: response, within: timeout) { return response }
+        try await roundTrip()
+        return response.current
+    }
+
+    /// The watchdog ends the wait on a dead link; the limit is for a peer that talks and never answers.
+    private func roundTrip() async throws(LinkError) {
+        let (id, pong) = try expect()
+        defer { state.withLock { $0.waiting[id] = nil } }
+        link.post(LinkMessage.ping.frame(id: id))
+        _ = try await wait(for: pong, within: .seconds(30))
+    }
+
+    private func expect() throws(LinkError) -> (UInt32, Promise<Response>) {
+        let response = Promise<Response>()
+        let id: Result<UInt32, LinkError> = state.withLock { state in
+            if let failure = state.failure { return .failure(failure) }
+            // 0 is for frames that need no response.
+            state.lastID = state.lastID % .max + 1
+            state.waiting[state.lastID] = response
+            return .success(state.lastID)
+        }
+        watch()
+        return (try id.get(), response)
+    }
+
+    private func wait<Value: Sendable>(
+        for promise: Promise<Value>, within patience: Duration
+    ) async throws(LinkError) -> Value? {
+        do {
+            return try await promise.value(within: patience, time)
+        } catch {
+            throw error as? LinkError ?? LinkError(.closed, "cancelled")
+        }
+    }
+
+    private func send(_ frame: LinkFrame) async throws(LinkError) {
+        if frame.isLarge { try await link.send(frame) } else { link.post(frame) }
+    }
+
+    // MARK: Answering
+
+    /// A response that is lost is asked for again.
+    func respond(_ message: LinkMessage, to id: UInt32) async { try? await send(message.frame(id: id)) }
+
+    /// Cancels the work on the peer's requests, and waits for its end.
+    func finishWork() async {
+        let tasks = state.withLock { $0.working.sorted { $0.key < $1.key }.map(\.value) }
+        for task in tasks { task.cancel() }
+        for task in tasks { await task.value }
+    }
+
+    private func receive(_ frame: LinkFrame, _ took: Duration, _ handlers: Handlers) {
+        state.withLock { $0.frames += 1 }
+        let parsed: LinkMessage?
+        do throws(WireError) { parsed = try LinkMessage.parse(frame) } catch {
+            return close(LinkError(.garbled, "the peer sent a malformed frame: \(error)"))
+        }
+        guard let message = parsed else { return }
+        switch message {
+        case .hello(let hello):
+            greeted.fulfil(.success(hello))
+            handlers.hello(self, hello)
+        case .ping: link.post(LinkMessage.pong.frame(id: frame.id))
+        case .cancel: state.withLock { $0.working[frame.id] }?.cancel()
+        case .pong, .answer, .directions:
+            state.withLock { $0.waiting[frame.id] }?.fulfil(.success(Response(message: message, took: took)))
+        case .question, .get: work(on: message, frame.id, handlers)
+        }
+    }
+
+    private func work(on request: LinkMessage, _ id: UInt32, _ handlers: Handlers) {
+        state.withLock { state in
+            guard state.failure == nil, state.working.count < Self.requestsMax, state.working[id] == nil else { return }
+            state.working[id] = Task { [self] in
+                await handlers.request(self, request, id)
+                self.state.withLock { $0.working[id] = nil }
+            }
+        }
+        watch()
+    }
+
+    // MARK: Silence
+
+    /// Checks for a while that the link is alive. An idle link is left to the carrier's keepalive.
+    func watch() {
+        let now = time.uptime
+        state.withLock { state in
+            state.usedAt = now
+            guard state.watchdog == nil, state.failure == nil else { return }
+            state.watchdog = Task { [self] in await lookForSilence() }
+        }
+    }
+
+    private func lookForSilence() async {
+        var rule = SilenceRule(frames: state.withLock(\.frames), progress: link.progress)
+        while (try? await time.sleep(for: SilenceRule.interval)) != nil {
+            switch rule.look(frames: state.withLock(\.frames), progress: link.progress) {
+            case .dead: return close(LinkError(.silent, "the peer fell silent"))
+            case .ping: post(.ping)
+            case .wait: break
+            }
+            let now = time.uptime
+            let isOver = state.withLock { state in
+                guard state.isIdle, now - state.usedAt >= Self.watchedFor else { return false }
+                state.watchdog = nil
+                return true
+            }
+            if isOver { return }
+        }
+    }
+
+    /// Returns the first reason.
+    @discardableResult
+    private func end(_ reason: LinkError) -> LinkError {
+        let before = state.withLock { state in
+            defer { state.failure = state.failure ?? reason }
+            return state
+        }
+        if let first = before.failure { return first }
+        greeted.fulfil(.failure(reason))
+        for (_, response) in before.waiting.sorted(by: { $0.key < $1.key }) { response.fulfil(.failure(reason)) }
+        for (_, task) in before.working.sorted(by: { $0.key < $1.key }) { task.cancel() }
+        before.watchdog?.cancel()
+        return reason
+    }
+}

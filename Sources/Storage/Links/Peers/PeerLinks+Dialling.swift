@@ -1,0 +1,104 @@
+import QuloudCore
+
+/// How one attempt to link goes.
+extension PeerLinks {
+    private static let exchangePatience: Duration = .seconds(3)
+    /// The peer dials back when it gets this node's addresses.
+    private static let dialBackPatience: Duration = .seconds(3)
+
+    /// Dials the remembered addresses, and asks for new ones unless that succeeds at once. Ends when any link opens.
+    /// Returns what is to blame if none does.
+    func connect(_ peer: NodeID, until isLinked: Promise<Void>) async -> PeerPath.Obstacle {
+        let entry = book.value.peers[peer] ?? AddressBook.Entry()
+        let remembered = (entry.worked.map { [LinkAddress.endpoint($0)] } ?? []) + entry.addresses
+        let obstacle = Latest(PeerPath.Obstacle.unanswered)
+        await withTaskGroup(of: Bool.self) { group in
+            group.addTask { (try? await isLinked.value()) != nil }
+            group.addTask { [self] in await dial(peer, at: remembered) }
+            group.addTask { [self] in
+                if !remembered.isEmpty { try? await time.sleep(for: .milliseconds(500)) }
+                guard !Task.isCancelled, let told = await exchangeAddresses(with: peer) else { return false }
+                obstacle.set(.unreachable)
+                learn(told, of: peer)
+                async let isDialled = dial(peer, at: told.filter { !remembered.contains($0) })
+                try? await time.sleep(for: Self.dialBackPatience)
+                return await isDialled
+            }
+            // The first task ends only with success, so two failures end the attempt.
+            if await group.next() != true { _ = await group.next() }
+            group.cancelAll()
+        }
+        return obstacle.value
+    }
+
+    private func exchangeAddresses(with peer: NodeID) async -> [LinkAddress]? {
+        guard let exchange = state.withLock(\.exchange) else { return nil }
+        let (sent, told, hello) = (Captured(), Latest<[LinkAddress]?>(nil), hello)
+        _ = try? await exchange(
+            peer, Self.exchangePatience,
+            { [time, entropy] address in
+                let context = RequestContext.fresh(for: peer, returnAddress: address, time: time, entropy: entropy)
+                return sent.keep { LinkRequest(context: context, hello: hello).encoded }
+            },
+            { bytes in
+                guard let response = try? LinkResponse.verified(bytes, from: peer, request: sent.hash)
+                else { return false }
+                told.set(response.addresses)
+                return true
+            })
+        return told.value
+    }
+
+    /// Races the addresses, each with a head start over the next. True once one of them has given a link.
+    func dial(_ peer: NodeID, at addresses: [LinkAddress]) async -> Bool {
+        var (endpoints, names): ([Endpoint], [LinkAddress]) = ([], [])
+        for address in addresses {
+            if case .endpoint(let endpoint) = address { endpoints.append(endpoint) } else { names.append(address) }
+        }
+        if let port = addresses.last?.port { names += settings.knownHosts(peer).map { .name($0, port: port) } }
+        let plan = DialPlan.order(
+            endpoints, worked: book.value.peers[peer]?.worked, own: settings.network(),
+            allowsLoopback: settings.allowsLoopback)
+        // A node on this machine is the only one that an operator can mean by a loopback address.
+        let allowsLoopback = settings.allowsLoopback || book.value.peers[peer]?.isRescuer == true
+        return await withTaskGroup(of: Bool.self) { group in
+            group.addTask { [self] in await race(plan, to: peer) }
+            // A slow name server must not delay the others.
+            for name in names.prefix(DialPlan.namesMax) {
+                group.addTask { [self] in
+                    do { try await time.sleep(for: DialPlan.stagger * min(plan.count, 2)) } catch { return false }
+                    let found = await self.endpoints(of: name, allowsLoopback: allowsLoopback)
+                    return await race(found.filter { !plan.contains($0) }, to: peer)
+                }
+            }
+            defer { group.cancelAll() }
+            return await group.contains(true)
+        }
+    }
+
+    func endpoints(of address: LinkAddress, allowsLoopback: Bool) async -> [Endpoint] {
+        let all: [Endpoint] =
+            switch address {
+            case .endpoint(let endpoint): [endpoint]
+            case .name(let name, let port): await carrier.resolve(name).map { Endpoint($0, port: port) }
+            }
+        return DialPlan.sample(
+            resolved: DialPlan.order(all, worked: nil, own: settings.network(), allowsLoopback: allowsLoopback))
+    }
+
+    private func race(_ endpoints: [Endpoint], to peer: NodeID) async -> Bool {
+        await withTaskGroup(of: Bool.self) { group in
+            for (index, endpoint) in endpoints.enumerated() {
+                group.addTask { [self] in
+                    do {
+                        try await time.sleep(for: DialPlan.stagger * index)
+                        try await adopt(try await carrier.dial(endpoint, expecting: peer), isIncoming: false)
+                        return true
+                    } catch { return false }
+                }
+            }
+            defer { group.cancelAll() }
+            return await group.contains(true)
+        }
+    }
+}

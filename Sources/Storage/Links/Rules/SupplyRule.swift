@@ -1,0 +1,31 @@
+import QuloudCore
+
+/// How an owner gets a chunk to a holder that asks for it, so that its own line carries each byte once if it can.
+package enum SupplyRule {
+    package enum Way: Sendable, Equatable {
+        case bytes, relay
+        case holders([NodeID])
+    }
+
+    package struct Facts: Sendable {
+        /// Other holders that were supplied with it, or held it before; the best first.
+        package var sources: [NodeID] = []
+        /// The holder that asks is on the LAN.
+        package var isLocal = false
+        package var isOnRelay = false
+        /// How many other holders have a ticket for it.
+        package var others = 0
+        /// One of them will take it from the relay, going by its latest requests.
+        package var isRelayExpected = false
+
+        package init() {}
+    }
+
+    package static func way(for request: ChunkRequest, _ facts: Facts) -> Way {
+        if request.source == .owner { return .bytes }
+        if request.source == .any, !facts.sources.isEmpty { return .holders(facts.sources) }
+        // The relay costs the host's line, and pays only when one upload to it serves several holders.
+        let isShared = facts.isOnRelay || facts.isRelayExpected || request.source == .ownerOrRelay && facts.others > 0
+        return isShared && !facts.isLocal && request.relay != .slower ? .relay : .bytes
+    }
+}
