@@ -107,7 +107,7 @@ package final class HeadSurvey: Sendable {
             _ = note(held)
         } catch {
             try Task.checkCancellation()
-            if error.kind == .unreachable { throw error }
+            if error.kind == .unreachable, context.waitingForBroker == nil { throw error }
             if error.kind == .timeout { state.withLock { _ = $0.silent.insert(node) } }
         }
     }

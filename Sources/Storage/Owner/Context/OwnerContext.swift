@@ -9,6 +9,9 @@ package final class OwnerContext: Sendable {
     package let catalog: any OwnerCatalog
     /// Waits for a broker that is away, so that nothing built upon it has to.
     package let fabric: any OwnerFabric
+    /// nil where everything goes through the broker.
+    let links: (any DirectLinks)?
+    private let bypass: BypassFabric?
     /// Tells of a broker that is waited for.
     package let broker: BrokerWatch
     /// What is known of the links of nodes.
@@ -39,7 +42,7 @@ package final class OwnerContext: Sendable {
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
         entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
-        limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil
+        limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil, links: (any DirectLinks)? = nil
     ) {
         self.databases = databases
         isReader = false
@@ -61,13 +64,17 @@ package final class OwnerContext: Sendable {
         paces = Paces()
         broker = BrokerWatch()
         self.attendance = attendance
-        self.fabric = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
+        self.links = links
+        let patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
+        bypass = links.map { BypassFabric(base: fabric, patient: patient, links: $0) }
+        self.fabric = if let bypass, !settings.hasBroker { bypass } else { patient }
     }
 
     /// - Parameter scratch: of one that reads what somebody else shares.
     private init(
         _ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil,
-        over scratch: (any OwnerCatalog)? = nil, export: (node: NodeID, fabric: any OwnerFabric)? = nil
+        over scratch: (any OwnerCatalog)? = nil, export: (node: NodeID, fabric: any OwnerFabric)? = nil,
+        fabric: (any OwnerFabric)? = nil
     ) {
         self.keys = keys ?? other.keys
         let catalog = scratch ?? other.catalog
@@ -76,7 +83,8 @@ package final class OwnerContext: Sendable {
         isReader = scratch != nil || other.isReader
         releaseLock = other.releaseLock
         censuses = scratch == nil ? other.censuses : CensusCache()
-        fabric = export?.fabric ?? other.fabric
+        self.fabric = export?.fabric ?? fabric ?? other.fabric
+        (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
         broker = other.broker
         limits = export == nil ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
         destination = export?.node ?? other.destination
@@ -140,6 +148,20 @@ package final class OwnerContext: Sendable {
         return with(settings)
     }
 
+    /// For work that goes on with the linked holders while the broker is away; see `BypassFabric`.
+    package var withoutWaiting: OwnerContext {
+        bypass.map { OwnerContext(self, settings, silence: silence, fabric: $0) } ?? self
+    }
+
+    /// The opposite, for what none of the linked holders could do. nil if this context waits anyway.
+    var waitingForBroker: OwnerContext? {
+        guard let bypass, fabric is BypassFabric else { return nil }
+        return OwnerContext(self, settings, silence: silence, fabric: bypass.patient)
+    }
+
+    /// Rises with each broadcast that reached only the linked holders.
+    package var partialBroadcasts: Int { bypass?.gaps.count ?? 0 }
+
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
     package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }
 }
@@ -180,6 +202,8 @@ package struct OwnerSettings: Sendable {
     package var stockFrom = Limits.batchMax
     /// How long the broker may be away, or unable to work, before an operation is given up.
     package var brokerPatience: Duration = .seconds(600)
+    /// False on a machine that was recovered over links, until it joins a network.
+    package var hasBroker = true
     package var placement = PlacementPolicy()
     /// Files of every backup set are restored for a trial once within this time; zero for never.
     package var drillWithin: Duration = .zero
@@ -225,6 +249,9 @@ package struct PlacementPolicy: Sendable {
     package var openCallAfter: Duration = .seconds(18)
     /// After this long without a receipt the chunk is left with the replicas it has.
     package var giveUpAfter: Duration = .seconds(30)
+    /// How long a run without any receipt waits for a holder that took chunks and then fell silent: its line may be
+    /// down for a moment. A chunk that has no copy yet then waits as long as for the broker.
+    package var returnPatience: Duration = .zero
     /// How long to listen for holders that announce themselves.
     package var discovery: Duration = .milliseconds(700)
     /// How long a holder may take to say which head it keeps: disks sleep, and links are slow.

@@ -78,7 +78,7 @@ package struct Restore: Sendable {
 
     /// Nothing is risked by reading with the time of others; with a time of its own, nobody answered.
     private func compareClocks() async throws {
-        let discovery = Discovery(context)
+        let discovery = Discovery(context.withoutWaiting)
         if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
         if let note = context.clock.warning("restoring") { observer(.note(note)) }
     }
@@ -97,15 +97,21 @@ package struct Restore: Sendable {
     }
 
     /// Fetches the next chunk. How long that took; nil when there are no more. A chunk that cannot be had concerns its files
-    /// alone; a broker that stays away ends the restore.
+    /// alone; a broker that stays away ends the restore, unless some holder is linked.
     private func fetch(from queue: WorkQueue<FetchedChunk>) async throws -> Duration? {
         guard let chunk = await queue.take().first else { return nil }
         let start = context.time.uptime
         do {
             chunk.plaintext.fulfil(.success(try await ChunkFetcher(context).open(chunk.ref)))
+        } catch let error as FabricError where error.isOfBroker {
+            guard await context.links?.reachesAnyHolder() == true else {
+                chunk.plaintext.fulfil(.failure(error))
+                throw error
+            }
+            let reason = "no directly linked holder returned it, and the others cannot be asked: \(error)"
+            chunk.plaintext.fulfil(.failure(ChunkUnavailable(chunk: chunk.ref.id, attempts: [reason])))
         } catch {
             chunk.plaintext.fulfil(.failure(error))
-            if let error = error as? FabricError, error.isOfBroker { throw error }
         }
         return context.time.uptime - start
     }

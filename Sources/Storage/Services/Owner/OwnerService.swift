@@ -319,8 +319,9 @@ package struct OwnerService: Sendable {
         try await RollCall(context).expel(nodes)
     }
 
-    package func compareHistory() async throws {
-        try await history.watching { try await HistoryGuard(context).check() }
+    /// - Parameter forReading: while the broker is away, the linked holders will do.
+    package func compareHistory(forReading: Bool = false) async throws {
+        try await history.watching { try await HistoryGuard(forReading ? context.withoutWaiting : context).check() }
     }
 
     /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.

@@ -10,6 +10,8 @@ package struct Roll: Sendable, Equatable {
     package var givenUp: [NodeID: Int] = [:]
     /// Nodes that hold chunks and speak another protocol. They are not silent, and never given up by themselves.
     package var incompatible: Set<NodeID> = []
+    /// Holders that could not be asked, because the broker is away and they have no link. Nothing is recorded of them.
+    package var unasked: Set<NodeID> = []
     /// Those that answered, hold something and whose clocks are off: by how much they are ahead.
     package var clocksOff: [NodeID: Duration] = [:]
     /// Of those that answered, have something of this owner's and want it moved away.
@@ -44,7 +46,7 @@ package struct RollCall: Sendable {
     ///   is the reason: then nothing is known of anybody.
     package func run() async throws -> Roll {
         try await dropRetired()
-        let askedAt = context.time.uptime
+        let (askedAt, partial) = (context.time.uptime, context.partialBroadcasts)
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
         let expected = holding.union(try await recentlyGivenUp())
@@ -67,6 +69,10 @@ package struct RollCall: Sendable {
         context.attendance.space.note(found)
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
+        guard context.partialBroadcasts == partial || context.waitingForBroker == nil else {
+            roll.unasked = holding.subtracting(roll.present)
+            return roll
+        }
         let silent = try await silent(among: holding.subtracting(roll.present))
         roll.silent = try await note(missed: silent, owesProof: false)
         roll.incompatible = holding.subtracting(roll.present).subtracting(silent)

@@ -14,7 +14,9 @@ package struct ChunkFetcher: Sendable {
     let context: OwnerContext
     private let requests: NodeRequests
 
-    package init(_ context: OwnerContext) {
+    package init(_ context: OwnerContext) { self.init(exactly: context.withoutWaiting) }
+
+    private init(exactly context: OwnerContext) {
         self.context = context
         requests = NodeRequests(context)
     }
@@ -91,6 +93,7 @@ package struct ChunkFetcher: Sendable {
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
         var search = Search(size: size)
+        let partial = context.partialBroadcasts
         let known = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
         let order = bestFirst(known)
         for round in 0..<(effort == .known ? 1 : 2) {
@@ -116,6 +119,10 @@ package struct ChunkFetcher: Sendable {
                 if case .success(let value) = try await ask(node, for: chunk, patience, &search, body) { return value }
             }
         }
+        // The chunk is not lost because those that could be asked do not have it.
+        if search.isIncomplete || context.partialBroadcasts != partial, let patient = context.waitingForBroker {
+            return try await ChunkFetcher(exactly: patient).copy(of: chunk, size: size, effort, body)
+        }
         throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts)
     }
 
@@ -123,6 +130,8 @@ package struct ChunkFetcher: Sendable {
         var attempts: [String] = []
         /// Nodes that answered, and did not give it.
         var refusing: Set<NodeID> = []
+        /// A holder without a link could not be asked, because the broker is away.
+        var isIncomplete = false
         let size: Int
     }
 
@@ -138,8 +147,11 @@ package struct ChunkFetcher: Sendable {
             return .success(value)
         } catch {
             try Task.checkCancellation()
-            if let error = error as? FabricError, error.isOfBroker { throw error }
-            if Self.isSilence(error) {
+            if let error = error as? FabricError, error.isOfBroker {
+                guard context.waitingForBroker != nil, await context.links?.reachesAnyHolder() == true
+                else { throw error }
+                search.isIncomplete = true
+            } else if Self.isSilence(error) {
                 context.silence.note(silent: node, after: context.time.uptime - start)
             } else {
                 search.refusing.insert(node)
@@ -170,14 +182,14 @@ package struct ChunkFetcher: Sendable {
         _ chunk: ChunkHandle, from node: NodeID, _ patience: Duration, size: Int,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
-        try await context.limits.down.pass(size)
+        let limit = context.links?.isLocal(node) == true ? nil : context.limits.down
+        try await limit?.pass(size)
         let (pace, time) = (context.paces.giving, context.time)
         let timeout = patience + pace.allowance(for: Limits.sealedChunkSizeMax, at: node)
         let passage = pace.begin(size > 0 ? size : Limits.sealedChunkSizeMax, at: node, now: time.uptime)
         do {
-            let value = try await requests.retrieve(chunk, from: node, timeout: timeout) {
-                [limits = context.limits] bytes in
-                limits.down.charge(bytes.count - size)
+            let value = try await requests.retrieve(chunk, from: node, timeout: timeout) { bytes in
+                limit?.charge(bytes.count - size)
                 return body(bytes)
             }
             pace.end(passage, at: node, now: time.uptime)
@@ -186,6 +198,7 @@ package struct ChunkFetcher: Sendable {
             pace.giveUp(passage, at: node)
             throw error
         } catch {
+            if (error as? FabricError)?.isOfBroker == true { limit?.charge(-size) }
             pace.forget(passage, at: node)
             throw error
         }

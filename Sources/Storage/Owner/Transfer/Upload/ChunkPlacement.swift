@@ -76,6 +76,9 @@ package struct ChunkPlacement: Sendable {
         return isComplete ? .giveUp : direct(candidates)
     }
 
+    /// The first tickets are out, which with the bytes that went to the relay for them may have taken long.
+    package mutating func ticketsSent(now: Duration) { (start, lastStep, lastReceipt) = (now, now, now) }
+
     /// Somebody may answer still.
     package var wasAsked: Bool { isCalledOut || !nodesTried.isEmpty }
 

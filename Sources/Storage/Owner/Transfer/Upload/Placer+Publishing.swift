@@ -18,16 +18,21 @@ extension Placer {
             }
             let step = flight.placement.begin(
                 candidates: usable(candidates, for: order, outstanding: outstanding()), now: context.time.uptime)
-            flight.isPublished = true
             try await perform(step, on: id)
+            flight.placement.ticketsSent(now: context.time.uptime)
+            flight.isPublished = true
         }
     }
 
     func publishBytes(_ order: Order) async throws {
         let fabric = context.fabric
         let box = mailbox.id
-        try await context.settings.up?.pass(order.sealed.count)
-        try await context.limits.up.pass(order.sealed.count)
+        let limits = [context.settings.up, context.limits.up].compactMap(\.self)
+        if let links = context.links {
+            links.limitUploads(in: box, to: limits)
+        } else {
+            for limit in limits { try await limit.pass(order.sealed.count) }
+        }
         do {
             try await fabric.publish(order.sealed, as: order.chunk.id, in: box)
         } catch  where error.kind == .occupied {

@@ -62,6 +62,7 @@ extension Placer {
         // Only what brings the run forward: a node that vouches again and again must not keep it from giving up.
         if step == .counted || step == .completed {
             quiet.end(now: now)
+            confirming.insert(receipt.node)
             if let family { families[family]?.noteHolder(receipt.node) }
         }
         switch step {

@@ -6,7 +6,8 @@ extension Placer {
         let now = context.time.uptime
         guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
-        if context.broker.mended != mended { try await repeatCalls(now: now) }
+        if context.disruptions != disruptions { try await repeatCalls(now: now) }
+        if context.links?.isUploading == true { quiet.end(now: now) }
         withdrawTickets(from: try await search.replaceRetired())
         let candidates = await search.found
         var outstanding = outstanding()
@@ -35,10 +36,10 @@ extension Placer {
         }
     }
 
-    /// The broker was away, and may have lost tickets, or a server of a cluster what it was about to deliver. That it took long
-    /// says nothing of the nodes.
+    /// The broker was away and may have lost tickets, or a link broke before its holder had fetched the chunks. That it
+    /// took long says nothing of the nodes.
     private func repeatCalls(now: Duration) async throws {
-        mended = context.broker.mended
+        disruptions = context.disruptions
         quiet.brokerReturned(now: now)
         for id in flights.filter(\.value.isPublished).keys {
             guard let step = flights[id]?.placement.repeatCalls(now: now), step != .wait else { continue }
@@ -54,7 +55,15 @@ extension Placer {
         let nodes = flight.placement.asked
         let known = nodes.filter { taking.isKnown($0) }.map { taking.allowance(for: size, at: $0) }.max() ?? .zero
         let all = nodes.map { taking.allowance(for: size, at: $0) }.max() ?? LinkPace().allowance(for: size)
-        return ChunkPlacement.Allowance(asking: known, leaving: all)
+        return ChunkPlacement.Allowance(asking: known, leaving: awaitsReturn(flight) ? .seconds(86_400) : all)
+    }
+
+    /// Counted from the run's last receipt, so that a holder that is gone for good is waited for only once.
+    private func awaitsReturn(_ flight: Flight) -> Bool {
+        let patience = context.settings.placement.returnPatience
+        guard patience > .zero, !confirming.isDisjoint(with: flight.placement.asked) else { return false }
+        let isStranded = needsAll && flight.placement.holders.isEmpty && flight.order.chunk.piece == nil
+        return context.time.uptime - quiet.since < (isStranded ? context.settings.brokerPatience : patience)
     }
 
     /// Before anything is asked for again, the broker gets back what it forgot.
@@ -141,4 +150,9 @@ extension Placer {
             }
         }
     }
+}
+
+extension OwnerContext {
+    /// Rises whenever tickets that are out may have become useless.
+    var disruptions: Int { broker.mended + (links?.interruptions ?? 0) }
 }

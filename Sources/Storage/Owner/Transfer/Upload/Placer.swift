@@ -68,8 +68,10 @@ package actor Placer {
     var closed = false
     var quiet = QuietTime()
     var lastTick: Duration = .zero
-    /// Of the broker, as far as they were seen to.
-    var mended: Int
+    /// `OwnerContext.disruptions`, as far as they were seen to.
+    var disruptions: Int
+    /// Holders that have confirmed a chunk in this run.
+    var confirming: Set<NodeID> = []
     struct Incomplete {
         var missing: Int
         let placement: ChunkPlacement
@@ -85,7 +87,7 @@ package actor Placer {
     /// Holders that had no space for a chunk of this run.
     var refusing: Set<NodeID> = []
     /// The run is worth nothing unless every chunk is stored somewhere, as a backup is and a repair is not.
-    private let needsAll: Bool
+    let needsAll: Bool
     var isOutOfSpace: Bool { needsAll && summary.failed > 0 && !refusing.isEmpty }
 
     /// - Parameters:
@@ -107,7 +109,7 @@ package actor Placer {
         self.needsAll = needsAll
         search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
         gate = ByteGate(capacity: memoryMax)
-        mended = context.broker.mended
+        disruptions = context.disruptions
     }
 
     /// Takes an order when there is room for its bytes. What became of it is in the catalog, and summed up at the end.

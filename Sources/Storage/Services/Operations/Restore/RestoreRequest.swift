@@ -40,7 +40,7 @@ package struct RestoreRequest: Operation {
         if all == true { return try await restoreAll(in: node, emit: emit) }
         let owner = try node.owner()
         guard let known = try? await choose(of: owner) else {
-            try await owner.compareHistory()
+            try await owner.compareHistory(forReading: true)
             return try await restore(choose(of: owner), in: node, emit: emit)
         }
         guard snapshot == "latest" else { return try await restore(known, in: node, emit: emit) }
@@ -58,7 +58,7 @@ package struct RestoreRequest: Operation {
 
     /// Members take some seconds to reconnect to a broker that has just started, as it has after a recovery.
     func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
-        let context = owner.context
+        let context = owner.context.withoutWaiting
         let holders = Set(try await context.catalog.nextAudits().keys)
         func online() async throws -> Set<NodeID> {
             holders.intersection(try await Discovery(context).holders(expecting: holders).map(\.node))
@@ -117,7 +117,7 @@ package struct RestoreRequest: Operation {
 
     func warnOfNewer(than snapshot: Snapshot, of owner: OwnerService, emit: @escaping Emit) async throws {
         do {
-            try await owner.compareHistory()
+            try await owner.compareHistory(forReading: true)
         } catch let error as HistoryError {
             emit(
                 OperationEvent(Note(.restoreOutdated, subject: "snapshot \(snapshot.id.short)", error.failure.message)))

@@ -1,0 +1,78 @@
+import QuloudCore
+import Synchronization
+
+/// For work that can make do with some of the holders: while the broker is away and any holder is linked, requests go
+/// to the linked ones, and fail at once for the others. Everything else waits for the broker as usual.
+struct BypassFabric: OwnerFabric {
+    /// Counts the broadcasts that only linked holders heard. The silence of the others says nothing about them.
+    final class Gaps: Sendable {
+        private let total = Atomic(0)
+
+        var count: Int { total.load(ordering: .sequentiallyConsistent) }
+        fileprivate func add() { total.add(1, ordering: .sequentiallyConsistent) }
+    }
+
+    let base: any OwnerFabric
+    let patient: any OwnerFabric
+    let links: any DirectLinks
+    let gaps = Gaps()
+
+    func ask<Answer: Sendable>(
+        _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
+    ) async throws(FabricError) -> Answer {
+        do throws(FabricError) {
+            return try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        } catch {
+            guard error.isOfBroker, await !links.reachesAnyHolder() else { throw error }
+            return try await patient.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        }
+    }
+
+    func askAll<Answer: Sendable>(
+        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Answer?
+    ) async throws(FabricError) -> [Answer] {
+        // `accept` takes each node's answer only once, so those from before a failure have to be kept.
+        let heard = Gathered<Answer>()
+        do throws(FabricError) {
+            return try await base.askAll(kind, patience: patience, limit: limit, request: request) { bytes in
+                let answer = accept(bytes)
+                if let answer { heard.add(answer) }
+                return answer
+            }
+        } catch {
+            guard error.isOfBroker else { throw error }
+        }
+        let left = limit - heard.all.count
+        guard await links.reachesAnyHolder() else {
+            let rest = try await patient.askAll(kind, patience: patience, limit: left, request: request, accept: accept)
+            return heard.all + rest
+        }
+        gaps.add()
+        let rest = await links.askLinked(kind, patience: patience, limit: left, request: request, accept: accept)
+        return heard.all + rest
+    }
+
+    func open(_ mailbox: MailboxID) async throws(FabricError) { try await patient.open(mailbox) }
+    func close(_ mailbox: MailboxID) async { await patient.close(mailbox) }
+    func free(_ chunks: [ChunkID], in mailbox: MailboxID) async { await patient.free(chunks, in: mailbox) }
+    func publish(_ tickets: [Ticket]) async throws(FabricError) { try await patient.publish(tickets) }
+    func brokerTime() async throws(FabricError) -> Timestamp { try await patient.brokerTime() }
+
+    func publish(_ sealed: [UInt8], as chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) {
+        try await patient.publish(sealed, as: chunk, in: mailbox)
+    }
+
+    func has(_ chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) -> Bool {
+        try await patient.has(chunk, in: mailbox)
+    }
+
+    func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [Delivery] {
+        try await patient.receipts(in: mailbox, limit: limit, wait: wait)
+    }
+
+    func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError) {
+        try await patient.settle(deliveries, settlement)
+    }
+}
