@@ -12,14 +12,14 @@ struct HolderRole: Sendable {
     let service: HolderService
     private var context: HolderContext { service.context }
     private let index: SQLiteChunkIndex
-    private let fabric: ConnectedFabric<any HolderFabric>
+    let fabric: ConnectedFabric<any HolderFabric>
     private let closed: ClosedMark
     /// Keeps the blobs to this node, wherever they lie.
     private let lock: DirectoryLock
 
     static func open(
         _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, provider: NATSProvider,
-        limits: LinkLimits, extensions: ExtensionList, logger: Logger,
+        network: NodeNetwork, extensions: ExtensionList, logger: Logger,
         isOwn: @escaping @Sendable (MailboxID) async -> Bool
     ) async throws -> HolderRole {
         let log = logger.noting
@@ -32,10 +32,11 @@ struct HolderRole: Sendable {
             let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: index)
             let lock = try DirectoryLock(Array(place.utf8))
             let heads = SavedHeads(index, in: directory.heads)
-            let fabric = try await provider.holder()
+            let side = try await network.holder(at: provider, time: SystemTime())
+            let fabric = side.connection
             let context = HolderContext(
-                keys: keys, index: index, heads: heads, blobs: blobs, fabric: fabric.side, time: SystemTime(),
-                entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: isOwn, limits: limits,
+                keys: keys, index: index, heads: heads, blobs: blobs, fabric: side.fabric, time: SystemTime(),
+                entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: isOwn, limits: side.limits,
                 departure: try DepartureMark(directory).departure(), grants: try GrantFile(directory).grants(),
                 absences: try ExpectedFile(directory).absences(),
                 witnessing: configuration.holder.witness ? index : nil,
@@ -60,6 +61,7 @@ struct HolderRole: Sendable {
 
     var linkChanges: @Sendable () -> AsyncStream<LinkChange> { fabric.linkChanges }
     var broker: @Sendable () -> BrokerFacts { fabric.broker }
+    var hostNews: @Sendable () -> AsyncStream<HostNews> { fabric.hostNews }
     var askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8] { fabric.askHost }
 
     func status() async throws -> HolderStatus {

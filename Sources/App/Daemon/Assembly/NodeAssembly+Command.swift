@@ -14,7 +14,7 @@ extension NodeAssembly {
             try await with(configuration, for: .command(needsFabric: withFabric), logger: logger) { assembly in
                 hasOpened = true
                 if withFabric {
-                    await Membership(assembly, logger: logger, moved: {})?.ask()
+                    await Membership(assembly, logger: logger)?.ask()
                     await RecoveryUpkeep(assembly)?.proposeSettings(logger)
                 }
                 return try await body(assembly.services(isDaemon: false))

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudLinks
 import QuloudOwner
 import QuloudServices
 import QuloudSystem
@@ -14,13 +15,16 @@ struct NodeAssembly: Sendable {
         /// A command in its own process: the owner role only, with or without the broker.
         case command(needsFabric: Bool)
         /// The same with the broker, on an owner that is not whole yet.
-        case recovery
+        /// - Parameter isRescue: it links to friends' nodes that the operator named.
+        case recovery(isRescue: Bool)
     }
 
     let configuration: Configuration
     let directory: DataDirectory
     let node: NodeID
     let provider: NATSProvider?
+    let links: LinkRole?
+    private let peers: PeerBook
     let owner: OwnerRole?
     let holder: HolderRole?
     let hub: HubRole?
@@ -42,17 +46,16 @@ struct NodeAssembly: Sendable {
         let logger = held == nil ? hold.recording(logger) : logger
         let keys = try NodeKeys(secret: SecretFile.node.read(directory.nodeKey))
         let log = logger.noting
-        let provider: NATSProvider? =
-            switch purpose {
-            case .daemon, .command(needsFabric: true), .recovery:
-                try await NATSProvider.open(configuration, directory: directory, as: keys.identity, log: log)
-            case .command(needsFabric: false): nil
-            }
-        let limits = LinkLimits(configuration.limits)
+        let peers = PeerFile(directory).book(log)
+        var network = try await NodeNetwork.open(
+            configuration, for: purpose, directory: directory, keys: keys, peers: peers, logger: logger)
+        let (provider, links) = (network.provider, network.links)
         var owner: OwnerRole?
         var opened: OpenExtensions?
         do {
-            if case .daemon(let wait) = purpose, let provider { try await wait.run(provider) }
+            if case .daemon(let wait) = purpose, let provider {
+                network.absence = try await wait.run(provider, mayGoOn: links?.knowsPeers == true)
+            }
             let hasOwner =
                 configuration.owner.enabled && directory.hasOwner && (purpose.isRecovery || !directory.isRecovering)
             let extensions = await OpenExtensions.open(
@@ -60,7 +63,7 @@ struct NodeAssembly: Sendable {
             opened = extensions
             if hasOwner {
                 owner = try await OwnerRole.open(
-                    configuration, directory: directory, node: keys.id, provider: provider, limits: limits,
+                    configuration, directory: directory, node: keys.id, network: network, isRecovery: purpose.isRecovery,
                     extensions: extensions.list, logger: logger)
             }
             if case .daemon = purpose { _ = owner?.service.context.broker.listen(log) }
@@ -68,7 +71,7 @@ struct NodeAssembly: Sendable {
             if case .daemon = purpose, configuration.holder.enabled, let provider {
                 let own = owner.map { owner in OwnMailboxes { try await owner.mailboxes.map(\.id) } }
                 holder = try await HolderRole.open(
-                    configuration, directory: directory, keys: keys, provider: provider, limits: limits,
+                    configuration, directory: directory, keys: keys, provider: provider, network: network,
                     extensions: extensions.list, logger: logger, isOwn: { await own?.contains($0) ?? false })
             }
             var hub: HubRole?
@@ -77,15 +80,20 @@ struct NodeAssembly: Sendable {
                     configuration, directory: directory, node: keys.id, provider: provider, logger: logger,
                     keys: owner?.service.context.keys,
                     retirement: { [owner, holder] in try NodeRetirement(directory, owner: owner, holder: holder) },
-                    recorder: purpose.isRecovery ? nil : owner?.service)
+                    recorder: purpose.isRecovery ? nil : owner?.service, reachability: links?.reachability)
+            }
+            let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id)
+            if let fabric = holder?.fabric {
+                links?.start(following: friends, over: fabric)
+            } else if let fabric = owner?.fabric {
+                links?.start(following: friends, over: fabric)
             }
             return NodeAssembly(
-                configuration: configuration, directory: directory, node: keys.id, provider: provider, owner: owner,
-                holder: holder, hub: hub,
-                friends: hub?.service.friends ?? FriendBook(directory, node: keys.id), extensions: extensions,
-                hold: hold,
-                isOwnHold: held == nil)
+                configuration: configuration, directory: directory, node: keys.id, provider: provider, links: links,
+                peers: peers, owner: owner, holder: holder, hub: hub, friends: friends, extensions: extensions,
+                hold: hold, isOwnHold: held == nil)
         } catch {
+            links?.close()
             await owner?.close()
             await opened?.close()
             await provider?.close()
@@ -110,6 +118,7 @@ struct NodeAssembly: Sendable {
     }
 
     func close() async {
+        links?.close()
         await holder?.close()
         await owner?.close()
         await extensions.close()
@@ -119,6 +128,8 @@ struct NodeAssembly: Sendable {
 
     /// Of a link that the daemon uses all the time.
     var linkChanges: (@Sendable () -> AsyncStream<LinkChange>)? { holder?.linkChanges ?? owner?.linkChanges }
+
+    var hostNews: (@Sendable () -> AsyncStream<HostNews>)? { holder?.hostNews ?? owner?.hostNews }
 
     var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { holder?.askHost ?? owner?.askHost }
 
@@ -139,8 +150,9 @@ struct NodeAssembly: Sendable {
             if let holder { return try await holder.status() }
             guard configuration.holder.enabled else { return nil }
             return try await HolderRole.offlineStatus(configuration, directory: directory)
-        } machineStatus: { [configuration, directory, broker, upkeep = RecoveryUpkeep(self)] in
+        } machineStatus: { [configuration, directory, broker, links, upkeep = RecoveryUpkeep(self)] in
             var status = Surroundings(configuration: configuration, directory: directory).status(broker?())
+            status.links = links?.status
             status.recoveryGaps = await upkeep?.gaps()
             return status
         }
@@ -157,7 +169,20 @@ struct NodeAssembly: Sendable {
         }
         services.openCatalog = { [directory] in try await directory.scratchCatalog() }
         services.extensions = extensions.list
+        addLinks(to: &services)
         return services
+    }
+
+    private func addLinks(to services: inout NodeServices) {
+        if let links = links?.links { services.surveyLinks = { await links.survey() } }
+        services.guests = { [peers] in peers.value.guests }
+        services.admitGuest = { [peers, links] node, end in
+            try peers.change { book in
+                book.guests = book.guests.filter { $0.value > SystemTime().now }
+                book.guests[node] = end
+            }
+            links?.links.closeStrangers()
+        }
     }
 
     var broker: (@Sendable () -> BrokerFacts)? { holder?.broker ?? owner?.broker }
@@ -185,7 +210,7 @@ extension NodeAssembly.Purpose {
 
 extension FriendBook {
     /// As far as the data directory tells.
-    fileprivate convenience init(_ directory: DataDirectory, node: NodeID) {
+    convenience init(_ directory: DataDirectory, node: NodeID) {
         self.init()
         if let roster = try? RosterFile(directory).read()?.roster {
             learn(roster)
@@ -196,14 +221,5 @@ extension FriendBook {
                     hostName: book.hostName ?? QuloudNode.hostName,
                     addresses: [], members: book.list.members))
         }
-    }
-}
-
-extension LinkLimits {
-    fileprivate init(_ limits: Configuration.Limits) {
-        let time = SystemTime()
-        self.init(
-            up: RateLimit(time, by: (try? RateRule(limits.up)) ?? RateRule()),
-            down: RateLimit(time, by: (try? RateRule(limits.down)) ?? RateRule()))
     }
 }

@@ -11,8 +11,6 @@ struct NodeDaemon: Sendable {
     let control: ControlServer
     let page: PageHost
     let logger: Logger
-    /// Has the node begin anew with its configuration.
-    let reload: @Sendable () throws -> Void
 
     func run(stop: @escaping @Sendable () async -> Void, ready: @escaping @Sendable ([String]) -> Void) async throws {
         let twin = await withTaskGroup(of: PresenceClaim?.self) { group -> PresenceClaim? in
@@ -65,22 +63,15 @@ struct NodeDaemon: Sendable {
         if let upkeep = RecoveryUpkeep(assembly) { work.append { await upkeep.run(logger) } }
         if let watch = missedWatch { work.append { await watch.run() } }
         if let hub = assembly.hub { work.append { await hub.run() } }
-        if let membership = Membership(assembly, logger: logger, moved: { followBroker() }) {
+        if let membership = Membership(assembly, logger: logger) {
             work.append { await membership.run() }
         }
         if let changes = assembly.linkChanges {
             let watch = LinkWatch(changes: changes, time: SystemTime(), log: logger.noting)
-            work.append { await watch.run() }
+            work.append { await watch.run(isAway: assembly.broker?().isAway == true) }
         }
+        if let links = assembly.links { work.append { await links.run() } }
         return work
-    }
-
-    private func followBroker() {
-        do { try reload() } catch {
-            logger.tell(
-                .configurationRefused, "cannot reload the configuration to switch to the broker's new address",
-                [.error: .string(Failure(explaining: error).message)])
-        }
     }
 
     /// nil without a command for it.

@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudLinks
 import QuloudOwner
 import QuloudSQLite
 import QuloudServices
@@ -11,13 +12,13 @@ import QuloudSystem
 struct OwnerRole: Sendable {
     let service: OwnerService
     private let catalog: SQLiteOwnerCatalog
-    private let fabric: ConnectedFabric<any OwnerFabric>?
+    let fabric: ConnectedFabric<any OwnerFabric>?
     private let closed: ClosedMark
 
-    /// - Parameter provider: nil opens the catalog only.
+    /// - Parameter isRecovery: a recovery that cannot reach the broker makes do with the linked holders.
     static func open(
-        _ configuration: Configuration, directory: DataDirectory, node: NodeID?, provider: NATSProvider?,
-        limits: LinkLimits, extensions: ExtensionList, logger: Logger
+        _ configuration: Configuration, directory: DataDirectory, node: NodeID?, network: NodeNetwork,
+        isRecovery: Bool, extensions: ExtensionList, logger: Logger
     ) async throws -> OwnerRole {
         let log = logger.noting
         let mustCheck = try !directory.catalogClosed.take() && directory.hasCatalog
@@ -32,11 +33,16 @@ struct OwnerRole: Sendable {
             try await check(catalog, belongsTo: keys, directory)
             // What the configuration asks for now is what everything is measured by.
             if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
-            let fabric = try await provider?.owner()
+            let side = try await network.owner()
+            var settings = OwnerSettings(configuration)
+            if side?.isCutOff == true {
+                settings.brokerPatience = .zero
+                settings.hasBroker = !isRecovery && network.links?.isRescued != true
+            }
             let context = OwnerContext(
-                keys: keys, catalog: catalog, fabric: fabric?.side ?? DisconnectedFabric(), time: SystemTime(),
-                entropy: SystemEntropy(), settings: OwnerSettings(configuration), ownNode: node,
-                limits: limits, databases: DatabaseChild(folder: directory.copies))
+                keys: keys, catalog: catalog, fabric: side?.fabric ?? DisconnectedFabric(), time: SystemTime(),
+                entropy: SystemEntropy(), settings: settings, ownNode: node, limits: network.limits,
+                databases: DatabaseChild(folder: directory.copies), links: side?.linked)
             let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
             var folders = OwnerService.OwnFolders()
             for path in [directory.path, directory.blobs(configuration.holder)] {
@@ -54,7 +60,7 @@ struct OwnerRole: Sendable {
                 onlyIf: configuration.limits.onlyIf, extensions: extensions, logger: logger,
                 resting: Allocator.givesBackFreedMemory)
             return OwnerRole(
-                service: service, catalog: catalog, fabric: fabric, closed: directory.catalogClosed)
+                service: service, catalog: catalog, fabric: side?.connection, closed: directory.catalogClosed)
         } catch {
             try? await catalog.close()
             throw error
@@ -67,6 +73,7 @@ struct OwnerRole: Sendable {
 
     var linkChanges: (@Sendable () -> AsyncStream<LinkChange>)? { fabric?.linkChanges }
     var broker: (@Sendable () -> BrokerFacts)? { fabric?.broker }
+    var hostNews: (@Sendable () -> AsyncStream<HostNews>)? { fabric?.hostNews }
     var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { fabric?.askHost }
 
     func close() async {
@@ -120,6 +127,7 @@ extension OwnerSettings {
         grace = configuration.audit.grace
         auditBatchBytes = configuration.audit.batchBytes
         brokerPatience = configuration.fabric.patience
+        placement.returnPatience = min(configuration.fabric.patience, .seconds(90))
         drillWithin = configuration.drill.within
         missedAfter = configuration.owner.missedAfter
     }

@@ -92,7 +92,7 @@ extension QuloudNode {
         services.reload = reload.begin
         services.reportChanges(of: reload)
         services.askForFriends = {
-            await Membership(assembly, logger: logger) { try? reload.begin() }?.ask()
+            await Membership(assembly, logger: logger)?.ask()
         }
         if assembly.provider?.roster?.isThere == true, let askHost = assembly.askHost {
             services.sayFarewell = { _ = try await askHost(Farewell.encoded) }
@@ -101,7 +101,7 @@ extension QuloudNode {
         stage.serves(services)
         do {
             try await NodeDaemon(
-                assembly: assembly, control: control, page: page, logger: logger, reload: reload.begin
+                assembly: assembly, control: control, page: page, logger: logger
             ).run(
                 stop: {
                     await withTaskGroup(of: Void.self) { group in

@@ -77,7 +77,9 @@ package enum QuloudNode {
                 )
             }
             try ConfigurationEdit.set(Joining.none, in: configurationFile)
-            for path in [directory.roster, directory.authority, directory.login, directory.escrow] { unlink(path) }
+            for path in [directory.roster, directory.authority, directory.login, directory.escrow, directory.peers] {
+                unlink(path)
+            }
         }
     }
 
@@ -262,16 +264,19 @@ package enum QuloudNode {
     /// Brings an owner back from the recovery words. Writes keys and catalog into a data directory without an owner, and
     /// the configuration if there is none at `configurationFile`.
     ///
-    /// - Parameter oldWords: those under which the lost machine founded its fabric, if they were replaced since.
+    /// - Parameters:
+    ///   - oldWords: those under which the lost machine founded its fabric, if they were replaced since.
+    ///   - rescuers: link addresses of friends' nodes, to recover from without a broker.
     /// - Throws: `Failure`.
     package static func recover(
         words: [String], oldWords: [String]? = nil, _ request: RecoverRequest = RecoverRequest(),
-        configuration: Configuration,
+        from rescuers: [HostAndPort] = [], configuration: Configuration,
         overriding: [ConfigurationOverride],
         configurationFile: String, logger: Logger, emit: @escaping Emit
     ) async throws -> RecoverReport {
         try await explained {
-            let setup = NodeSetup(configuration: configuration, overriding: overriding, file: configurationFile)
+            let setup = NodeSetup(
+                configuration: configuration, overriding: overriding, file: configurationFile, rescuers: rescuers)
             return try await setup.recover(words: words, oldWords: oldWords, request, logger: logger, emit: emit)
         }
     }
@@ -280,6 +285,9 @@ package enum QuloudNode {
     package static func examine(_ configuration: Configuration, configurationFile: String?) async -> [Finding] {
         await Doctor(configuration: configuration, file: configurationFile).examine()
     }
+
+    /// Where a node accepts direct links unless it is configured otherwise.
+    package static let linkPort: UInt16 = 4223
 
     /// Of this machine; empty when it has none.
     package static var hostName: String {

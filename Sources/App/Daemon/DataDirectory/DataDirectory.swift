@@ -21,6 +21,7 @@ package struct DataDirectory: Sendable {
     var members: String { path + "/members.json" }
     /// What the fabric that the node joined told it last.
     var roster: String { path + "/friends" }
+    var peers: String { path + "/peers" }
     /// The key that takes the place of the owner's. The catalog tells whether it has.
     var nextOwnerKey: String { path + "/owner.key.next" }
     package var index: String { path + "/index.sqlite" }

@@ -15,16 +15,22 @@ struct BrokerWait: Sendable {
     private static let pauseMax: Duration = .seconds(15)
     private static let remindEvery: Duration = .seconds(600)
 
-    /// Returns once the broker answers and its streams are there.
+    /// Returns nil once the broker answers and its streams are there.
+    /// - Parameter mayGoOn: the node can work over links, so this returns why the broker is away instead of waiting.
     /// - Throws: what waiting does not mend, such as a login that is refused.
-    func run(_ provider: NATSProvider) async throws {
+    func run(_ provider: NATSProvider, mayGoOn: Bool) async throws -> FabricError? {
         // The node's own broker has been started and asked already.
-        guard !provider.isOwn else { return }
+        guard !provider.isOwn else { return nil }
         let time = SystemTime()
         let start = time.uptime
         var (pause, toldAt) = (Duration.seconds(1), Duration?.none)
         while let error = try await attempt(provider) {
             let what = error.description
+            if mayGoOn, error.isOfBroker, toldAt == nil {
+                logger.tell(
+                    .brokerAwaited, "waiting for the broker; direct links work meanwhile", [.reason: .string(what)])
+                return error
+            }
             stage.waits(for: what)
             if toldAt.map({ time.uptime - $0 >= Self.remindEvery }) ?? true {
                 toldAt = time.uptime
@@ -33,12 +39,13 @@ struct BrokerWait: Sendable {
             try await Task.sleep(for: pause)
             pause = min(pause * 2, Self.pauseMax)
         }
-        guard toldAt != nil else { return }
+        guard toldAt != nil else { return nil }
         await stage.opens()
         let waited = time.uptime - start
         logger.tell(
             .brokerAnswered, "connected to the broker after waiting \(HumanText.duration(waited))",
             [.seconds: .number(waited.inSeconds)])
+        return nil
     }
 
     /// Starts again when somebody else's broker had answered, and went away before all roles were connected.

@@ -15,8 +15,9 @@ struct LinkWatch: Sendable {
     let log: @Sendable (Note) -> Void
 
     /// Runs until cancelled.
-    func run() async {
-        var lostAt: Duration?
+    /// - Parameter isAway: the node started without its broker.
+    func run(isAway: Bool = false) async {
+        var lostAt = isAway ? time.uptime : nil
         for await change in changes() {
             switch change {
             case .lost(let reason):

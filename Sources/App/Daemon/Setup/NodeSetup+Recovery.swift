@@ -26,6 +26,19 @@ extension NodeSetup {
     /// Seconds. They come back one after the other, once the broker is there again.
     private static let patienceWithFriends = 600.0
 
+    /// A node that belongs to a network knows its peers' addresses, or gets them from its broker.
+    func checkRescue() throws(Failure) {
+        guard !rescuers.isEmpty else { return }
+        guard configuration.links.enabled else {
+            throw Failure(.usage, "--from needs direct links", hint: "run `quloud config unset links.enabled`")
+        }
+        guard LinkRole.lacksNetwork(configuration, directory) else {
+            throw Failure(
+                .usage, "--from is for a machine without a broker, but \(file) names one",
+                hint: "run `quloud recover` without --from, or use a new --config and --data-dir")
+        }
+    }
+
     func rebuild(
         _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
     ) async throws -> (RecoverReport, Estate) {
@@ -35,7 +48,13 @@ extension NodeSetup {
         if configuration.runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
         while true {
             do {
-                return try await NodeAssembly.with(configuration, for: .recovery, logger: logger) { [request] in
+                let purpose = NodeAssembly.Purpose.recovery(isRescue: !rescuers.isEmpty)
+                return try await NodeAssembly.with(configuration, for: purpose, logger: logger) { [request] in
+                    if !rescuers.isEmpty, let links = $0.links?.links {
+                        let seconds = request.waitSeconds > 0 ? request.waitSeconds : Self.patienceWithFriends
+                        try await Rescue(addresses: rescuers, patience: .seconds(seconds), emit: emit)
+                            .connect(links, as: $0.node)
+                    }
                     let services = $0.services(isDaemon: false)
                     let owner = try services.owner()
                     let recovery: @Sendable () async throws -> RecoverReport = {

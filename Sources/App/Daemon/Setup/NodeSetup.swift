@@ -12,6 +12,8 @@ struct NodeSetup: Sendable {
     let file: String
     /// The owner comes back from its words afterwards.
     var isForRecovery = false
+    /// Friends' nodes that a recovery links to directly.
+    var rescuers: [HostAndPort] = []
 
     var directory: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
 
@@ -119,6 +121,7 @@ struct NodeSetup: Sendable {
     func recover(
         words: [String], oldWords: [String]? = nil, _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
     ) async throws -> RecoverReport {
+        try checkRescue()
         let root = try TypedWords.root(words)
         let founding = try oldWords.map { try TypedWords.root($0) } ?? root
         try directory.create()
@@ -157,7 +160,9 @@ struct NodeSetup: Sendable {
             return report
         } catch {
             removeOwner()
-            if madeNode { unlink(directory.nodeKey) }
+            // A friend may have admitted this node's id already.
+            if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
+            if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
             if gathersFriends { unlink(directory.members) }
             try aside?.putBack()

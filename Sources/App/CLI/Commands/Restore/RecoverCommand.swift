@@ -36,6 +36,7 @@ struct RecoverCommand: Command {
     var target: RawText?
     var login = BrokerLogin()
     var oldWordsFile: String?
+    var rescuers: [HostAndPort] = []
 
     /// What was given, for the configuration.
     var overrides: [ConfigurationOverride] {
@@ -58,6 +59,7 @@ struct RecoverCommand: Command {
             Option("with-forgotten"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
+            Option("from", value: "ADDRESS", isRepeatable: true),
         ] + BrokerLogin.options,
         help: """
             Usage: quloud recover [options]
@@ -76,6 +78,8 @@ struct RecoverCommand: Command {
               --broker ADDRESS    nats://HOST:PORT or tls://HOST:PORT (default: as configured)
               --listen ADDRESS    address for the new broker if the lost machine was the broker host; for
                                   example 0.0.0.0:4222. The other members reconnect automatically
+              --from ADDRESS      recover directly from a friend's node at HOST or HOST:PORT, without the
+                                  broker. The friend must run `quloud friends admit`. Can be repeated
               --old-words-file FILE
                                   read the node's original recovery phrase from FILE. Needed with --listen
                                   if `quloud key rotate --root` warned you to keep that phrase
@@ -96,6 +100,7 @@ struct RecoverCommand: Command {
             Examples:
               quloud recover --listen 0.0.0.0:4222
               quloud recover --broker tls://nas.example:4222 --user quloud --password-file broker.password
+              quloud recover --from garden.example
               quloud recover --words-file words.txt --data-dir /srv/quloud
               quloud recover --first ~/thesis --to ~/restored --wait 10m
               pass show backup-words | quloud recover --words-file -
@@ -116,6 +121,16 @@ struct RecoverCommand: Command {
         command.listen = try arguments.setting("listen", for: "broker.listen")
         (command.isReadOnly, command.wait) = (arguments.flag("read-only"), wait)
         command.oldWordsFile = arguments.value("old-words-file")
+        command.rescuers = try arguments.values("from").map { value throws(UsageError) in
+            guard let address = HostAndPort(value.text, defaultPort: QuloudNode.linkPort) else {
+                throw UsageError(
+                    "--from: \(value) is not an address", hint: "use a value such as garden.example or 192.0.2.7:4223")
+            }
+            return address
+        }
+        guard command.rescuers.isEmpty || command.broker == nil && command.listen == nil else {
+            throw UsageError("--from cannot be combined with --broker or --listen", hint: "use only one of them")
+        }
         (command.first, command.target) = (first, arguments.values("to").first)
         return command
     }
@@ -154,7 +169,7 @@ extension RecoverCommand {
         }
         let report = try await session.watching { reporter in
             try await QuloudNode.recover(
-                words: words, oldWords: oldWords, request, configuration: node.configuration, overriding: overrides,
+                words: words, oldWords: oldWords, request, from: rescuers, configuration: node.configuration, overriding: overrides,
                 configurationFile: node.file, logger: reporter.logger()
             ) { reporter.show($0) }
         }
@@ -163,6 +178,11 @@ extension RecoverCommand {
         session.output.note(
             "run `quloud snapshots\(flag)` to list your snapshots, "
                 + "or `quloud restore --all --to /\(flag)` to restore everything in place")
+        if !rescuers.isEmpty {
+            session.output.note(
+                "this machine can restore but not back up until it has a broker: run `quloud join`, or "
+                    + "`quloud recover --listen` if it replaces the broker host")
+        }
         if !isReadOnly, node.configuration.backups.isEmpty, report.settings?.sets.isEmpty != false {
             session.output.note(
                 "\(node.file) has no [[backup]] section: no scheduled backups will run until you add one")

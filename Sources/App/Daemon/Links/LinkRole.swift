@@ -1,0 +1,125 @@
+import QuloudCore
+import QuloudFiles
+import QuloudLinks
+import QuloudServices
+import QuloudSystem
+import QuloudTLS
+
+/// The direct links, wired to their adapters.
+struct LinkRole: Sendable {
+    let links: PeerLinks
+    let reachability: Reachability
+    /// The node was recovered over links and has not joined a network since, so it has no broker.
+    let isRescued: Bool
+    private let book: PeerBook
+    private let listener: TLSListener?
+    private let host: Latest<NodeID?>
+    private let following = Latest<Task<Void, Never>?>(nil)
+
+    /// Whether only rescuers can be reached, given that there are any.
+    static func lacksNetwork(_ configuration: Configuration, _ directory: DataDirectory) -> Bool {
+        configuration.fabric.broker == .embedded && !configuration.runsSharedBroker && !RosterFile(directory).isThere
+    }
+
+    /// nil where links are turned off, or there is no roster to tell members from strangers.
+    static func open(
+        _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, book: PeerBook,
+        provider: NATSProvider?, isDaemon: Bool, isRescued: Bool, logger: Logger
+    ) async throws -> LinkRole? {
+        let hasRoster = provider?.hub != nil || RosterFile(directory).isThere || MemberFile(directory).isThere
+        guard configuration.links.enabled, isRescued || hasRoster else { return nil }
+        let carrier = try TLSCarrier(identity: keys.identity)
+        let listener = isDaemon && !isRescued ? try listen(configuration, carrier, logger.noting) : nil
+        let reachability = Reachability(
+            configuration, node: keys.id, linkPort: listener?.port,
+            brokerPort: provider?.hub == nil ? nil : await provider?.port, logger: logger)
+        let host = Latest<NodeID?>(nil)
+        var settings = LinkSettings()
+        settings.serves = isDaemon && configuration.holder.enabled
+        settings.allowsLoopback = configuration.isBrokerOnLoopback && !isRescued
+        settings.network = { reachability.own }
+        settings.knownHosts = { $0 == host.value ? provider?.brokerHosts ?? [] : [] }
+        let links = PeerLinks(
+            as: keys.identity, over: carrier, settings: settings, book: book, time: SystemTime(),
+            entropy: SystemEntropy(), note: logger.noting)
+        let role = LinkRole(
+            links: links, reachability: reachability, isRescued: isRescued, book: book, listener: listener, host: host)
+        role.learn(FriendBook(directory, node: keys.id).roster)
+        return role
+    }
+
+    /// Two nodes on one machine must both start, so the usual port gives way to any other. A configured one does not.
+    private static func listen(
+        _ configuration: Configuration, _ carrier: TLSCarrier, _ note: (Note) -> Void
+    ) throws -> TLSListener? {
+        if let address = HostAndPort(configuration.links.listen, allowingPortZero: true) {
+            do { return try TLSListener(carrier, host: address.host, port: address.port) } catch {
+                throw Failure(
+                    .failed, "cannot listen for direct links on \(address): \(error)",
+                    hint: "choose another address in `[links] listen`")
+            }
+        }
+        let (host, port) = configuration.isBrokerOnLoopback ? ("127.0.0.1", 0) : ("::", QuloudNode.linkPort)
+        do { return try TLSListener(carrier, host: host, port: port) } catch {
+            let other = try? TLSListener(carrier, host: host, port: 0)
+            let consequence = other.map { "using port \($0.port) instead" } ?? "peers cannot connect to this node"
+            note(Note(.linkPortFailed, "cannot listen for direct links on port \(port) (\(error)); \(consequence)"))
+            return other
+        }
+    }
+
+    /// There were links before, so the node is of use without its broker.
+    var knowsPeers: Bool { book.value.peers.values.contains { $0.linkedOn > 0 } }
+
+    var status: LinksStatus {
+        LinksStatus(
+            port: listener?.port, addresses: reachability.own.addresses, paths: links.paths,
+            advice: reachability.advice)
+    }
+
+    /// Follows the roster until `close`, and exchanges addresses over one role's connection to the broker.
+    func start<Side>(following friends: FriendBook, over fabric: ConnectedFabric<Side>) {
+        links.use(fabric.exchangeAddresses)
+        reachability.note(seenByBroker: fabric.clientIP())
+        let (rosters, changes) = (friends.changes(), fabric.linkChanges())
+        learn(friends.roster)
+        following.set(
+            Task {
+                await withDiscardingTaskGroup { group in
+                    group.addTask { for await _ in rosters { learn(friends.roster) } }
+                    for await change in changes {
+                        reachability.note(seenByBroker: fabric.clientIP())
+                        links.noteRelay(isAway: change != .back)
+                    }
+                }
+            })
+        if fabric.broker().isAway { links.noteRelay(isAway: true) }
+    }
+
+    /// The daemon's part: accepts links, and keeps them. Runs until cancelled.
+    func run() async {
+        listener?.start(admits: links.admits, accepted: links.accept)
+        let moves = reachability.changes()
+        await withDiscardingTaskGroup { [links, reachability] group in
+            group.addTask { await links.run() }
+            group.addTask { await reachability.run(members: { links.members }, found: { links.found($0, at: $1) }) }
+            for await _ in moves { links.noteMove() }
+        }
+    }
+
+    func close() {
+        following.value?.cancel()
+        listener?.close()
+        links.close()
+    }
+
+    private func learn(_ roster: Roster?) {
+        if isRescued {
+            return links.setMembers(Dictionary(uniqueKeysWithValues: book.value.rescuers.map { ($0, [.hold]) }))
+        }
+        guard let roster else { return }
+        host.set(roster.host)
+        let members = roster.members.map { ($0.node, $0.roles) } + [(roster.host, Set(MemberRole.allCases))]
+        links.setMembers(Dictionary(members, uniquingKeysWith: { $1 }))
+    }
+}
