@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 """The household suite: the shipped program as README sets it up, in households behind routers, as the packaged service.
 
-Usage: QULOUD=PATH-OF-QULOUD household.py [-v] [STORY...]
+Usage: QULOUD=PATH-OF-QULOUD household.py [-v] [--all | STORY...]
 
 Stories run side by side. Each has network, mount and process namespaces of its own, which have no way out and end with
-it. -v shows every command with its output. Exit status: 0 passed, 1 failed, 77 skipped.
+it. -v shows every command with its output. --all adds the stories of the long form, whose programs scripts/households
+provides. Exit status: 0 passed, 1 failed, 77 skipped.
 """
 
 import importlib.util
@@ -21,32 +22,48 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
 import disasters
+import discovery
 import getting_started
+import links
+import outages
 import service
 import tour
+import versions
 from fleet import Failed
 from network import Internet
-from story import transcript
+from story import Skipped, transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
-STORIES = {"tour": tour.story, "service": service.story, "getting-started": getting_started.story, **disasters.STORIES}
+# The longest come first, so that the others run while those wait.
+SHORT_FORM = {
+    "tour": tour.story, "cuts": outages.cuts, "host-off": outages.host_off, "service": service.story,
+    "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
+    "ipv6": links.ipv6, "links-off": versions.links_off,
+}
+STORIES = SHORT_FORM | {
+    "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,
+    "previous-host": versions.previous_host, "previous-member": versions.previous_member,
+}
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
+CANNOT_RUN = 77
 SECONDS_MAX = 1200
 AT_ONCE = 4
+PROGRAMS = "ip", "ss", "tc", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3"
 
 
 def reason_to_skip():
     if os.geteuid() != 0:
         return "only root can make namespaces and users"
-    for program in "ip", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3":
+    for program in PROGRAMS:
         if not shutil.which(program):
             return f"{program} is not installed"
     if not importlib.util.find_spec("seccomp"):
         return f"{sys.executable} has no module seccomp: use Debian's python3 with python3-seccomp"
     if not os.path.exists("/dev/fuse"):
         return "there is no /dev/fuse"
-    probe = ("ip link add name a type veth peer name b; ip link add name c type bridge; nft add table ip t;"
-             "nft add chain ip t c '{ type nat hook postrouting priority 0; masquerade; }';"
+    probe = ("ip link add name a type veth peer name b; ip link add name c type bridge; nft add table inet t;"
+             "nft add chain inet t c '{ type nat hook postrouting priority 0; masquerade; }';"
+             "tc qdisc add dev a root tbf rate 1mbit burst 32kb latency 100ms;"
              "mount -t overlay -o lowerdir=/etc:/usr probe /mnt")
     done = subprocess.run([*ISOLATED, "sh", "-ec", probe], capture_output=True, text=True, check=False)
     return f"machines cannot be made here: {done.stderr.strip()}" if done.returncode != 0 else None
@@ -57,6 +74,8 @@ def play(name, folder):
     def attempt(title, work):
         try:
             work()
+        except Skipped as reason:
+            print(f"skipped: {name}: {reason}", flush=True)
         except (Failed, OSError, LookupError, ValueError, subprocess.SubprocessError) as reason:
             detail = str(reason) if isinstance(reason, Failed) else traceback.format_exc()
             transcript(f"FAILED: {title}")
@@ -77,15 +96,16 @@ def play(name, folder):
 
 
 def report(folder, is_verbose):
-    """Prints the results of a story, and returns how many tests passed and failed."""
+    """Prints the results of a story, and returns how many tests passed, failed and were skipped."""
     results = (folder / "results").read_text().splitlines()
-    passed, failed = (sum(line.startswith(word) for line in results) for word in ("ok: ", "FAILED: "))
+    passed, failed, skipped = (sum(line.startswith(word) for line in results)
+                               for word in ("ok: ", "FAILED: ", "skipped: "))
     print(*results, sep="\n", flush=True)
     if failed or is_verbose:
         for log in folder / "transcript", *sorted(folder.glob("*/journal")):
             lines = log.read_text(errors="replace").splitlines()
             print(f"--- {log.relative_to(folder.parent)}", *(lines if is_verbose else lines[-40:]), sep="\n")
-    return passed, failed
+    return passed, failed, skipped
 
 
 def begin(folder):
@@ -118,9 +138,10 @@ def run(names, scratch, is_verbose):
         for process, _ in running.values():
             process.kill()
             process.wait()
-    passed, failed = map(sum, zip(*counts))
-    print(f"{len(names)} stories in {time.monotonic() - began:.0f} s\n{passed} passed, {failed} failed")
-    return 1 if failed else 0
+    passed, failed, skipped = map(sum, zip(*counts))
+    print(f"{len(names)} stories in {time.monotonic() - began:.0f} s")
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
+    return 1 if failed else 0 if passed else CANNOT_RUN
 
 
 def stop(*_):
@@ -132,12 +153,14 @@ def stop(*_):
 def main(arguments):
     if arguments[:1] == ["--play"]:
         return play(*arguments[1:])
-    names = [word for word in arguments if word != "-v"] or list(STORIES)
+    names = [word for word in arguments if word != "-v"] or list(SHORT_FORM)
+    if names == ["--all"]:
+        names = list(STORIES)
     if "QULOUD" not in os.environ or not set(names) <= set(STORIES):
         return f"{__doc__}\nStories: {', '.join(STORIES)}"
     if reason := reason_to_skip():
         print(f"skipped: {reason}")
-        return 77
+        return CANNOT_RUN
     signal.signal(signal.SIGTERM, stop)
     with tempfile.TemporaryDirectory(prefix="quloud-household-", ignore_cleanup_errors=True) as scratch:
         return run(names, Path(scratch), "-v" in arguments)

@@ -23,9 +23,7 @@ FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 INSTALL = """
     hostname {name}
     ip link set lo up
-    ip address add {address}/24 dev eth0
     ip link set eth0 up
-    ip route add default via {gateway}
     mount -t overlay -o lowerdir={package}:/usr package /usr
     cd {root}
     for folder in {folders}; do mount --no-canonicalize --bind $folder /$folder; done
@@ -57,13 +55,13 @@ class Outcome:
 
 
 class Machine:
-    def __init__(self, home, name):
+    def __init__(self, home, name, program=None):
+        """`program` replaces the quloud under test on this machine."""
         internet = home.internet
         internet.machines.append(self)
         number = len(internet.machines)
         self.home, self.name, self.root = home, name, internet.folder / f"machine{number}"
-        # A household has one machine at a time, so a replacement gets the old address.
-        self.address, self.port = f"{home.inside}.10", f"port{number}"
+        self.address, self.port = home.lease(), f"port{number}"
         self.node, self.history = None, []
         self._make_folders()
         self.namespaces = Namespaces("--net", "--mount", "--uts")
@@ -71,8 +69,27 @@ class Machine:
                           f"ip link set {self.port} master lan up; ip neighbour flush all")
         # As on real machines, the service's user has another number on each.
         self.namespaces.shell(INSTALL.format(
-            name=name, address=self.address, gateway=f"{home.inside}.1", package=internet.package, root=self.root,
+            name=name, package=internet.package(program or internet.program), root=self.root,
             folders=" ".join(FOLDERS), user=700 + number))
+        self._take_address()
+
+    def _take_address(self):
+        self.namespaces.shell(f"ip address add dev eth0 {self.address}{self.home.interface_options};"
+                              f"ip route add default via {self.home.address(1)}")
+
+    def renumber(self):
+        """The router assigns another address on the LAN, and does not reuse the old one."""
+        self.namespaces.shell("ip address flush dev eth0 scope global")
+        self.address = self.home.lease()
+        self._take_address()
+        transcript(f"{self.name} moves to {self.address}")
+
+    def connections_to(self, address):
+        """Both ends of each established TCP connection to that address."""
+        lines = self.namespaces.shell("ss --tcp --numeric --no-header state established").splitlines()
+        ends = {tuple(line.split()[2:4]) for line in lines}
+        return {(own, other) for own, other in ends
+                if other.rpartition(":")[0].strip("[]").removeprefix("::ffff:") == address}
 
     def _make_folders(self):
         for folder in FOLDERS:
@@ -145,6 +162,11 @@ class Machine:
     def log(self):
         return self.root / "journal"
 
+    @property
+    def starts(self):
+        """How often the node has begun to serve, after a start or a reload."""
+        return self.log.read_text().count("node.started") if self.log.exists() else 0
+
     def _unit(self, directive):
         return [*self.namespaces.enter, "unshare", "--mount", "--propagation=slave",
                 "/usr/bin/python3", "-B", UNIT_RUNNER, UNIT, directive]
@@ -183,6 +205,7 @@ class Machine:
     def destroy(self):
         """Without a goodbye on the wire, and with everything on its disk."""
         self.home.router.shell(f"ip link delete {self.port}")
+        self.home.leased.remove(self.address)
         own = os.readlink(f"/proc/{self.namespaces.process.pid}/ns/net")
         for process in Path("/proc").glob("[0-9]*"):
             try:
@@ -190,7 +213,8 @@ class Machine:
                     os.kill(int(process.name), signal.SIGKILL)
             except (FileNotFoundError, ProcessLookupError):
                 continue
-        self.node.wait()
+        if self.node:
+            self.node.wait()
         self.node = None
         shutil.rmtree(self.path("/var/lib"), ignore_errors=True)
         transcript(f"{self.name} is destroyed")

@@ -1,36 +1,69 @@
 """A small internet: every household has a router with NAT, which lets nothing in unless a port is forwarded."""
 
+import re
 import shutil
 import subprocess
+from contextlib import contextmanager
+from itertools import count
 from pathlib import Path
 
 from fleet import Failed
+from story import expect, transcript
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PACKAGING = ROOT / "scripts/lib/package/debian"
 UNIT = "/usr/lib/systemd/system/quloud.service"
 UNIT_RUNNER = "/usr/local/lib/household/unit.py"
+BROKER_PORT, LINK_PORT = 4222, 4223
+# For `Home.dropping`: both directions of every link, whichever side dialled.
+LINK_TRAFFIC = f"meta l4proto tcp ct original proto-dst {LINK_PORT}"
 
+# Without IPv6 on the bridge, its own multicast messages stay off the lines.
+BACKBONE = """
+    [ ! -d /proc/sys/net/ipv6 ] || echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6
+    ip link add name internet type bridge mcast_snooping 0
+    ip link set internet up
+"""
 ROUTER = """
+    [ ! -d /proc/sys/net/ipv6 ] || echo 1 >/proc/sys/net/ipv6/conf/wan/disable_ipv6
     ip link set lo up
-    ip link add name lan type bridge
+    ip link add name lan type bridge mcast_snooping 0
     ip address add {inside}.1/24 dev lan
     ip address add {public}/24 dev wan
     ip link set lan up
     ip link set wan up
     echo 1 >/proc/sys/net/ipv4/ip_forward
     nft -f - <<END
-table ip router {{
+table inet router {{
     chain ports {{ type nat hook prerouting priority dstnat; }}
-    chain nat {{ type nat hook postrouting priority srcnat; oifname wan masquerade; }}
+    chain nat {{ type nat hook postrouting priority srcnat; meta nfproto ipv4 oifname wan masquerade; }}
+    chain faults {{ }}
     chain through {{
         type filter hook forward priority filter; policy drop
+        iifname wan jump faults; oifname wan jump faults
         iifname lan accept; ct state established,related accept; ct status dnat accept
     }}
     chain own {{ type filter hook input priority filter; iifname wan meta l4proto tcp drop; }}
 }}
 END
+"""
+ROUTER_IPV6 = """
+    cd /proc/sys/net/ipv6/conf
+    echo 0 | tee wan/accept_dad lan/accept_dad wan/disable_ipv6
+    echo 1 >all/forwarding
+    ip address add {public}/64 dev wan nodad
+    ip address add {gateway}/64 dev lan nodad
+"""
+# Segmentation offload would hide most packet headers from the byte counters.
+SHAPE = """
+    ip link set {device} gso_max_segs 1
+    tc qdisc replace dev {device} root tbf rate {kilobits}kbit burst 32kb latency 100ms
+"""
+# A real line has one neighbour, so repeated ARP requests for each peer would overstate idle traffic.
+PROVIDER = """
+    ip route add blackhole default
+    echo 86400000 >/proc/sys/net/ipv4/neigh/wan/base_reachable_time_ms
 """
 
 
@@ -58,44 +91,135 @@ class Internet:
     """Made in the story's own network namespace, which has no way out."""
 
     def __init__(self, folder, program):
-        self.folder, self.homes, self.machines = folder, [], []
-        shell("ip link add name internet type bridge; ip link set internet up")
-        # What the package installs, laid over each machine's /usr.
-        self.package = folder / "package"
-        for source, target in ((program, "/usr/bin/quloud"), (PACKAGING / "quloud.service", UNIT),
-                               (PACKAGING / "quloud.sysusers", "/usr/lib/sysusers.d/quloud.conf"),
-                               (PACKAGING / "quloud.tmpfiles", "/usr/lib/tmpfiles.d/quloud.conf"),
-                               (HERE / "unit.py", UNIT_RUNNER)):
-            place = self.package / Path(target).relative_to("/usr")
-            place.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(source, place)
-            place.chmod(0o755)
+        expect(not shell("ip route show table all"), "the story has an empty network namespace")
+        self.folder, self.program, self.homes, self.machines = folder, program, [], []
+        self.packages, self.names = {}, {}
+        # The first three bytes of the routers' public addresses.
+        self.prefix = "203.0.113"
+        shell(BACKBONE)
 
-    def home(self):
-        self.homes.append(Home(self, len(self.homes) + 1))
+    def package(self, program):
+        """A folder with what the package of this program installs, to lay over a machine's /usr."""
+        if program not in self.packages:
+            self.packages[program] = self.folder / f"package{len(self.packages) + 1}"
+            for source, target in ((program, "/usr/bin/quloud"), (PACKAGING / "quloud.service", UNIT),
+                                   (PACKAGING / "quloud.sysusers", "/usr/lib/sysusers.d/quloud.conf"),
+                                   (PACKAGING / "quloud.tmpfiles", "/usr/lib/tmpfiles.d/quloud.conf"),
+                                   (HERE / "unit.py", UNIT_RUNNER)):
+                place = self.packages[program] / Path(target).relative_to("/usr")
+                place.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(source, place)
+                place.chmod(0o755)
+        return self.packages[program]
+
+    def home(self, kind=None):
+        self.homes.append((kind or Home)(self, len(self.homes) + 1))
+        # README's name for the machine with the broker leads to the first household.
+        self.names.setdefault("hub.example", self.homes[0].public)
         return self.homes[-1]
 
     @property
     def hosts(self):
-        """README's name for the machine with the broker leads to the first household."""
-        return f"127.0.0.1 localhost\n{self.homes[0].public} hub.example\n"
+        return "127.0.0.1 localhost\n" + "".join(f"{address} {name}\n" for name, address in self.names.items())
+
+    def publish(self, name, address):
+        """Sets a DNS name for all machines."""
+        self.names[name] = address
+        for machine in self.machines:
+            # A running node must never read half of the file.
+            machine.path("/etc/hosts.new").write_text(self.hosts)
+            machine.path("/etc/hosts.new").replace(machine.path("/etc/hosts"))
 
 
 class Home:
+    """An IPv4 LAN, its router and its line."""
+
+    interface_options = "/24"
+
     def __init__(self, internet, number):
-        self.internet, self.public, self.inside = internet, f"203.0.113.{number}", f"192.168.{number}"
+        self.internet, self.number, self.leased = internet, number, set()
+        self.public, self.inside = f"{internet.prefix}.{number}", f"192.168.{number}"
         self.router, self.line = Namespaces("--net"), f"line{number}"
         shell(f"ip link add name {self.line} type veth peer name wan netns {self.router.process.pid};"
               f"ip link set {self.line} master internet up")
         self.router.shell(ROUTER.format(inside=self.inside, public=self.public))
 
-    def forward(self, port, address):
-        self.router.shell(f"nft add rule ip router ports iifname wan tcp dport {port} dnat to {address}")
+    def address(self, number):
+        """An address on the LAN. The router has number 1."""
+        return f"{self.inside}.{number}"
 
-    def bytes_on_line(self):
-        """In both directions together."""
+    def lease(self):
+        """The lowest free address, so a replacement gets that of the lost machine."""
+        address = next(address for address in map(self.address, count(10)) if address not in self.leased)
+        self.leased.add(address)
+        return address
+
+    def forward(self, port, address):
+        self.router.shell(f"nft add rule inet router ports iifname wan tcp dport {port} dnat ip to {address}")
+
+    def renumber(self):
+        """The provider assigns another public address, which ends all connections without notice."""
+        old, self.public = self.public, f"{self.internet.prefix}.{100 + self.number}"
+        self.router.shell(f"ip address delete {old}/24 dev wan; ip address add {self.public}/24 dev wan")
+        transcript(f"household {self.number} moves from {old} to {self.public}")
+
+    # The line
+
+    def shape(self, up, down):
+        """Sets the rates in Mbit/s."""
+        self.router.shell(SHAPE.format(device="wan", kilobits=round(up * 1000)))
+        shell(SHAPE.format(device=self.line, kilobits=round(down * 1000)))
+
+    def imitate_provider(self):
+        """Packets for another household's private addresses vanish, instead of being refused."""
+        self.router.shell(PROVIDER)
+
+    @contextmanager
+    def dropping(self, traffic="", after=0):
+        """Drops this traffic in silence once `after` bytes of it have passed, so a cut needs no timing."""
+        rule = f"{traffic} {f'quota over {after} bytes' if after else ''} counter drop"
+        self.router.shell(f"nft add rule inet router faults {rule}")
+        transcript(f"household {self.number}: {rule}")
+        try:
+            yield
+        finally:
+            self.router.shell("nft flush chain inet router faults")
+            transcript(f"household {self.number} drops nothing any more")
+
+    def has_dropped(self):
+        """Whether the current `dropping` has taken effect."""
+        return bool(re.search("counter packets [1-9]", self.router.shell("nft list chain inet router faults")))
+
+    def _counters(self):
         for line in Path("/proc/self/net/dev").read_text().splitlines():
             name, _, counters = line.partition(":")
             if name.strip() == self.line:
-                return int(counters.split()[0]) + int(counters.split()[8])
+                return int(counters.split()[0]), int(counters.split()[8])
         raise Failed(f"there is no interface {self.line}")
+
+    def bytes_uploaded(self):
+        return self._counters()[0]
+
+    def bytes_on_line(self):
+        """In both directions together."""
+        return sum(self._counters())
+
+
+class IPv6Home(Home):
+    """Its machines have no IPv4 address. The router needs no NAT, but still lets nothing in by default."""
+
+    interface_options = "/64 nodad"
+
+    def __init__(self, internet, number):
+        super().__init__(internet, number)
+        self.public = f"2001:db8:ffff::{number}"
+        self.router.shell(ROUTER_IPV6.format(public=self.public, gateway=self.address(1)))
+        for other in internet.homes:
+            for source, target in (self, other), (other, self):
+                source.router.shell(f"ip route add {target.address(0)}/64 via {target.public}")
+
+    def address(self, number):
+        return f"2001:db8:{self.number}::{number}"
+
+    def forward(self, port, address):
+        self.router.shell(f"nft add rule inet router through ip6 daddr {address} tcp dport {port} accept")

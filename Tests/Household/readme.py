@@ -57,8 +57,9 @@ def words_in(shown):
 
 
 def start(machine):
+    before = machine.starts
     machine.sudo(setup("systemctl start"))
-    eventually(f"the node on {machine.name} has started", lambda: "node.started" in machine.log.read_text())
+    eventually(f"the node on {machine.name} has started", lambda: machine.starts > before)
 
 
 def found(internet):

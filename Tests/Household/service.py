@@ -7,6 +7,7 @@ from contextlib import closing
 from pathlib import Path
 
 import readme
+from network import BROKER_PORT
 from story import eventually, expect
 
 CAP_DAC_READ_SEARCH = 1 << 2
@@ -43,7 +44,9 @@ def story(internet):
 
     def a_node_that_starts_does_not_wait_for_the_private_address_of_the_host():
         # The list of members names that address, and from another household nothing answers there.
-        garden.home.router.shell(f"nft insert rule ip router ports ip daddr {hub.address} counter")
+        # Links do try it, on their own port, but nothing waits for them.
+        garden.home.router.shell(
+            f"nft insert rule inet router ports ip daddr {hub.address} tcp dport {BROKER_PORT} counter")
         for _ in range(4):
             garden.sudo("systemctl stop quloud")
             garden.sudo("systemctl start quloud")

@@ -9,6 +9,10 @@ from fleet import Failed
 PATIENCE = 150
 
 
+class Skipped(Exception):
+    """The story cannot run on this machine, for the given reason."""
+
+
 def expect(holds, what):
     if not holds:
         raise Failed(f"not so: {what}")

@@ -6,7 +6,9 @@ import tarfile
 import time
 from contextlib import closing
 
+import peers
 import readme
+from machine import Machine
 from readme import DOCUMENTS, PICTURES
 from story import eventually, expect
 
@@ -109,6 +111,9 @@ class Tour:
     def holders_prove_what_they_store(self):
         audit = self.json("quloud audit")[0]
         expect(audit["valid"] == audit["challenged"] > 0 and not audit["lost"], f"every replica is valid: {audit}")
+        compared = self.json("quloud audit --from-source")[0]
+        expect(compared["valid"] == compared["challenged"] > 0 and compared["fromSource"] > 0,
+               f"replicas that are no longer new are compared with the local files: {compared}")
         check = self.json("quloud check")[0]
         expect(check["valid"] == check["challenged"] > 0, f"check audits too: {check}")
         expect(self.json("quloud heal")[0]["stillBelow"] == 0, "nothing is left to heal")
@@ -399,6 +404,18 @@ class Tour:
         self.sudo("systemctl start quloud")
         expect(self._snapshots().keys() == snapshots, "all snapshots are back")
         expect(readme.restores(self.garden), "so are the files")
+
+    def a_friend_admits_a_new_machine_for_a_recovery(self):
+        # With a replica on both other members, garden has all of it.
+        attic, folder = self.attic, "/home/ada/recipes"
+        attic.write(f"{folder}/jam", "plums and sugar\n")
+        attic.configure(f'[[backup]]\nname = "recipes"\npaths = ["{folder}"]\nquorum = 2')
+        attic.sudo("systemctl reload quloud")
+        eventually("attic has backed up", lambda: attic.sudo("quloud backup recipes", None).status == 0)
+        spare = Machine(self.garden.home, "spare")
+        peers.recover_from(self.garden, self.garden.address, spare, readme.words_in(attic.printed))
+        spare.sudo("quloud restore recipes --to /srv/restored")
+        expect(readme.has_files_of(attic, spare, folders=[folder]), "the files come back over the link")
 
     def a_member_drains_retires_and_leaves(self):
         attic = self.attic
