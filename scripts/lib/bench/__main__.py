@@ -12,6 +12,7 @@ import sys
 import corpora
 import databases
 import growth
+import lines as line_benchmark
 import logs
 import migration
 import proofs
@@ -26,6 +27,8 @@ UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration}
+LINES = "lines"
+IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
 
 def size(text):
@@ -48,16 +51,27 @@ def arguments():
     parser.add_argument("--quloud-bench")
     parser.add_argument("--against")
     parser.add_argument("--tahoe", default="")
+    parser.add_argument("--restic", default="restic")
+    parser.add_argument("--only-restic", action="store_true")
+    parser.add_argument("--households", type=int, default=5)
+    parser.add_argument("--idle-minutes", type=int, default=IDLE_MINUTES_MIN)
     parser.add_argument("names", nargs="*")
     options = parser.parse_args()
     options.folder = os.path.abspath(options.folder)
     options.against = options.against and os.path.abspath(options.against)
-    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, *ALONE}
+    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, LINES, *ALONE}
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
     if unknown or options.runs < 1 or not 0 < options.scale <= 1:
         parser.error(f"unknown name {unknown[0]}: see --list" if unknown else "--runs from 1, --scale above 0 up to 1")
+    alone = [name for name in options.names if name in (LINES, *ALONE)]
+    if alone and len(options.names) > 1:
+        parser.error(f"{alone[0]} cannot be combined with other names: run it separately")
+    if options.households not in HOUSEHOLDS:
+        parser.error(f"--households must be from {HOUSEHOLDS[0]} to {HOUSEHOLDS[-1]}")
+    if options.idle_minutes and options.idle_minutes < IDLE_MINUTES_MIN:
+        parser.error(f"--idle-minutes must be at least {IDLE_MINUTES_MIN}, or 0 to leave the row out")
     return options
 
 
@@ -66,6 +80,7 @@ def show_names():
     for row in ROWS:
         print(f"  {row.name:14} {row.title}")
     print(f"  {GROWTH:14} cost per item with more and more chunks in catalog and index")
+    print(f"  {LINES:14} households on 10/50 Mbit/s: transfer times and the host's traffic; only when it is named")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")
@@ -102,7 +117,7 @@ def machine(options):
     return {
         "cpu": models[0] if models else platform.machine(), "cores": os.cpu_count(), "kernel": platform.release(),
         "memory": os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"), "file_system": file_system(options.folder),
-        "load_before": os.getloadavg(), "restic": version("restic", "version"), "borg": version("borg", "--version"),
+        "load_before": os.getloadavg(), "restic": version(options.restic, "version"), "borg": version("borg", "--version"),
         "tahoe": version(options.tahoe, "--version"), "quloud": version(options.quloud, "version"),
     }
 
@@ -120,6 +135,8 @@ def main():
     options.unsafe = file_system(options.folder) in UNSAFE
     if options.unsafe:
         rounds.say(f"warning: {options.folder} is not on a disk, so nothing there is durable: use --folder")
+    if options.names == [LINES]:
+        return line_benchmark.main(options, machine(options))
     if len(options.names) == 1 and options.names[0] in ALONE:
         return print("\n".join(tables.limits(ALONE[options.names[0]].measure(options))))
     others = [name for name in options.names if name not in (GROWTH, DATABASES)]
@@ -153,6 +170,8 @@ def show(options, facts, done, lines, grown, written):
         lines = []
     print(f"{facts['cores']} cores, {facts['cpu']}, Linux {facts['kernel']}, {facts['file_system']}; "
           f"{options.runs} runs, scale {options.scale:g}: median (least–most)")
+    if facts["restic"] and not options.against:
+        print(facts["restic"])
     tabled = [tables.builds(done), tables.costs(done)] if options.against else \
         [tables.targets(lines), tables.costs(done)] if lines else []
     for text in tabled + \

@@ -25,13 +25,21 @@ class Step:
     peaks: dict
     # Bytes of files or number of files, whatever the step is about; the rate is made of it.
     work: float = 1
-    # TCP payload through the broker in both directions; None where nothing is counted.
+    # TCP payload that nodes and broker received; None where nothing is counted.
     wire: int | None = None
     # What the repository or the stores take on disk afterwards.
     disk: int = 0
     output: str = ""
     # What else the step says, for the rows and the JSON.
     facts: dict = dataclasses.field(default_factory=dict)
+
+    @classmethod
+    def joined(cls, steps):
+        """Steps of the same processes, one after the other."""
+        return cls(seconds=sum(step.seconds for step in steps),
+                   cpus={name: sum(step.cpus[name] for step in steps) for name in steps[0].cpus},
+                   peaks={name: max(step.peaks[name] for step in steps) for name in steps[0].peaks},
+                   output="".join(step.output for step in steps))
 
     @property
     def cpu(self):
@@ -140,9 +148,11 @@ class Sandbox:
         for child in daemons:
             child.forget_peak()
         cpus, bytes_before = {child.name: -child.cpu() for child in daemons}, wire() if wire else None
+        # A child starts with the peak memory of its parent, so a small program starts the command and reports its peak.
+        metered = ["/usr/bin/time", "--format=%M", f"--output={self.path('peak')}", "setpriv", "--pdeathsig=KILL"]
         with open(self.path("output"), "w+b") as output, open(self.path("errors"), "w+b") as errors:
             began = time.monotonic()
-            process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=errors,
+            process = subprocess.Popen([*metered, *command], stdin=subprocess.DEVNULL, stdout=output, stderr=errors,
                                        env=environment, cwd=directory)
             try:
                 _, status, usage = os.wait4(process.pid, 0)
@@ -156,7 +166,7 @@ class Sandbox:
             said = (read(self.path("errors")) + read(self.path("output"))).strip()
             raise Failure(f"{os.path.basename(command[0])} {' '.join(command[1:3])} ended with {process.returncode}: {said[-600:]}")
         peaks = {child.name: child.memory("VmHWM") for child in daemons}
-        peaks["command"] = usage.ru_maxrss * 1024
+        peaks["command"] = int(read(self.path("peak"))) * 1024
         for child in daemons:
             cpus[child.name] += child.cpu()
         cpus["command"] = usage.ru_utime + usage.ru_stime

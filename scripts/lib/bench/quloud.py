@@ -1,17 +1,20 @@
-"""Ours: a broker, four holders and an owner, each a process of its own; three durable copies."""
+"""Ours, set up as README does, with invitations, TLS and links: a broker host, four holders and an owner on loopback,
+each a process of its own; three durable copies."""
 
 import glob
 import json
 import os
 import subprocess
+import sys
 import time
 
 import wire
 from contender import Contender
-from machine import Daemon, Failure, read
+from machine import Daemon, Failure, free_port, read, wait_until
 from modules import report
 
 QUORUM = 3
+BROKER_UNREACHABLE = 20
 
 
 class Quloud(Contender):
@@ -30,39 +33,80 @@ class Quloud(Contender):
     def begin(self):
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith("QULOUD_")}
         self.environment["QULOUD_HOLDER_RESERVE_FREE"] = "64 MiB"
+        # Out of Avahi's reach, no build announces anything on the machine's real network.
+        self.environment["DBUS_SYSTEM_BUS_ADDRESS"] = f"unix:path={self.sandbox.path('no-bus')}"
         self.environment.update(self.settings)
         if self.options.unsafe:
             self.environment["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM"] = "true"
-        self.node("hub", "--no-owner", "--no-holder", "--broker", "embedded")
-        self.daemons = [self.start("hub")]
-        self.daemons[0].wait_for("node started")
-        broker = self.sandbox.path("hub", "data", "broker")
-        port = read(os.path.join(broker, "broker.port")).strip()
-        self.daemons.append(Daemon(int(read(os.path.join(broker, "broker.pid"))), "broker", None))
-        fabric = ["--broker", f"nats://127.0.0.1:{port}", "--user", "quloud",
-                  "--password-file", os.path.join(broker, "broker.password")]
+        helped = subprocess.run([self.program, "help", "invite"], capture_output=True, check=False)
+        self.can_invite = helped.returncode == 0
+        self.found()
         for name in self.holders:
-            self.node(name, "--no-owner", *fabric)
-        self.node("owner", "--no-holder", "--quorum", str(QUORUM), *fabric)
+            self.node(name, "--no-owner")
+        self.node("owner", "--no-holder", "--quorum", str(QUORUM))
         started = [self.start(name) for name in [*self.holders, "owner"]]
         for child in started:
             child.wait_for("node started")
         self.daemons += started
-        self.wire = lambda: wire.payload(int(port))
+        self.await_links()
+
+    def found(self):
+        self.address = f"127.0.0.1:{free_port()}"
+        self.create("hub", "init", "--no-owner", "--no-holder", "--listen", self.address)
+        self.daemons = [self.start("hub")]
+        self.daemons[0].wait_for("node started")
+        self.daemons.append(Daemon(int(read(self.sandbox.path("hub", "data", "broker", "broker.pid"))), "broker", None))
 
     def node(self, name, *arguments):
+        if self.can_invite:
+            code = json.loads(self.call("hub", "invite", name, "--ticket", "--json").splitlines()[0])["code"]
+            self.create(name, "join", self.address, code, *arguments)
+        else:
+            # The first release, for --against, has only the shared password.
+            self.create(name, "init", "--broker", f"nats://{self.address}", "--user", "quloud", "--password-file",
+                        self.sandbox.path("hub", "data", "broker", "broker.password"), *arguments)
+
+    def create(self, name, command, *arguments):
         os.makedirs(self.sandbox.path(name))
-        made = subprocess.run(
-            [*self.quloud("init", name), "--data-dir", self.sandbox.path(name, "data"), *arguments],
-            env=self.environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, check=False)
-        if made.returncode != 0:
-            raise Failure(f"quloud init: {made.stderr.strip()}")
+        # Older hosts may accept guests only a moment after `invite` has ended.
+        self.call(name, command, *arguments, "--data-dir", self.sandbox.path(name, "data"), attempts=3)
+
+    def call(self, node, command, *arguments, attempts=1):
+        """The output of a command that is not measured."""
+        done = subprocess.run([*self.quloud(command, node), *arguments], env=self.environment_of(node),
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        if done.returncode == BROKER_UNREACHABLE and attempts > 1:
+            time.sleep(2)
+            return self.call(node, command, *arguments, attempts=attempts - 1)
+        if done.returncode != 0:
+            raise Failure(f"quloud {command}: {done.stderr.strip()}")
+        return done.stdout
+
+    def environment_of(self, node):
+        # A broker on loopback takes invitations only if it has a public address.
+        is_host = node == "hub" and self.can_invite
+        return self.environment | ({"QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1"} if is_host else {})
+
+    def paths(self):
+        """The paths from the owner to its holders. A build without links names none."""
+        friends = json.loads(self.call("owner", "friends", "--json"))["friends"] if self.can_invite else []
+        return {friend.get("path") for friend in friends if friend["name"] in self.holders}
+
+    def await_links(self):
+        """A build with links must not be measured over the relay unnoticed."""
+        if not any(self.paths()):
+            print(f"  note: {self.program} has no links, so the broker relays everything", file=sys.stderr)
+        else:
+            wait_until(lambda: self.paths() == {"direct"}, 60, "the owner has no link to some holders")
+
+    def wire(self):
+        return wire.received(self.daemons)
 
     def quloud(self, command, node):
         return [self.program, command, "--config", self.sandbox.path(node, "node.toml")]
 
     def start(self, node):
-        return self.sandbox.daemon(node, self.quloud("node", node), self.environment)
+        return self.sandbox.daemon(node, self.quloud("node", node), self.environment_of(node))
 
     def stores(self):
         return [self.sandbox.path(name, "data") for name in self.holders]
@@ -118,7 +162,8 @@ class Pieces(Quloud):
     def repair(self, corpus):
         """The last holder loses a tenth of its pieces, and the source is gone: an audit finds out, and they are made again."""
         blobs = glob.glob(self.sandbox.path(self.holders[-1], "data", "blobs", "??", "*"))[::10]
-        lost, before = sum(map(os.path.getsize, blobs)), self.wire()
+        owner = next(child for child in self.daemons if child.name == "owner")
+        lost, before = sum(map(os.path.getsize, blobs)), wire.exchanged(owner)
         for blob in blobs:
             os.remove(blob)
         os.rename(corpus.folder, corpus.folder + "-away")
@@ -127,8 +172,7 @@ class Pieces(Quloud):
             done = self.owner("heal")
         finally:
             os.rename(corpus.folder + "-away", corpus.folder)
-        # Each byte goes to the broker, and from it.
-        done.facts["traffic"] = (self.wire() - before) / 2 / lost
+        done.facts["traffic"] = (wire.exchanged(owner) - before) / lost
         return done
 
     def restore_rest(self, corpus, target):

@@ -8,10 +8,10 @@ import corpora
 from borg import Borg
 from machine import Failure, Sandbox
 from quloud import OtherQuloud, Pieces, Quloud
-from restic import Restic
+from restic import Restic, ResticServers
 from tahoe import Tahoe
 
-CONTENDERS = [Quloud, Pieces, Restic, Borg, Tahoe]
+CONTENDERS = [Quloud, Pieces, Restic, ResticServers, Borg, Tahoe]
 
 
 @dataclasses.dataclass
@@ -26,10 +26,16 @@ class Round:
     failure: str | None = None
 
 
+def contenders(options):
+    if options.against:
+        return [Quloud, OtherQuloud]
+    return [Quloud, Restic, ResticServers] if options.only_restic else CONTENDERS
+
+
 def run_all(names, options, folder):
     """A `Round` for each corpus, round and contender."""
     present = []
-    for contender in [Quloud, OtherQuloud] if options.against else CONTENDERS:
+    for contender in contenders(options):
         reason = contender.missing(options)
         if reason:
             say(f"left out: {reason}")
@@ -58,7 +64,7 @@ def run_one(contender, corpus, number, options, retired):
                 result.idle = one.idle()
             for step in contender.stories[corpus.name]:
                 result.steps[step] = done = one.run(step, own)
-                say(f"  {corpus.name} round {number}: {contender.name:6} {step:7} {done.seconds:8.2f} s")
+                say(f"  {corpus.name} round {number}: {contender.name:11} {step:7} {done.seconds:8.2f} s")
     except Failure as failure:
         result.failure = str(failure)
     except Exception as failure:  # A broken peer must not cost the numbers of the others.

@@ -189,6 +189,11 @@ def peak(*names):
     return measure
 
 
+def node_and_command(one):
+    """The sum of both peaks, in the step where it is highest."""
+    return max(step.peaks["owner"] + step.peaks["command"] for step in one.steps.values()) / MIB
+
+
 def idle(one):
     found = [bytes for name, bytes in one.idle.items() if name.startswith(("holder", "owner"))]
     return max(found) / MIB if found else None
@@ -198,9 +203,9 @@ LOADS = ["A", "B", "C", "D", "sparse"]
 FASTER = Target(("restic", "borg"), 1.0, 2.0)
 ROWS = [
     Race("backup-A", "first backup of A, three durable copies", "A", "backup", "MB/s",
-         [Target(("restic",), 0.6, 1.0), Target(("tahoe",), 4, 8)]),
+         [Target(("restic",), 0.8, 1.0), Target(("restic-rest",), 2.3, 3.0), Target(("tahoe",), 4, 8)]),
     Race("backup-B", "first backup of B", "B", "backup", "files/s",
-         [Target(("restic",), 0.5, 1.0), Target(("tahoe",), 50, 100)]),
+         [Target(("restic",), 1.0, 1.5), Target(("tahoe",), 50, 100)]),
     Race("backup-C", "first backup of C", "C", "backup", "files/s", [Target(("restic",), 0.9, 1.0)]),
     Race("backup-D", "first backup of D", "D", "backup", "MB/s", [Target(("restic",), 0.7, 1.0)]),
     *[Effort(f"effort-{corpus}", f"processor time of the owner, first backup of {corpus}", corpus, "backup", "s",
@@ -211,10 +216,11 @@ ROWS = [
           cpu_per_gigabyte("holder"), 3.2, 2.0),
     Race("again-B", "unchanged second backup of B", "B", "again", "files/s", [FASTER]),
     Race("again-C", "unchanged second backup of C", "C", "again", "files/s", [FASTER]),
-    Race("restore-A", "restore of A", "A", "restore", "MB/s", [Target(("restic",), 1.0, 1.5)]),
+    Race("restore-A", "restore of A", "A", "restore", "MB/s", [Target(("restic",), 0.9, 1.5)]),
     Race("restore-B", "restore of B", "B", "restore", "files/s", [Target(("restic",), 1.0, 1.5)]),
     Race("one-D", "one file of 1 MB out of D", "D", "one", "1/s", [Target(("restic",), 1.0, 2.0)]),
-    Race("audit-A", "full audit of A on all holders", "A", "audit", "MB/s", [Target(("tahoe",), 2, 5)]),
+    Race("audit-A", "full audit of A on all holders", "A", "audit", "MB/s",
+         [Target(("restic-rest",), 3, 5), Target(("tahoe",), 2, 5)]),
     Bound("wire-A", "bytes on the wire per audited replica", ["A"], "B", wire_per_replica, 400, 150),
     Bound("stored-A", "stored bytes per logical byte, quorum 3", ["A"], "", stored_per_byte, 3.10, 3.05),
     *[Bound(f"stored-pieces-{corpus}", f"stored bytes per logical byte of {corpus}, any 4 of 8 pieces", [corpus], "",
@@ -225,6 +231,7 @@ ROWS = [
     Bound("idle", "memory of an idle daemon", LOADS, "MiB", idle, 40, worst=True),
     Bound("memory-holder", "memory of a holder under full load", LOADS, "MiB", peak("holder"), 160, worst=True),
     Bound("memory-owner", "memory of the owner under full load", LOADS, "MiB", peak("owner"), 160, worst=True),
+    Bound("memory-A", "memory of the owner with A, node and command together", ["A"], "MiB", node_and_command, 160, 128),
     Growth("sparse", "memory of the owner: huge file / an eighth of it", ["small-sparse", "sparse"], "",
            peak("owner"), 1.2),
 ]

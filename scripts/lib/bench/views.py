@@ -38,7 +38,7 @@ class Network(Quloud):
         self.daemons.remove(owner)
         self.daemons.append(self.start("owner"))
         self.daemons[-1].wait_for("node started")
-        # A child starts with the peak memory of its parent, so this process must never read the output.
+        # The output is too large to keep in a `Step`.
         redirect = ["sh", "-c", 'exec "$@" >"$0"', self.sandbox.path("result")]
         step: Step = self.sandbox.step(
             [*redirect, *self.quloud(command, "owner"), *arguments], self.daemons, None, self.environment)

@@ -1,15 +1,22 @@
-"""Bytes on the wire: what the kernel counts at the broker's connections."""
+"""Bytes on the wire: what the kernel counts at the TCP connections that are open now, including TLS."""
 
 import re
 import subprocess
 
 
-def payload(port):
-    """TCP payload that the server on `port` has sent and received so far, over the connections that are open now.
+def received(daemons):
+    """All that these processes have received. A relayed byte counts twice: at the broker, and at its addressee."""
+    return count(daemons, "received")
 
-    What one node says to another is counted twice: on its way to the broker, and on its way from there.
-    """
+
+def exchanged(daemon):
+    """What one process has sent and received."""
+    return count([daemon], "acked|received")
+
+
+def count(daemons, counters):
     shown = subprocess.run(
-        ["ss", "--tcp", "--info", "--numeric", "--no-header", "--oneline", "state", "established", f"( sport = :{port} )"],
+        ["ss", "--tcp", "--info", "--processes", "--numeric", "--no-header", "--oneline", "state", "established"],
         capture_output=True, text=True, check=True).stdout
-    return sum(int(number) for number in re.findall(r"\bbytes_(?:acked|received):(\d+)", shown))
+    own = [line for line in shown.splitlines() if any(f"pid={daemon.pid}," in line for daemon in daemons)]
+    return sum(int(number) for line in own for number in re.findall(rf"\bbytes_(?:{counters}):(\d+)", line))
