@@ -3,7 +3,7 @@
 # What the build needs, besides Swift itself.
 quloud_build_packages=(
     libsodium-dev libssl-dev libzstd-dev libsqlite3-dev libnats-dev libtomlplusplus-dev libqrencode-dev libarchive-dev libfuse3-dev
-    libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev pkg-config
+    libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev libminiupnpc-dev pkg-config
 )
 # What running a broker needs, and the scripts themselves.
 quloud_run_packages=(nats-server python3 fuse3)
@@ -16,6 +16,8 @@ quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 quloud_test_packages+=(libarchive-tools rclone)
 # The household suite: routers, and the restrictions of the packaged service.
 quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3)
+# A router's UPnP daemon, without the package miniupnpd and its service.
+quloud_test_packages+=(miniupnpd-nftables)
 # Programs whose repositories are migrated.
 quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What making a Debian package and rehearsing it needs.
