@@ -23,7 +23,7 @@ struct InvitationRecordTests {
         #expect(!Self.isSeven("invite=07", "v=2"))
         #expect(!Self.isSeven("invite=7 ", "v=2"))
         #expect(!Self.isSeven("v=2", "invite=7" + String(repeating: "7", count: 300)))
-        let many = [String](repeating: "a=b", count: InvitationRecord.textsMax) + ["v=2", "invite=7"]
+        let many = [String](repeating: "a=b", count: TextRecord.textsMax) + ["v=2", "invite=7"]
         #expect(!InvitationRecord(number: 7).isAnnounced(by: many.map { Array($0.utf8) }))
     }
 

@@ -74,10 +74,12 @@ final class TwoMachines {
     func thawDaemon() { daemon?.signal(SIGCONT) }
 
     /// Has a stranger's program announce a service, and waits until it has.
-    func announce(_ name: String, port: UInt16, _ texts: [String], on machine: Machine = .there) async throws {
+    func announce(
+        _ name: String, type: String = "_quloud._tcp", port: UInt16, _ texts: [String], on machine: Machine = .there
+    ) async throws {
         children.append(
             try await spawn(
-                ["avahi-publish", "-s", name, "_quloud._tcp", "\(port)"] + texts, log: "\(port).log",
+                ["avahi-publish", "-s", name, type, "\(port)"] + texts, log: "\(port).log",
                 until: "Established", bus: bus(machine)))
     }
 

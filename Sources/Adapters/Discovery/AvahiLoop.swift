@@ -28,13 +28,16 @@ final class AvahiLoop: Sendable {
     ) async throws(DiscoveryError) -> Value {
         let result = await withCheckedContinuation { continuation in
             let answer = Answer<Value>(continuation)
-            DispatchQueue(label: "quloud.avahi").async { work(self, answer) }
+            start { work(self, answer) }
             DispatchQueue(label: "quloud.avahi.patience").asyncAfter(deadline: .now() + patience.seconds) {
                 answer.give(.failure(.silent))
             }
         }
         return try result.get()
     }
+
+    /// Gives `work` the loop's thread, and does not wait for it.
+    func start(_ work: @escaping @Sendable () -> Void) { DispatchQueue(label: "quloud.avahi").async(execute: work) }
 
     /// What the library's objects are made with.
     var events: UnsafePointer<AvahiPoll> { avahi_simple_poll_get(raw) }
@@ -47,6 +50,13 @@ final class AvahiLoop: Sendable {
     }
 
     var isOver: Bool { isEnded.load(ordering: .acquiring) }
+
+    /// Takes turns for `time`. Returns false when the loop has ended.
+    func wait(_ time: Duration) -> Bool {
+        let end = ContinuousClock.now + time
+        while turn(until: end) {}
+        return !isOver
+    }
 
     /// Waits for what happens next, and has it handled.
     /// - Returns: false, at once, when the loop has ended or the time is over.

@@ -12,11 +12,14 @@ package struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertib
         case failed
     }
     package let kind: Kind
-    package let description: String
+    /// The description without the advice, which is for invitations.
+    package let reason: String
+
+    package var description: String { "\(reason); specify the address that `quloud invite` shows" }
 
     init(_ kind: Kind, _ reason: String) {
         self.kind = kind
-        description = "\(reason); specify the address that `quloud invite` shows"
+        self.reason = reason
     }
 
     static let noDaemon = DiscoveryError(.noDaemon, "the Avahi daemon is not running")

@@ -10,7 +10,7 @@ enum HostAddress {
     static func text(_ address: AvahiAddress, port: UInt16, from interface: AvahiIfIndex) -> String? {
         guard port > 0 else { return nil }
         let isIPv6 = address.proto == AVAHI_PROTO_INET6
-        let bytes = isIPv6 ? withUnsafeBytes(of: address.data.ipv6) { Array($0) } : ipv4(address)
+        let bytes = Self.bytes(address)
         guard isIPv6 ? isUsable(ipv6: bytes, interface) : isUsable(ipv4: bytes, interface) else { return nil }
         var address = address
         var text = [CChar](repeating: 0, count: Int(AVAHI_ADDRESS_STR_MAX))
@@ -19,8 +19,9 @@ enum HostAddress {
         return isIPv6 ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
 
-    private static func ipv4(_ address: AvahiAddress) -> [UInt8] {
-        withUnsafeBytes(of: address.data.ipv4.address) { Array($0) }
+    static func bytes(_ address: AvahiAddress) -> [UInt8] {
+        if address.proto == AVAHI_PROTO_INET6 { return withUnsafeBytes(of: address.data.ipv6) { Array($0) } }
+        return withUnsafeBytes(of: address.data.ipv4.address) { Array($0) }
     }
 
     private static func isUsable(ipv4 bytes: [UInt8], _ interface: AvahiIfIndex) -> Bool {

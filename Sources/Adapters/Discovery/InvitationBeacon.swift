@@ -34,7 +34,9 @@ package final class InvitationBeacon: Sendable {
     ) {
         repeat {
             do throws(DiscoveryError) {
-                let announcement = try InvitationAnnouncement(record, port: port, AvahiConnection(loop))
+                let announcement = try ServiceAnnouncement(
+                    "Quloud invitation \(record.number)", type: InvitationRecord.serviceType, texts: record.texts,
+                    port: port, AvahiConnection(loop))
                 // Nobody may want it any more by the time that the daemon answers.
                 while !loop.isOver {
                     try announcement.follow()
@@ -45,13 +47,6 @@ package final class InvitationBeacon: Sendable {
                 // Only the first attempt has somebody who waits for it.
                 answer.give(.failure(error))
             }
-        } while wait(pause, loop)
-    }
-
-    /// Returns false when the loop has ended.
-    private static func wait(_ time: Duration, _ loop: AvahiLoop) -> Bool {
-        let end = ContinuousClock.now + time
-        while loop.turn(until: end) {}
-        return !loop.isOver
+        } while loop.wait(pause)
     }
 }

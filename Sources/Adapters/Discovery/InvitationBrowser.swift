@@ -62,20 +62,9 @@ final class InvitationBrowser {
         _ address: AvahiAddress, _ port: UInt16, _ texts: UnsafeMutablePointer<AvahiStringList>?,
         _ interface: AvahiIfIndex
     ) {
-        guard found.count < Self.foundMax, wanted.isAnnounced(by: Self.copy(texts)),
+        guard found.count < Self.foundMax, wanted.isAnnounced(by: TextRecord.texts(texts)),
             let text = HostAddress.text(address, port: port, from: interface), !found.contains(text)
         else { return }
         found.append(text)
-    }
-
-    private static func copy(_ list: UnsafeMutablePointer<AvahiStringList>?) -> [[UInt8]] {
-        var texts: [[UInt8]] = []
-        var next = list
-        while let text = next, texts.count < InvitationRecord.textsMax {
-            let size = min(avahi_string_list_get_size(text), InvitationRecord.textMax + 1)
-            texts.append(Array(UnsafeBufferPointer(start: avahi_string_list_get_text(text), count: size)))
-            next = avahi_string_list_get_next(text)
-        }
-        return texts
     }
 }

@@ -1,3 +1,3 @@
-// Announces and finds invitations on the local network, through Avahi.
+// Announces and finds invitations and link ports on the local network, through Avahi.
 //
-// `InvitationBeacon` announces one, and `InvitationSearch` finds them.
+// `InvitationBeacon` announces an invitation, and `InvitationSearch` finds them. `LinkDiscovery` does both for links.

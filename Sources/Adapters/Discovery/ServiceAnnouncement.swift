@@ -1,8 +1,9 @@
 import CAvahi
 
 /// One service that the daemon announces over one connection, for the thread of a loop.
-final class InvitationAnnouncement {
-    private let record: InvitationRecord
+final class ServiceAnnouncement {
+    private let type: String
+    private let record: [String]
     private let port: UInt16
     private let connection: AvahiConnection
     /// Goes with the connection.
@@ -10,11 +11,14 @@ final class InvitationAnnouncement {
     private var name: String
     private var isRegistered = false
 
-    init(_ record: InvitationRecord, port: UInt16, _ connection: AvahiConnection) throws(DiscoveryError) {
-        self.record = record
+    init(
+        _ name: String, type: String, texts: [String], port: UInt16, _ connection: AvahiConnection
+    ) throws(DiscoveryError) {
+        self.name = name
+        self.type = type
+        record = texts
         self.port = port
         self.connection = connection
-        name = "Quloud invitation \(record.number)"
         // The library wants a callback; `follow` asks for the state instead.
         guard let group = avahi_entry_group_new(connection.raw, { _, _, _ in }, nil) else { throw connection.failure }
         self.group = group
@@ -42,13 +46,13 @@ final class InvitationAnnouncement {
 
     private func register() throws(DiscoveryError) {
         var texts: UnsafeMutablePointer<AvahiStringList>?
-        for text in record.texts { texts = avahi_string_list_add(texts, text) }
+        for text in record { texts = avahi_string_list_add(texts, text) }
         defer { avahi_string_list_free(texts) }
         // Names that other programs on this machine have are refused at once, those of other machines some time later.
         for _ in 0..<100 {
             let code = avahi_entry_group_add_service_strlst(
                 group, AvahiIfIndex(AVAHI_IF_UNSPEC), AvahiProtocol(AVAHI_PROTO_UNSPEC), AvahiPublishFlags(0), name,
-                InvitationRecord.serviceType, nil, nil, port, texts)
+                type, nil, nil, port, texts)
             if code == AVAHI_ERR_COLLISION {
                 try rename()
                 continue
