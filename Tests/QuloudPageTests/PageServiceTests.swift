@@ -68,10 +68,12 @@ private struct StartingNode: OperationRunner {
         var machine = MachineStatus()
         machine.certificates = [.init(file: secret, endsAt: 0)]
         (machine.configurationChange, machine.recoveryGaps) = (.init(problem: secret), [.init(.unknown, name: secret)])
+        machine.links = links
         let status = StatusReport(
             node: "8b1f", dataDirectory: secret, isRunning: true, waiting: secret, owner: owner, holder: holder,
             machine: machine)
-        var overview = OverviewReport(status: status, friends: [])
+        let friend = FriendOverview(node: NodeID.numbered(1).description, name: "garden", days: FriendOverview.noDays)
+        var overview = OverviewReport(status: status, friends: [friend])
         overview.databases = [
             DatabaseReport(path: RawText(secret), set: "", snapshot: "", takenAt: 1, bytes: 9, sha256: "")
         ]
@@ -79,6 +81,19 @@ private struct StartingNode: OperationRunner {
             LogReport(name: "diary", events: 7, waiting: 2, waitsSince: 1, batches: 1, trimmedBefore: 0)
         ]
         return overview
+    }
+
+    /// Every address is in 192.168.77.0/24.
+    private static var links: LinksStatus? {
+        guard let ip = IPAddress(literal: "192.168.77.5") else { return nil }
+        let (endpoint, text) = (Endpoint(ip, port: 4223), ip.description)
+        var advice = ReachAdvice()
+        (advice.ownAddresses, advice.mainAddress, advice.routerAddress, advice.seenAddress) = ([text], text, text, text)
+        advice.mappings = [ReachAdvice.Mapping(.links, port: 4223, problem: "refused")]
+        advice.broker = ReachAdvice.Broker(host: text, port: 4222, listenPort: 4222)
+        let path = PeerPath.direct(endpoint, isLocal: true, isIncoming: false)
+        return LinksStatus(
+            port: 4223, addresses: [.endpoint(endpoint)], paths: [NodeID.numbered(1): path], advice: advice)
     }
 
     private func ask(_ method: HTTPRequest.Method, _ target: String, key: String? = nil, body: String = "") async -> (
@@ -117,6 +132,15 @@ private struct StartingNode: OperationRunner {
         guard target != "/metrics" else { return }
         let key = try #require(access.session(for: access.newCode()))
         #expect(await ask(.get, target, key: key).text.contains("diary"))
+    }
+
+    @Test(arguments: ["/", "/api/v1/status"])
+    func strangersReadPathsAndNoAddresses(target: String) async throws {
+        let text = await ask(.get, target).text
+        #expect(text.contains(target == "/" ? "direct (LAN)" : "\"direct\""))
+        #expect(!text.contains("192.168.77."))
+        let key = try #require(access.session(for: access.newCode()))
+        #expect(await ask(.get, target, key: key).text.contains("192.168.77."))
     }
 
     @Test func databasesAndLogsAreThere() async throws {

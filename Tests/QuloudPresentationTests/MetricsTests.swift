@@ -23,6 +23,9 @@ import Testing
         var machine = MachineStatus()
         (machine.freeBytes, machine.totalBytes, machine.isBrokerAway) = (1 << 40, 1 << 41, false)
         machine.certificates = [.init(file: "/c", endsAt: Samples.now + 90 * 86_400_000)]
+        machine.links = NodeID(hex: Samples.other).map {
+            LinksStatus(port: 4223, addresses: [], paths: [$0: .relayed(.unreachable)], advice: ReachAdvice())
+        }
         var report = StatusReport(
             node: Samples.id, dataDirectory: "/d", isRunning: true, owner: owner, holder: Samples.holder,
             machine: machine)
@@ -43,6 +46,7 @@ import Testing
             "quloud_dropped_messages_total{reason=\"malformed\"} 3", "quloud_held_free_bytes 104152956928",
             "quloud_work{kind=\"backup\",state=\"running\"} 1",
             "quloud_last_run_duration_seconds{kind=\"backup\",set=\"mail\"} 12.5",
+            "quloud_peer_direct{peer=\"8b1f00112233\"} 0",
             "# TYPE quloud_dropped_messages_total counter",
         ] { #expect(lines.contains(line), "\(line) is not in\n\(text)") }
         // Every metric has something to say of such a node.

@@ -80,7 +80,7 @@ enum Reference {
         ("forget --policy", [ForgetByRuleReport.self]), ("undelete", [UndeleteReport.self]),
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
         ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
-        ("status --if-lost", [IfLostReport.self]),
+        ("friends admit", [AdmitReport.self]), ("status --if-lost", [IfLostReport.self]),
         ("heal", [HealReport.self]), ("drill", [DrillReport.self]), ("pause", [PauseReport.self]),
         ("log append", [LogAppendReport.self]), ("log list", [LogReport.self]), ("log verify", [LogVerifyReport.self]),
         ("log prove", [LogProofReport.self]), ("log check", [ProvenEventReport.self]), ("log trim", [LogReport.self]),
@@ -151,7 +151,7 @@ enum Reference {
 
     private static func kind(of type: String) -> String {
         switch type.filter({ !"[]?".contains($0) }) {
-        case "Int", "Int64", "Int32", "UInt32", "UInt64", "Double": "number"
+        case "Int", "Int64", "Int32", "UInt16", "UInt32", "UInt64", "Double": "number"
         case "Bool": "boolean"
         case let type where type.contains(":"): "object"
         default: "string"

@@ -5,6 +5,7 @@ import QuloudServices
 struct FriendsPart {
     let friends: [FriendOverview]
     let holder: HolderStatus?
+    let links: LinksStatus?
     let time: TimeText
 
     var html: HTML {
@@ -26,8 +27,10 @@ struct FriendsPart {
 
     private func row(_ friend: FriendOverview) -> HTML {
         let name = friend.title
+        let peer = links?.peer(friend.node)
+        let path: String = peer.map { ", \($0.pathText)" } ?? ""
         return """
-            <li><div class="who"><h3>\(name)</h3><p class="quiet">\(seen(friend))</p></div>
+            <li><div class="who"><h3>\(name)</h3><p class="quiet">\(seen(friend))\(path)</p></div>
             <p class="shares">\(exchange(friend))</p>
             \(strip(friend))</li>
             """

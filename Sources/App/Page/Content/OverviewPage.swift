@@ -37,7 +37,7 @@ struct OverviewPage {
             \(LogsPart(logs: report.logs, time: time).html)
             \(VaultsPart(vaults: report.vaults, requests: status.owner?.keyRequests ?? [], time: time).html)
             \(SharesPart(shares: report.shares, time: time).html)
-            \(FriendsPart(friends: report.friends, holder: status.holder, time: time).html)
+            \(FriendsPart(friends: report.friends, holder: status.holder, links: status.machine.links, time: time).html)
             \(WorkPart(work: work).html)
             \(EventsPart(events: events, time: time).html)
             \(files)

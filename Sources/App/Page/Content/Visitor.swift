@@ -35,6 +35,7 @@ extension StatusReport {
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
             $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
         }
+        report.machine.links = machine.links?.withoutAddresses
         report.holder?.problem = holder?.problem.map { _ in "the store has a problem: \(Self.hidden)" }
         guard let owner else { return report }
         report.owner?.keyRequests = []
@@ -58,6 +59,21 @@ extension StatusReport {
             }
         }
         return report
+    }
+}
+
+extension LinksStatus {
+    /// The same paths, without the addresses of this household and its peers.
+    fileprivate var withoutAddresses: LinksStatus {
+        var masked = self
+        masked.addresses = []
+        for index in peers.indices { masked.peers[index].address = nil }
+        masked.advice.ownAddresses = []
+        masked.advice.mainAddress = advice.mainAddress.map { _ in "this machine" }
+        masked.advice.routerAddress = nil
+        masked.advice.seenAddress = nil
+        masked.advice.broker = nil
+        return masked
     }
 }
 

@@ -66,12 +66,18 @@ package struct Dashboard: Sendable {
 
     private func holders(_ width: Int) -> [Line] {
         guard let owner = report.owner, !owner.holders.isEmpty else { return [] }
-        var table = Table([("peer", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right)])
+        let links = report.machine.links
+        var table = Table([
+            ("peer", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right),
+            (links == nil ? "" : "path", .left),
+        ])
         for holder in owner.holders {
+            let path: String = links?.peer(holder.node)?.pathText ?? ""
             table.add([
                 holder.name ?? (holder.label.isEmpty ? shortID(holder.node) : holder.label),
                 time.relative(holder.lastSeen),
                 time.relative(holder.valid > 0 ? holder.oldestProof : nil), HumanText.bytes(Int(holder.sealedBytes)),
+                path,
             ])
         }
         return rows(of: table, width)

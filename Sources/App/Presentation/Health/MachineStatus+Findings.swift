@@ -5,8 +5,9 @@ extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
         let single = [owner, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
+        let network: [Finding] = links?.findings ?? []
         return certificates.compactMap { finding(of: $0, time) } + single
-            + (recoveryGaps ?? []).map { $0.finding(time) } + notifiers
+            + (recoveryGaps ?? []).map { $0.finding(time) } + notifiers + network
     }
 
     private var owner: Finding? {
@@ -46,8 +47,13 @@ extension MachineStatus {
                 "the broker no longer accepts this node: backups, audits and restores cannot run",
                 hint: "ask the broker's administrator for a new invite code, then run `quloud join`")
         }
+        let linked = links?.peers.count { $0.path == .direct } ?? 0
+        let effect =
+            linked == 0
+            ? "backups, audits and restores cannot run"
+            : "backups cannot run, and audits and restores reach only \(HumanText.count(linked, "linked peer"))"
         return Finding(
-            .attention, .brokerAway, "the broker is unreachable: backups, audits and restores cannot run",
+            .attention, .brokerAway, "the broker is unreachable: \(effect)",
             hint: "start the broker or check the connection to it; the node reconnects automatically")
     }
 

@@ -26,6 +26,7 @@ package enum Metric: String, Sendable, CaseIterable {
     case replicas = "quloud_replicas"
     case given = "quloud_given_bytes"
     case lastSeen = "quloud_holder_last_seen_timestamp_seconds"
+    case direct = "quloud_peer_direct"
     case held = "quloud_held_bytes"
     case heldChunks = "quloud_held_chunks"
     case heldFree = "quloud_held_free_bytes"
@@ -70,6 +71,7 @@ package enum Metric: String, Sendable, CaseIterable {
         case .replicas: "Number of chunk copies on holders, by state; pending copies have not been uploaded yet."
         case .given: "Bytes that a holder stores for this node."
         case .lastSeen: "Time of a holder's last response."
+        case .direct: "1 if this node has a direct link to the peer, 0 if the broker relays."
         case .held: "Bytes that this node stores for peers."
         case .heldChunks: "Number of chunks that this node stores for peers, by state."
         case .heldFree: "Bytes that this node can still accept from peers."
@@ -93,6 +95,7 @@ package enum Metric: String, Sendable, CaseIterable {
         case .lastSnapshot, .lastProtected, .due, .failed, .lastDrill, .drillFailed: ["set"]
         case .whole, .recoverable, .spareHolders, .siteOnly: ["set"]
         case .oldestProof, .given, .lastSeen: ["holder"]
+        case .direct: ["peer"]
         case .replicas, .heldChunks: ["state"]
         case .dropped: ["reason"]
         case .work: ["kind", "state"]

@@ -13,6 +13,7 @@ extension StatusReport {
         }
         owner?.add(to: &metrics)
         holder?.add(to: &metrics)
+        machine.links?.add(to: &metrics)
         for run in runs {
             metrics.add(.duration, run.seconds, run.kind, run.set)
             metrics.add(.lastRun, at: run.finishedAt, run.kind, run.set)
@@ -66,6 +67,16 @@ extension OwnerStatus {
             metrics.add(.given, holder.sealedBytes, name)
             metrics.add(.lastSeen, at: holder.lastSeen, name)
             metrics.add(.oldestProof, at: holder.valid > 0 ? holder.oldestProof : nil, name)
+        }
+    }
+}
+
+extension LinksStatus {
+    fileprivate func add(to metrics: inout MetricsText) {
+        for peer in peers {
+            let isUnique = peers.filter { $0.name == peer.name }.count == 1
+            let value: Int = peer.path == .direct ? 1 : 0
+            metrics.add(.direct, value, isUnique ? peer.title : shortID(peer.node))
         }
     }
 }

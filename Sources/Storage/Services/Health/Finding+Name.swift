@@ -57,6 +57,7 @@ extension Finding {
         case keepAmbiguous = "keep_ambiguous"
         case ownerMissing = "owner_missing"
         case versionIncompatible = "version_incompatible"
+        case portUnmapped = "port_unmapped"
     }
 }
 
@@ -129,6 +130,7 @@ extension Finding.Name {
         case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
         case .ownerMissing: ("keys", "The owner role is enabled, but its key is missing or a recovery did not finish.")
         case .versionIncompatible: ("version", "A peer has no protocol version in common with this node.")
+        case .portUnmapped: ("network", "`[links] map_ports` is on, but the router does not forward a port.")
         }
     }
 }

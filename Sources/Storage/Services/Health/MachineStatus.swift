@@ -29,6 +29,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var notifierProblems: [String]?
     /// What a recovery would not bring back, or has left to do; nil unless the node makes backups.
     package var recoveryGaps: [RecoveryGap]?
+    /// nil if the node uses no direct links.
+    package var links: LinksStatus?
 
     package struct Rival: Codable, Sendable, Equatable {
         package var name: String

@@ -46,6 +46,12 @@ package struct NodeServices: Sendable {
     package var keepsOwner = false
     /// Tells whoever runs the broker that this node goes; nil where it did not join by an invitation.
     package var sayFarewell: (@Sendable () async throws -> Void)?
+    /// Tries to link to all members, for three seconds at most; nil without links.
+    package var surveyLinks: (@Sendable () async -> Void)?
+    /// Lets a node that is no member read over a link until then. A nil date withdraws the admission.
+    package var admitGuest: (@Sendable (NodeID, _ until: Timestamp?) throws -> Void)?
+    /// The admitted nodes, each with the end of its admission.
+    package var guests: (@Sendable () -> [NodeID: Timestamp])?
     /// Or why there is none.
     private var ownerRole: Result<OwnerService, Failure>
     /// Opens a folder to restore into, made where it is missing; true: what is there is replaced.

@@ -21,7 +21,7 @@ package enum StorageOperations {
         InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, RetireRequest.self, ExtendLeasesRequest.self,
-        UnlockRequest.self,
+        UnlockRequest.self, AdmitRequest.self,
         // Node
         StatusRequest.self, EventsRequest.self, PauseRequest.self, ReloadRequest.self, OpenPageRequest.self,
         NotifyTestRequest.self,

@@ -12,8 +12,8 @@ struct DoctorCommand: Command {
             Usage: quloud doctor [options]
 
             Checks the configuration, the keys and other files that it refers to, the broker and its limits,
-            the disk and its file system type, and everything that `quloud status` checks. Suggests a fix for
-            each problem.
+            the disk and its file system type, direct links to the members, and everything that `quloud status`
+            checks. Suggests a fix for each problem.
 
             Exits with status 0 if all is well, 3 if something needs attention, and 4 if data is lost.
 
@@ -46,7 +46,9 @@ extension DoctorCommand {
     /// What the node itself can tell. If it cannot be asked, mostly something was found already that explains it.
     private func status(_ session: Session, besides findings: [Finding]) async -> [Finding] {
         do {
-            return try await session.perform(StatusRequest()).examined(.current).findings
+            let status = try await session.perform(StatusRequest(surveysLinks: true)).examined(.current)
+            guard status.isRunning, let links = status.machine.links else { return status.findings }
+            return status.findings + links.diagnosis
         } catch {
             return findings.worst > .note ? [] : [Finding("node", Failure(explaining: error))]
         }

@@ -18,10 +18,12 @@ extension FriendsReport {
     package func text(_ time: TimeText) -> String {
         guard !friends.isEmpty else {
             return "no members have joined yet; run `quloud invite NAME` to invite one" + invitations(time)
+                + admissions(time)
         }
+        let hasPaths = friends.contains { $0.path != nil }
         var table = Table([
             ("member", .left), ("joined", .left), ("stored here", .right), ("quota", .right), ("stored there", .right),
-            ("proofs", .right), ("failed", .right), ("online", .right),
+            ("proofs", .right), ("failed", .right), ("online", .right), (hasPaths ? "path" : "", .left),
         ])
         for friend in friends {
             let joined = friend.joinedAt.map { time.relative($0) } ?? "broker host"
@@ -29,15 +31,23 @@ extension FriendsReport {
                 table.add([friend.name, "this node", "", "", "", "", "", ""])
                 continue
             }
+            let path: String = friend.path?.text(isLocal: friend.isLocal) ?? ""
             table.add([
                 friend.name, joined, Self.size(friend.keptHereBytes),
                 friend.grantBytes.map { Self.size($0) } ?? "no limit", Self.size(friend.keepsForUsBytes),
                 friend.record.map { HumanText.number($0.proofs) } ?? "–",
                 friend.record.map { HumanText.number($0.failures) } ?? "–",
                 friend.record?.presence.map { "\(Int($0 * 100)) %" } ?? "–",
+                path,
             ])
         }
-        return table.text + move + invitations(time)
+        return table.text + move + invitations(time) + admissions(time)
+    }
+
+    private func admissions(_ time: TimeText) -> String {
+        (guests ?? []).map {
+            "\nguest \(SafeText.line($0.node)) may read its own backups until \(time.date($0.expiresAt))"
+        }.joined()
     }
 
     private func invitations(_ time: TimeText) -> String {
@@ -57,6 +67,20 @@ extension FriendsReport {
             + (late.isEmpty
                 ? "all members have the new address\n"
                 : "waiting for \(late.joined(separator: ", ")) to get the new address; check with `quloud friends`\n")
+    }
+}
+
+extension AdmitReport {
+    package func text(_ time: TimeText) -> String {
+        guard let expiresAt else { return "node \(shortID(node)) is no longer a guest" }
+        var lines = ["node \(shortID(node)) may read its own backups from this node until \(time.date(expiresAt))"]
+        for (place, list) in [("over the internet", addresses), ("on the same LAN or VPN", localAddresses)]
+        where !list.isEmpty {
+            let options = list.map { "--from " + Wording.argument(SafeText.line($0)) }.joined(separator: " ")
+            lines.append("\nFor a friend \(place):\n\n    quloud recover \(options)")
+        }
+        if let hint { lines.append("\nIf your friend cannot connect over the internet, \(SafeText.line(hint)).") }
+        return lines.joined(separator: "\n")
     }
 }
 

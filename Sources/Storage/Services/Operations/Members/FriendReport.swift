@@ -19,6 +19,10 @@ package struct FriendReport: Codable, Sendable, Equatable {
     package var copiesGivenUp: Int?
     /// The member's reliability over the last 30 days.
     package var record: OwnerStatus.Record?
+    /// "direct" or "relayed"; nil if this node uses no direct links.
+    package var path: LinksStatus.Path?
+    /// Whether a direct link stays on the LAN.
+    package var isLocal: Bool?
 
     package init(name: String, node: String, joinedAt: Int64?) {
         (self.name, self.node, self.joinedAt) = (name, node, joinedAt)

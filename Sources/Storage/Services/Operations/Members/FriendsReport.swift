@@ -10,6 +10,13 @@ package struct FriendsReport: Codable, Sendable, Equatable {
     package var nextAddress: String?
     /// Invitations that have not been used yet.
     package var invited: [Invited]?
+    /// Machines that are no members, but may read their own backups here.
+    package var guests: [Guest]?
+
+    package struct Guest: Codable, Sendable, Equatable {
+        package var node: String
+        package var expiresAt: Int64
+    }
 
     package struct Invited: Codable, Sendable, Equatable {
         package var name: String
@@ -33,6 +40,21 @@ package struct FriendsReport: Codable, Sendable, Equatable {
 }
 
 extension FriendsReport {
+    /// How this node reaches each friend, and its guests.
+    mutating func addLinks(of node: NodeServices) async {
+        if let admitted = node.guests?() {
+            let current = admitted.filter { $0.value > node.now() }.sorted { $0.key < $1.key }
+            guests = current.map { Guest(node: $0.key.description, expiresAt: $0.value.milliseconds) }
+        }
+        await node.surveyLinks?()
+        guard let links = await node.machineStatus().links else { return }
+        for index in friends.indices {
+            let peer = links.peer(friends[index].node)
+            friends[index].path = peer?.path
+            friends[index].isLocal = peer?.isLocal
+        }
+    }
+
     /// What this node and each friend keep for each other.
     mutating func addUsage(of node: NodeServices) async throws {
         let holder = node.holder?.context

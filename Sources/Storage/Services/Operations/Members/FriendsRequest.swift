@@ -12,6 +12,7 @@ package struct FriendsRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FriendsReport {
         var report = try await members(of: node)
         try await report.addUsage(of: node)
+        await report.addLinks(of: node)
         return report
     }
 

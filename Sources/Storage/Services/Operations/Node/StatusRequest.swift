@@ -5,14 +5,19 @@ package struct StatusRequest: Operation {
     package static let name = "status"
     package static let fabricNeed = FabricNeed.never
 
-    package init() {}
+    /// First tries to link to all members, so that their paths are known.
+    package var surveysLinks: Bool?
+
+    package init(surveysLinks: Bool? = nil) { self.surveysLinks = surveysLinks }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StatusReport {
+        if surveysLinks == true { await node.surveyLinks?() }
         var owner = try await (try? node.owner())?.status()
         owner?.name { node.friends.name(of: $0) }
         var holder = try await node.holderStatus()
         holder?.name(by: node.friends)
         var machine = await node.machineStatus()
+        machine.links?.name(by: node.friends)
         machine.rival = await node.hub?.rival.map { .init(name: $0.hostName, address: $0.addresses.first ?? "") }
         let runs = RunReport.last(in: node.journal)
         for index in owner?.sets.indices ?? 0..<0 { owner?.learn(ofSet: index, from: node.journal) }
