@@ -12,10 +12,13 @@ extension NATSProvider {
             switch configuration.fabric.broker {
             case .urls(let urls):
                 var settings = try settings(urls, configuration.fabric)
+                settings.routes = routes(configuration.fabric, directory: directory)
                 if let secret = try? SecretFile.node.read(directory.nodeKey), let keys = try? NodeKeys(secret: secret) {
                     settings.inbox = FabricPermissions.inbox(of: keys.id)
                 }
-                return await examine(settings)
+                let findings = await examine(settings)
+                guard findings.worst > .note else { return findings }
+                return findings + privateAddress(in: settings.routes?.urls(after: urls) ?? urls)
             case .embedded:
                 let server = try await ServerBinary.find(
                     configured: configuration.broker.server.isEmpty ? nil : configuration.broker.server)
@@ -31,6 +34,18 @@ extension NATSProvider {
         } catch {
             return [Finding("broker", Failure(explaining: error))]
         }
+    }
+
+    /// A likely cause if the broker cannot be reached: this machine has left the broker's network.
+    private static func privateAddress(in urls: [String]) -> [Finding] {
+        let hosts = urls.compactMap { HostAndPort(brokerURL: $0)?.host }
+        guard let host = hosts.first, hosts.allSatisfy(SiteAdvice.isOnLAN) else { return [] }
+        return [
+            Finding(
+                .note, "broker",
+                "the broker's address \(host) is private, so it works only on the broker's own network",
+                hint: "from elsewhere, use a VPN, or have the broker host forward its port and set broker.public_host")
+        ]
     }
 
     private static func examine(_ settings: NATSSettings) async -> [Finding] {

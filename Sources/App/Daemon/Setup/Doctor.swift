@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudNetwork
 import QuloudPresentation
 import QuloudServices
 import QuloudSystem
@@ -17,10 +18,39 @@ struct Doctor: Sendable {
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
         let sets = await examineSets()
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
-        return [configurationFinding] + warnings + SiteAdvice.findings(configuration) + user + keys + files + sets
-            + disk + store
-            + broker
-            + clock
+        let parts: [[Finding]] = [
+            [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
+            broker, network, clock,
+        ]
+        return parts.flatMap { $0 }
+    }
+
+    /// A daemon with links knows more, and `quloud doctor` asks it instead.
+    private var network: [Finding] {
+        let isHost = configuration.fabric.broker == .embedded && configuration.broker.isShared
+        guard isHost || RosterFile(directory).isThere, !configuration.isBrokerOnLoopback else { return [] }
+        guard !isRunning || !configuration.links.enabled else { return [] }
+        let links =
+            configuration.links.enabled
+            ? Finding(.note, "links", "not checked, because the daemon is not running")
+            : Finding(
+                .note, "links", "direct links are off: the broker relays all data, and restores need it",
+                hint: "to turn them on, run `quloud config set links.enabled true`")
+        return isHost ? [links] + brokerAddress : [links]
+    }
+
+    private var brokerAddress: [Finding] {
+        // Otherwise only the daemon knows the address that invitations give.
+        guard let port = HostAndPort(configuration.broker.listen, allowingPortZero: false)?.port,
+            !configuration.links.mapsPorts || !configuration.broker.publicHost.isEmpty
+        else { return [] }
+        var facts = ReachabilityFacts(configuration, linkPort: nil, brokerPort: port)
+        do throws(Errno) {
+            facts.interfaces = try Interfaces.read()
+        } catch {
+            return [Finding(.note, "network", "cannot determine this machine's addresses: \(error)")]
+        }
+        return facts.advice.brokerFinding.map { [$0] } ?? []
     }
 
     private var configurationFinding: Finding {
