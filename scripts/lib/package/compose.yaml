@@ -8,8 +8,8 @@ services:
     image: quloud
     restart: unless-stopped
     init: true
-    # For others' machines; not needed where somebody else runs the broker.
-    ports: ["4222:4222"]
+    # 4222 is needed only on the broker host. 4223 accepts direct links from peers.
+    ports: ["4222:4222", "4223:4223"]
     volumes:
       - configuration:/etc/quloud
       - data:/var/lib/quloud
