@@ -62,7 +62,7 @@ func onError(
 }
 
 func onDisconnected(_ connection: OpaquePointer?, _ closure: UnsafeMutableRawPointer?) {
-    CallbackRegistry.core(closure)?.libraryDisconnected(lastErrorText(connection, NATS_OK))
+    CallbackRegistry.core(closure)?.libraryDisconnected(connection)
 }
 
 func onReconnected(_: OpaquePointer?, _ closure: UnsafeMutableRawPointer?) {
@@ -95,7 +95,7 @@ func onSign(
     return NATS_OK
 }
 
-private func lastErrorText(_ connection: OpaquePointer?, _ status: natsStatus) -> String {
+func lastErrorText(_ connection: OpaquePointer?, _ status: natsStatus = NATS_OK) -> String {
     var text: UnsafePointer<CChar>?
     if let connection { _ = natsConnection_GetLastError(connection, &text) }
     if let text, text.pointee != 0 { return String(cString: text) }

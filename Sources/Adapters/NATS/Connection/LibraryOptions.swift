@@ -57,8 +57,8 @@ final class LibraryOptions {
         try check(natsOptions_SetCustomInboxPrefix(options, inboxPrefix), "set", "inbox prefix")
         // What a slow link carries is ahead of the PONG: a chunk of a megabyte takes a hundred seconds at 80 kbit/s.
         try check(natsOptions_SetMaxPingsOut(options, 4), "set", "ping interval")
-        // A peer that stops reading must not block the connection's queue for ever.
-        try check(natsOptions_SetWriteDeadline(options, 120_000), "set", "write deadline")
+        // Only a backstop for `SilenceWatch`, so it leaves time for a chunk on a slow line that is shared.
+        try check(natsOptions_SetWriteDeadline(options, 300_000), "set", "write deadline")
         // Without this every message waits about a millisecond for the library's flusher thread.
         try check(natsOptions_SetSendAsap(options, true), "set", "sending")
         // A chunk takes four calls to receive instead of thirty.

@@ -15,6 +15,7 @@ enum LibraryStatus {
     }
 
     static func connectKind(_ status: natsStatus, _ detail: String) -> NATSError.Kind {
+        if let limit = limitKind(detail) { return limit }
         let lower = detail.lowercased()
         switch status {
         case NATS_CONNECTION_AUTH_FAILED, NATS_NOT_PERMITTED: return .authorizationViolation
@@ -30,6 +31,14 @@ enum LibraryStatus {
             if lower.contains("ssl") || lower.contains("tls") || lower.contains("certificate") { return .tlsFailed }
             return .unreachable
         }
+    }
+
+    /// The limit that a server's `-ERR` text is about; nil for other texts.
+    static func limitKind(_ text: String) -> NATSError.Kind? {
+        let lower = text.lowercased()
+        guard lower.contains("maximum") else { return nil }
+        if lower.contains("connections exceeded") { return .tooManyConnections }
+        return lower.contains("subscriptions exceeded") ? .tooManySubscriptions : nil
     }
 
     static func publishError(_ status: natsStatus, _ subject: String) -> NATSError {

@@ -14,20 +14,37 @@ extension NATSConnection {
         let core = core
         let token = core.replies.makeToken()
         let reply = core.inbox(token)
-        let cancelled = ReplyTable.Outcome.failure(NATSError(.cancelled, "request", subject))
-        let outcome = await withTaskCancellationHandler {
-            await withCheckedContinuation { continuation in
-                // Most answers come sooner than it is worth asking whether the request was read.
-                core.replies.wait(token, subject: subject, until: .now + min(timeout, .seconds(1)), continuation) {
-                    core.examine(token, subject, timeout)
+        // Most answers come sooner than it is worth asking whether the request was read.
+        return try await awaitReply(token, "publish to", subject, overdueAfter: min(timeout, .seconds(1))) {
+            core.examine(token, subject, timeout)
+        } send: {
+            core.queue.async {
+                do throws(NATSError) {
+                    try core.publish(subject, reply: reply, payload, headers)
+                } catch {
+                    core.replies.finish(token, .failure(error))
                 }
+            }
+        }
+    }
+
+    /// Calls `send` and waits until the token is finished, the connection is lost or closed, or the task is cancelled.
+    /// - Parameter overdue: finishes the token or extends its deadline.
+    func awaitReply(
+        _ token: UInt64, _ operation: String, _ subject: String, overdueAfter delay: Duration,
+        overdue: @escaping @Sendable () -> Void, send: @escaping @Sendable () -> Void
+    ) async throws(NATSError) -> NATSMessage {
+        let core = core
+        let cancelled = ReplyTable.Outcome.failure(NATSError(.cancelled, "request", subject))
+        let outcome: ReplyTable.Outcome = await withTaskCancellationHandler {
+            await withCheckedContinuation { (continuation: CheckedContinuation<ReplyTable.Outcome, Never>) in
+                core.replies.wait(token, subject: subject, until: .now + delay, continuation, overdue: overdue)
                 guard !Task.isCancelled else { return core.replies.finish(token, cancelled) }
-                core.queue.async {
-                    do throws(NATSError) {
-                        try core.publish(subject, reply: reply, payload, headers)
-                    } catch {
-                        core.replies.finish(token, .failure(error))
-                    }
+                do throws(NATSError) {
+                    try core.requireLink(operation, subject)
+                    send()
+                } catch {
+                    core.replies.finish(token, .failure(error))
                 }
             }
         } onCancel: {
@@ -52,13 +69,25 @@ extension NATSConnection {
     package func openDeliveryInbox(
         for purpose: String, countMax: Int, bytesMax: Int
     ) async throws(NATSError) -> NATSInbox {
+        try await openSubscribedInbox(for: purpose, isPull: true, countMax: countMax, bytesMax: bytesMax)
+    }
+
+    /// The same for asking a peer over a connection whose other inboxes it must not learn.
+    func openSeparateInbox(for purpose: String, countMax: Int, bytesMax: Int) async throws(NATSError) -> NATSInbox {
+        try await openSubscribedInbox(for: purpose, isPull: false, countMax: countMax, bytesMax: bytesMax)
+    }
+
+    private func openSubscribedInbox(
+        for purpose: String, isPull: Bool, countMax: Int, bytesMax: Int
+    ) async throws(NATSError) -> NATSInbox {
+        try core.requireLink("publish to", purpose)
         let replies = core.replies
         let token = replies.makeToken()
         let mailbox = NATSMailbox(countMax: countMax, bytesMax: bytesMax, sweeper: core.sweeper)
-        let subscription = try await subscribe(
-            core.deliveryInbox(token), into: mailbox, countMax: countMax, bytesMax: bytesMax)
+        let subject = isPull ? core.deliveryInbox(token) : core.separateInbox(token)
+        let subscription = try await subscribe(subject, into: mailbox, countMax: countMax, bytesMax: bytesMax)
         // Known to the table as well, so that a lost link or a denied request ends it.
-        replies.collect(token, subject: purpose, into: mailbox)
+        replies.collect(token, subject: purpose, into: mailbox, isPull: isPull)
         // The subscription ends with the inbox.
         return NATSInbox(subject: subscription.subject, mailbox) {
             withExtendedLifetime(subscription) { replies.close(token, purpose) }

@@ -1,11 +1,13 @@
 import CNATS
 import Dispatch
+import QuloudCore
 import QuloudSystem
 
 /// A connection to a broker that comes back by itself until it is closed or let go.
 ///
 /// All calls into the C library run on queues of their own. Nothing is buffered while disconnected: calls then fail with
-/// `disconnected` at once, and the caller decides whether to wait (`waitUntilConnected`) and try again.
+/// `disconnected` at once, and the caller decides whether to wait (`waitUntilConnected`) and try again. Cancelling a
+/// call ends its wait at once, though a message may still be sent.
 package final class NATSConnection: Sendable {
     let core: NATSCore
 
@@ -17,7 +19,7 @@ package final class NATSConnection: Sendable {
     }
 
     deinit {
-        core.queue.async { [core] in core.close() }
+        _ = core.beginClosing()
     }
 
     /// Connects once; later losses are repaired by themselves, a first failure is the caller's to repeat.
@@ -29,20 +31,21 @@ package final class NATSConnection: Sendable {
         return connection
     }
 
-    /// Closes the connection; everything waiting fails with `closed`. Safe to call twice.
+    /// Closes the connection within about a second, whatever the network does; everything waiting fails with `closed`.
+    /// Safe to call twice.
     package func close() async {
-        await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-            core.queue.async { [core] in
-                core.close()
-                continuation.resume()
-            }
-        }
+        let done = core.beginClosing()
+        // A cancelled caller waits too: the process may exit next.
+        await Task<Void, Never> { _ = try? await done.value() }.value
     }
 
     /// Every subject under this prefix is this connection's own inbox.
     package var inboxPrefix: String { core.inboxPrefix }
 
     package var state: NATSState { core.events.state }
+
+    /// This machine's address as the broker saw it at the last connect or reconnect.
+    package var clientIP: String? { state.clientIP }
 
     /// What happens from now on; the newest 64 events are kept for a slow reader.
     package func events() -> AsyncStream<NATSEvent> { core.events.listen().stream }
@@ -67,6 +70,7 @@ package final class NATSConnection: Sendable {
     package func publish(
         _ subject: String, reply: String? = nil, payload: [UInt8] = [], headers: [(String, String)] = []
     ) async throws(NATSError) {
+        try core.requireLink("publish to", subject)
         try await onQueue { core throws(NATSError) in try core.publish(subject, reply: reply, payload, headers) }
     }
 
@@ -75,17 +79,7 @@ package final class NATSConnection: Sendable {
     @discardableResult
     package func flush(timeout: Duration = .seconds(10)) async throws(NATSError) -> Duration {
         let start = ContinuousClock.now
-        let error: NATSError? = await withCheckedContinuation { continuation in
-            core.queue.async { [core] in
-                guard let handle = core.handle else {
-                    return continuation.resume(returning: NATSError(.disconnected, "flush", "connection"))
-                }
-                // Queued before any later release of the handle, which passes through the same queue.
-                let address = UInt(bitPattern: handle)
-                core.waitingQueue.async { continuation.resume(returning: Self.flush(address, timeout)) }
-            }
-        }
-        if let error { throw error }
+        try await roundTrip(within: timeout)
         return .now - start
     }
 
@@ -102,13 +96,13 @@ package final class NATSConnection: Sendable {
     func onQueue<T: Sendable>(
         _ body: @escaping @Sendable (NATSCore) throws(NATSError) -> T
     ) async throws(NATSError) -> T {
-        let result: Result<T, NATSError> = await withCheckedContinuation { continuation in
-            core.queue.async { [core] in
-                let result: Result<T, NATSError>
-                do throws(NATSError) { result = .success(try body(core)) } catch { result = .failure(error) }
-                continuation.resume(returning: result)
-            }
+        let outcome = Promise<Result<T, NATSError>>()
+        core.queue.async { [core] in
+            let result: Result<T, NATSError>
+            do throws(NATSError) { result = .success(try body(core)) } catch { result = .failure(error) }
+            outcome.fulfil(.success(result))
         }
+        guard let result = try? await outcome.value() else { throw NATSError(.cancelled, "wait for", "broker") }
         return try result.get()
     }
 }

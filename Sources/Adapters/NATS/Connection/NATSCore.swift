@@ -1,5 +1,6 @@
 import CNATS
 import Dispatch
+import QuloudCore
 import QuloudSystem
 import Synchronization
 
@@ -28,7 +29,14 @@ final class NATSCore: @unchecked Sendable {
     /// libnats 3.4.1 takes a signature that begins with a zero for none. The server asks for another one next time.
     let signatureGotLost = Atomic(false)
 
-    private(set) var handle: OpaquePointer?
+    /// nil while the connection is down.
+    let socket = Mutex<BrokerSocket?>(nil)
+    /// For callbacks, which may be about an earlier handle.
+    private let handleAddress = Atomic<UInt>(0)
+
+    private(set) var handle: OpaquePointer? {
+        didSet { handleAddress.store(UInt(bitPattern: handle), ordering: .sequentiallyConsistent) }
+    }
     private var subscriptions: [UInt: Subscription] = [:]
     private var registered: UInt = 0
     private var inboxReceiver: UInt = 0
@@ -50,6 +58,32 @@ final class NATSCore: @unchecked Sendable {
     /// One that the shared subscription does not take in.
     func deliveryInbox(_ token: UInt64) -> String { "\(inboxPrefix).m.\(String(token, radix: 36))" }
 
+    /// One that does not give away the prefix of the others.
+    func separateInbox(_ token: UInt64) -> String { "_INBOX.\(settings.inbox).s.\(String(token, radix: 36))" }
+
+    /// How long closing waits for the network.
+    private static let closingMax: Duration = .seconds(1)
+
+    /// Closes on the queue. If that is blocked by a write or a connect, the socket is shut down from outside.
+    /// - Returns: fulfilled when the connection counts as closed.
+    func beginClosing() -> Promise<Void> {
+        let done = Promise<Void>()
+        guard events.state.link != .closed else {
+            done.fulfil(.success(()))
+            return done
+        }
+        let limit = sweeper.add(at: .now + Self.closingMax) { [self] in
+            markClosed()
+            done.fulfil(.success(()))
+        }
+        queue.async { [self] in
+            close()
+            sweeper.remove(limit)
+            done.fulfil(.success(()))
+        }
+        return done
+    }
+
     // MARK: - Opening and closing (on the queue)
 
     /// First connect, with a diagnosis when it fails.
@@ -64,14 +98,24 @@ final class NATSCore: @unchecked Sendable {
             try connect()
         } catch {
             close()
-            throw error
+            throw diagnosed(error)
         }
         events.update { $0.server = server }
-        refreshServer()
+        // A needless probe could take the last connection that the server allows.
+        if settings.urls.count > 1 { refreshServer() }
         events.send(.connected)
     }
 
-    func close() {
+    /// A server that has too many connections says so after its greeting, where the library expects TLS or a PONG.
+    private func diagnosed(_ error: NATSError) -> NATSError {
+        let vague: [NATSError.Kind] = [.tlsFailed, .unreachable, .disconnected]
+        guard vague.contains(error.kind), let greeted, let address = try? BrokerAddress(greeted),
+            let refusal = InfoProbe.refusal(address), let limit = LibraryStatus.limitKind(refusal)
+        else { return error }
+        return NATSError(limit, "connect to", address.description)
+    }
+
+    private func close() {
         guard !closing else { return }
         closing = true
         for id in subscriptions.keys {
@@ -81,11 +125,15 @@ final class NATSCore: @unchecked Sendable {
         handle = nil
         subscriptions = [:]
         CallbackRegistry.remove(registered)
-        if let connection = old.0 { natsConnection_Close(connection) }
+        if let connection = old.0 {
+            // The library resets the socket when it closes, which discards what the kernel has not delivered.
+            if let reading = socket.withLock({ $0 })?.reading, reading.isUnacknowledged || reading.hasUnsent {
+                natsConnection_FlushTimeout(connection, Self.closingMax.milliseconds)
+            }
+            natsConnection_Close(connection)
+        }
         discard(old.0, old.1)
-        events.update { $0.link = .closed }
-        replies.failAll(.closed)
-        events.send(.closed)
+        markClosed()
     }
 
     /// The library reports only the error of the last address, so a silent one hides that the broker refused the login.
@@ -126,6 +174,7 @@ final class NATSCore: @unchecked Sendable {
             throw LibraryStatus.connectError(status, address)
         }
         handle = connection
+        adopt(connection)
         events.update { $0.link = .connected }
         for id in subscriptions.keys { try attach(id) }
     }
@@ -147,6 +196,7 @@ final class NATSCore: @unchecked Sendable {
         } catch {
             if let half = handle {
                 handle = nil
+                markDown(error)
                 natsConnection_Close(half)
                 discard(half, [])
             }
@@ -180,7 +230,7 @@ final class NATSCore: @unchecked Sendable {
                 greeted = url
                 return server
             } catch {
-                failure = error
+                if failure.kind != .tlsFirst { failure = InfoProbe.diagnosed(error, at: url) }
             }
         }
         throw failure
@@ -188,9 +238,7 @@ final class NATSCore: @unchecked Sendable {
 
     /// libnats 3.4.1 does not tell the server's version: ask the server that we ended up with.
     private func refreshServer() {
-        var buffer = [CChar](repeating: 0, count: 512)
-        guard let handle, natsConnection_GetConnectedUrl(handle, &buffer, buffer.count) == NATS_OK else { return }
-        let url = String(decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+        guard let handle, let url = Self.connectedURL(of: handle) else { return }
         waitingQueue.async { [events] in
             guard let address = try? BrokerAddress(url),
                 let server = try? InfoProbe.greet(address, timeout: .seconds(2))
@@ -256,6 +304,7 @@ final class NATSCore: @unchecked Sendable {
         try LibraryPublish.check(subject, reply, headers)
         guard !closing else { throw NATSError(.closed, "publish to", subject) }
         // Nothing is queued for later: the caller knows better than a buffer whether it still wants this sent.
+        try requireLink("publish to", subject)
         guard let handle, !natsConnection_IsReconnecting(handle) else {
             throw NATSError(.disconnected, "publish to", subject)
         }
@@ -287,20 +336,22 @@ final class NATSCore: @unchecked Sendable {
         }
     }
 
-    func libraryDisconnected(_ text: String) {
-        let error = NATSError(.disconnected, "talk to", "broker", detail: text)
-        events.update {
-            if $0.link == .connected { $0.link = .disconnected }
-            $0.lastError = error
-        }
-        // Replies to what was in flight are lost with the link; waiting for them would only cost time.
-        replies.failAll(.disconnected)
+    func libraryDisconnected(_ connection: OpaquePointer?) {
+        guard let connection, UInt(bitPattern: connection) == handleAddress.load(ordering: .sequentiallyConsistent),
+            markDown(NATSError(.disconnected, "talk to", "broker"))
+        else { return }
+        // Only now, because the library may hold its lock for a whole attempt to reconnect.
+        let text = lastErrorText(connection)
+        let error = NATSError(LibraryStatus.limitKind(text) ?? .disconnected, "talk to", "broker", detail: text)
+        events.update { $0.lastError = error }
         events.send(.disconnected(error))
     }
 
     func libraryReconnected() {
         queue.async { [self] in
-            guard !closing else { return }
+            // If the connection is lost again already, the library calls once more.
+            guard !closing, let handle, !natsConnection_IsReconnecting(handle) else { return }
+            adopt(handle)
             events.update { $0.cameBack() }
             refreshServer()
             events.send(.reconnected)
@@ -314,12 +365,9 @@ final class NATSCore: @unchecked Sendable {
             let orphans = subscriptions.values.compactMap(\.handle)
             for id in subscriptions.keys { subscriptions[id]?.handle = nil }
             discard(old, orphans)
-            events.update {
-                $0.link = .disconnected
-                $0.lastError = NATSError(
-                    LibraryStatus.connectKind(NATS_ERR, text), "reconnect to", "broker", detail: text)
-            }
-            replies.failAll(.disconnected)
+            let cause = NATSError(LibraryStatus.connectKind(NATS_ERR, text), "reconnect to", "broker", detail: text)
+            if markDown(cause) { events.send(.disconnected(cause)) }
+            events.update { $0.lastError = cause }
             queue.asyncAfter(deadline: .now() + .milliseconds(Int(settings.reconnectWait.milliseconds))) {
                 self.reopen()
             }

@@ -20,6 +20,18 @@ package struct NATSError: Error, Equatable, Sendable, CustomStringConvertible {
         case tlsRequired
         /// The settings insist on TLS and the server does not offer it.
         case tlsNotOffered
+        /// The server waits for a TLS handshake instead of greeting, which libnats 3.4.1 cannot begin with.
+        case tlsFirst
+        /// The server or the account has reached `max_connections`.
+        case tooManyConnections
+        /// The connection has reached `max_subscriptions`.
+        case tooManySubscriptions
+        /// The server or the account allows a consumer a lower `max_ack_pending` than it needs.
+        case tooFewPendingAcks(needed: Int)
+        /// The account or the stream has reached `max_consumers`.
+        case tooManyConsumers
+        /// JetStream refused to create a consumer for another reason, which may pass.
+        case consumerRefused
         /// The server refuses these credentials.
         case authorizationViolation
         /// The connection is down for now; it is being re-established.
@@ -63,6 +75,9 @@ package struct NATSError: Error, Equatable, Sendable, CustomStringConvertible {
         self.detail = detail
     }
 
+    /// The server ended or refused the connection because of one of its limits.
+    var exceedsLimit: Bool { kind == .tooManyConnections || kind == .tooManySubscriptions }
+
     package var description: String {
         let text = "cannot \(operation) \(subject): \(kind.message)"
         return detail.isEmpty ? text : "\(text) (\(detail))"
@@ -80,6 +95,12 @@ extension NATSError.Kind {
         case .tlsFailed: "TLS handshake failed"
         case .tlsRequired: "the server requires TLS"
         case .tlsNotOffered: "the server does not offer TLS"
+        case .tlsFirst: "the server expects a TLS handshake before it greets, which Quloud does not support"
+        case .tooManyConnections: "the server has reached its limit on connections"
+        case .tooManySubscriptions: "the server allows too few subscriptions for each connection"
+        case .tooFewPendingAcks: "the server allows too few unacknowledged messages"
+        case .tooManyConsumers: "the server has reached its limit on consumers"
+        case .consumerRefused: "rejected by JetStream"
         case .authorizationViolation: "the server rejected the credentials"
         case .disconnected: "disconnected from the broker"
         case .timeout: "timed out"
@@ -110,12 +131,21 @@ extension NATSError: ExplainedError {
         case .tlsFailed: "check ca_file, the host name in the certificate, and the client certificate"
         case .tlsRequired: "use a tls:// address and set ca_file"
         case .tlsNotOffered: "configure TLS on the server, or use a nats:// address"
+        case .tlsFirst:
+            "set `handshake_first: \"auto\"` in the server's tls block or remove that setting, and check that the port "
+                + "is the broker's"
+        case .tooManyConnections: "raise max_connections for the server and the account; allow five for each node"
+        case .tooManySubscriptions: "raise max_subscriptions for the server and the account to 32 or more"
+        case .tooFewPendingAcks(let needed):
+            "raise max_ack_pending in the JetStream limits of the server and the account to \(needed) or more"
+        case .tooManyConsumers:
+            "raise max_consumers for the account and its streams; allow eight, and three for each node"
         case .authorizationViolation: "check the user, password, token, credentials file or nkey seed file in [fabric]"
         case .badSettings: "correct the [fabric] settings"
         case .jetStreamDisabled: "enable JetStream in the server's configuration and for this account"
         case .permissionDenied: "allow this user to publish and subscribe to the subject"
         case .disconnected, .timeout, .noResponders, .payloadTooLarge, .api, .consumerGone, .slowConsumer, .closed,
-            .cancelled, .unexpected:
+            .cancelled, .unexpected, .consumerRefused:
             ""
         }
     }

@@ -25,6 +25,8 @@ package struct NATSState: Sendable, Equatable {
     package var link = Link.connecting
     /// What the server said of itself at the last (re)connect.
     package var server: NATSServerInfo?
+    /// This machine's address as the server saw it at the last (re)connect.
+    package var clientIP: String?
     package var lastError: NATSError?
     /// Since when the server has refused the credentials of a connection that it had accepted before.
     package var refusedSince: ContinuousClock.Instant?
@@ -52,8 +54,13 @@ final class NATSEventHub: Sendable {
 
     var state: NATSState { inside.withLock { $0.state } }
 
+    /// A closed connection stays closed, even if a connect that was under way succeeds later.
     func update(_ change: (inout NATSState) -> Void) {
-        inside.withLock { change(&$0.state) }
+        inside.withLock { inside in
+            let wasClosed = inside.state.link == .closed
+            change(&inside.state)
+            if wasClosed { inside.state.link = .closed }
+        }
     }
 
     func send(_ event: NATSEvent) {

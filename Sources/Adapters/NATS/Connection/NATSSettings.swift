@@ -41,6 +41,7 @@ package struct NATSSettings: Sendable, Equatable {
     /// nil: no TLS, unless a URL says `tls://`.
     package var tls: TLS?
     package var connectTimeout: Duration
+    /// Of the library's own PINGs, which keep routers' mappings alive. `SilenceWatch` notices a dead connection sooner.
     package var pingInterval: Duration
     /// Pause between attempts to reconnect; they never end.
     package var reconnectWait: Duration
@@ -49,7 +50,7 @@ package struct NATSSettings: Sendable, Equatable {
 
     package init(
         urls: [String], name: String = "quloud", credentials: Credentials = .none, tls: TLS? = nil,
-        connectTimeout: Duration = .seconds(5), pingInterval: Duration = .seconds(20),
+        connectTimeout: Duration = .seconds(5), pingInterval: Duration = .seconds(110),
         reconnectWait: Duration = .seconds(1)
     ) {
         self.urls = urls

@@ -24,7 +24,8 @@ extension NATSConnection {
                 try core.subscribe(id, .init(subject: subject, countMax: limits.0, bytesMax: limits.1, handle: nil))
             }
         } catch {
-            CallbackRegistry.remove(id)
+            // After a cancellation the queue still makes the subscription.
+            core.queue.async { [core] in core.unsubscribe(id) }
             throw error
         }
         return NATSSubscription(subject: subject, mailbox: mailbox) { [core] in

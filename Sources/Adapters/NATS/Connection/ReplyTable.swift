@@ -13,6 +13,9 @@ final class ReplyTable: Sendable {
     private struct Entry {
         let subject: String
         let waiting: Waiting
+        /// It may stay unanswered for minutes.
+        var isPull = false
+        var opened = ContinuousClock.now
     }
 
     private struct State {
@@ -25,6 +28,9 @@ final class ReplyTable: Sendable {
     init(sweeper: DeadlineSweeper) {
         self.sweeper = sweeper
     }
+
+    /// Whether anything but a pull is waiting.
+    var expectsReply: Bool { state.withLock { state in state.entries.values.contains { !$0.isPull } } }
 
     /// A fresh token that nobody can guess: whoever was asked once knows the inbox, and must not be able to answer what
     /// others are asked later.
@@ -63,8 +69,8 @@ final class ReplyTable: Sendable {
     }
 
     /// Lets `mailbox` receive every reply with this token until it is removed.
-    func collect(_ token: UInt64, subject: String, into mailbox: NATSMailbox) {
-        state.withLock { $0.entries[token] = Entry(subject: subject, waiting: .many(mailbox)) }
+    func collect(_ token: UInt64, subject: String, into mailbox: NATSMailbox, isPull: Bool = false) {
+        state.withLock { $0.entries[token] = Entry(subject: subject, waiting: .many(mailbox), isPull: isPull) }
     }
 
     /// Ends one waiting entry; does nothing when it is gone already.
@@ -100,9 +106,17 @@ final class ReplyTable: Sendable {
     }
 
     /// Fails every entry, or those whose request went to `subject`.
-    func failAll(_ kind: NATSError.Kind, subject: String? = nil, detail: String = "") {
+    /// - Parameter openedBefore: spares younger entries.
+    func failAll(
+        _ kind: NATSError.Kind, subject: String? = nil, detail: String = "",
+        openedBefore: ContinuousClock.Instant? = nil
+    ) {
+        func matches(_ entry: Entry) -> Bool {
+            if let openedBefore, entry.opened >= openedBefore { return false }
+            return subject == nil || entry.subject == subject
+        }
         let failed = state.withLock { state in
-            let failed = state.entries.filter { subject == nil || $0.value.subject == subject }
+            let failed = state.entries.filter { matches($0.value) }
             for token in failed.keys { state.entries[token] = nil }
             return failed.values
         }

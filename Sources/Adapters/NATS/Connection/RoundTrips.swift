@@ -21,8 +21,8 @@ final class RoundTrips: Sendable {
 }
 
 extension NATSCore {
-    /// The library finds out sooner that a link is dead, from PINGs of its own.
-    private static let roundTripMax: Duration = .seconds(300)
+    /// `SilenceWatch` finds out much sooner that a link is dead.
+    static let roundTripMax: Duration = .seconds(300)
 
     /// Calls `done` after a round trip, or with the error that ended the link.
     func roundTrip(_ done: @escaping RoundTrips.Waiter) {
@@ -34,10 +34,17 @@ extension NATSCore {
             waitingQueue.async { [self] in
                 let waiting = roundTrips.takeAll()
                 guard !waiting.isEmpty else { return }
-                let error = NATSConnection.flush(address, Self.roundTripMax)
+                let error = ping(address)
                 for waiter in waiting { waiter(error) }
             }
         }
+    }
+
+    /// Blocks.
+    private func ping(_ address: UInt) -> NATSError? {
+        guard events.state.link == .connected else { return NATSError(.disconnected, "reach", "broker") }
+        guard let watched = socket.withLock({ $0 }) else { return NATSConnection.flush(address, Self.roundTripMax) }
+        return watched.pinging { NATSConnection.flush(address, Self.roundTripMax) }
     }
 
     /// A request was not answered in time. It is only then when the server has had it for that long: on a slow link the
@@ -64,11 +71,20 @@ extension NATSCore {
 
 extension NATSConnection {
     /// Returns when the server has read all that was published before, and all that it had for this connection has come.
-    /// - Throws: `disconnected` when the link is gone, and `timeout` when nothing comes back for minutes.
-    package func roundTrip() async throws(NATSError) {
-        let error = await withCheckedContinuation { (continuation: CheckedContinuation<NATSError?, Never>) in
-            core.roundTrip { continuation.resume(returning: $0) }
+    /// - Throws: `disconnected` when the link is gone, `timeout`, `closed`, `cancelled`.
+    package func roundTrip() async throws(NATSError) { try await roundTrip(within: NATSCore.roundTripMax) }
+
+    func roundTrip(within limit: Duration) async throws(NATSError) {
+        let core = core
+        let token = core.replies.makeToken()
+        let subject = "a response from the broker"
+        _ = try await awaitReply(token, "get", subject, overdueAfter: limit) {
+            core.replies.finish(token, .failure(NATSError(.timeout, "get", subject)))
+        } send: {
+            core.roundTrip { error in
+                if let error { return core.replies.finish(token, .failure(error)) }
+                core.replies.finish(token, .success(NATSMessage(subject: subject)))
+            }
         }
-        if let error { throw error }
     }
 }

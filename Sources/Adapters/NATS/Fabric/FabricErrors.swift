@@ -24,7 +24,9 @@ extension FabricError {
         case .timeout, .noResponders, .jetStreamDisabled: .unable
         case .payloadTooLarge: .tooLarge
         case .authorizationViolation, .permissionDenied: .denied
-        case .tlsRequired, .tlsNotOffered: .unsuitable
+        case .tlsRequired, .tlsNotOffered, .tooManySubscriptions, .tooFewPendingAcks, .tooManyConsumers: .unsuitable
+        // These can pass, so a daemon waits and says why.
+        case .tooManyConnections, .tlsFirst, .consumerRefused: .unable
         // The next attempt makes it again.
         case .consumerGone: .unreachable
         case .api where error.saysForgotten: .unreachable
@@ -51,6 +53,8 @@ extension FabricError {
             "cannot \(error.operation) \(error.subject): the credentials do not allow this subject"
                 + (error.detail.isEmpty ? "" : " (\(error.detail))")
         case .authorizationViolation: "\(error.description); check the user, password, token or key"
+        case .tlsFirst, .tooManyConnections, .tooManySubscriptions, .tooFewPendingAcks, .tooManyConsumers:
+            "\(error.description); \(error.hint)"
         default: error.description
         }
     }

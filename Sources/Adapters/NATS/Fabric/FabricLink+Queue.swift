@@ -27,7 +27,7 @@ extension FabricLink {
         let pull = try await jetStream.pull(
             consumer.stream, consumer.name, batch: min(limit, Self.pullMax),
             maxBytes: limit > 1 ? Self.pullBytesMax : nil,
-            expires: wait, idleHeartbeat: wait >= .seconds(4) ? min(wait / 4, .seconds(5)) : nil)
+            expires: wait, idleHeartbeat: heartbeat(during: wait))
         var messages: [NATSMessage] = []
         while true {
             let item: JetStreamPull.Item
@@ -46,6 +46,15 @@ extension FabricLink {
             case .end: return messages
             }
         }
+    }
+
+    /// Heartbeats reveal a pull that the server has lost. A long pull does without them if the stream is on the
+    /// connected server, which reports a deleted consumer and cannot restart without ending the connection.
+    private func heartbeat(during wait: Duration) -> Duration? {
+        guard wait >= .seconds(4) else { return nil }
+        guard wait > .seconds(60) else { return min(wait / 4, .seconds(5)) }
+        guard let server = connection.state.server, server.cluster == nil, server.jetStream else { return .seconds(15) }
+        return nil
     }
 
     private static let pullMax = 512

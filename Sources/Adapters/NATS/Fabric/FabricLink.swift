@@ -35,6 +35,7 @@ package final class FabricLink: Sendable {
                     .unsuitable,
                     "the broker's max_payload is \(largest) bytes, but Quloud needs \(FabricSettings.payloadNeeded)")
             }
+            try await link.checkSubscriptions()
             guard await !JetStream(link.connection).isOfFirstRelease else { throw .firstRelease }
             try await link.provisioning.repair(after: link.provisioning.round)
         } catch {
@@ -50,6 +51,14 @@ package final class FabricLink: Sendable {
         _ broker: NATSSettings, _ settings: FabricSettings, log: @escaping FabricLog
     ) async throws(FabricError) {
         await (try open(broker, settings, log: log)).connection.close()
+    }
+
+    private func checkSubscriptions() async throws(FabricError) {
+        do throws(NATSError) {
+            try await connection.requireSubscriptions(FabricSettings.subscriptionsNeeded)
+        } catch {
+            throw FabricError(error)
+        }
     }
 
     /// The largest message that the server takes, in bytes.

@@ -43,4 +43,7 @@ package struct FabricSettings: Sendable, Equatable {
 
     /// What a broker must allow in one message: a sealed chunk and some room for headers.
     static let payloadNeeded = Limits.sealedChunkSizeMax + 4096
+    /// A holder's: its inbox, four for requests, and two pulls. Owners check for as many, because otherwise they
+    /// would only notice that no holder responds.
+    static let subscriptionsNeeded = 7
 }

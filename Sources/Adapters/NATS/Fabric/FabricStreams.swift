@@ -54,13 +54,16 @@ enum FabricStreams {
 
 /// Consumers as they are made.
 enum FabricConsumers {
+    /// The highest `max_ack_pending` of any of them.
+    static let pendingAcksMax = 50_000
+
     /// The owner's: tells of data messages without their bytes, so that they can be acked away.
     static func freeing(_ member: NodeID) -> FabricConsumer {
         var config = ConsumerConfig(name: "free-\(member.token)")
         config.filterSubject = FabricSubjects.data(of: member)
         config.headersOnly = true
         config.ackWait = .seconds(600)
-        config.maxAckPending = 50_000
+        config.maxAckPending = pendingAcksMax
         config.maxWaiting = 16
         config.inactiveThreshold = .seconds(72 * 3600)
         return FabricConsumer(stream: FabricSubjects.dataStream, config: config)

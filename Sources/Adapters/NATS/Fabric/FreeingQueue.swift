@@ -29,6 +29,10 @@ final class FreeingQueue: Sendable {
     /// What comes meanwhile is taken together.
     private static let gather: Duration = .milliseconds(100)
 
+    /// A short pull is soon renewed if the broker loses it; a long one costs an idle node almost nothing.
+    private static let busyWait: Duration = .seconds(20)
+    private static let idleWait: Duration = .seconds(300)
+
     let consumer: FabricConsumer
     private let link: FabricLink
     private let state = Mutex(State())
@@ -54,16 +58,18 @@ final class FreeingQueue: Sendable {
     func start() {
         let reader = Task { [weak self, link, consumer] in
             var failures = 0
+            var wait = Self.idleWait
             while !Task.isCancelled {
                 do throws(FabricError) {
-                    let messages = try await link.take(consumer, limit: 512, wait: .seconds(20))
+                    let messages = try await link.take(consumer, limit: 512, wait: wait)
                     failures = 0
+                    wait = messages.isEmpty ? Self.idleWait : Self.busyWait
                     guard let self else { return }
                     await self.note(messages)
                     // A delivery for each chunk would cost more than the wait.
                     try? await Task.sleep(for: Self.gather)
                 } catch {
-                    guard link.connection.state.link != .closed else { return }
+                    guard link.connection.state.link != .closed, !Task.isCancelled else { return }
                     failures += 1
                     if failures == 3 {
                         link.log(

@@ -1,15 +1,19 @@
 import QuloudCore
 import QuloudCrypto
+import Synchronization
 
 /// The holder's side of the fabric, on a NATS server with JetStream. Uses a connection of its own.
 package final class JetStreamHolderFabric: HolderFabric {
     let link: FabricLink
     let identity: Ed25519.KeyPair
     var member: NodeID { NodeID(identity.publicKey) }
+    private let exchange: LinkRequester
+    private let mayInspectStream = Atomic(true)
 
     private init(_ link: FabricLink, _ identity: Ed25519.KeyPair) {
         self.link = link
         self.identity = identity
+        exchange = LinkRequester(over: link.connection, as: identity)
     }
 
     /// Connects, checks that the broker will do, and makes the streams that are missing.
@@ -30,11 +34,27 @@ package final class JetStreamHolderFabric: HolderFabric {
         await link.connection.close()
     }
 
+    /// Sends a `link` request.
+    /// - Returns: whether `accept` took a response; false if the node is offline, or silent for `patience`.
+    /// - Throws: `denied` for a member without the owner role, which leaves the connection as it is; `unreachable`.
+    package func exchangeAddresses(
+        with node: NodeID, patience: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Bool
+    ) async throws(FabricError) -> Bool {
+        try await exchange.run(with: node, patience: patience, request: request, accept: accept)
+    }
+
     // MARK: - Tickets
 
-    /// One small question for each queue, all at once: a list of all consumers grows with the number of nodes.
+    /// One question if the stream is empty, as it usually is. Otherwise one for each queue, all at once: a list of all
+    /// consumers grows with the number of nodes.
     package func waiting(for node: NodeID) async throws(FabricError) -> [TicketAddress: Int] {
         let addresses = (0..<Limits.lanes).map { TicketAddress.lane($0) } + [.node(node)]
+        // Asking each queue also creates the consumers that are missing.
+        let areKnown = addresses.allSatisfy {
+            link.provisioning.isKnown(FabricConsumers.tickets($0, wait: link.settings.ticketWait))
+        }
+        if areKnown, try await isStreamEmpty() { return [:] }
         let answers = await withTaskGroup(of: Waiting.self) { group in
             for address in addresses {
                 group.addTask { await Waiting(address: address, tickets: self.pending(at: address)) }
@@ -54,16 +74,40 @@ package final class JetStreamHolderFabric: HolderFabric {
         let tickets: Result<Int, FabricError>
     }
 
+    /// False also if this login may not find out.
+    private func isStreamEmpty() async throws(FabricError) -> Bool {
+        guard mayInspectStream.load(ordering: .relaxed) else { return false }
+        do throws(FabricError) {
+            let info = try await link.repairing { [link] () throws(NATSError) in
+                try await link.jetStream.streamInfo(FabricSubjects.ticketStream)
+            }
+            return info.state.messages == 0
+        } catch {
+            guard error.kind == .denied, link.connection.state.link == .connected else { throw error }
+            mayInspectStream.store(false, ordering: .relaxed)
+            return false
+        }
+    }
+
     private func pending(at address: TicketAddress) async -> Result<Int, FabricError> {
         let consumer = FabricConsumers.tickets(address, wait: link.settings.ticketWait)
+        let asked = ContinuousClock.now
         do throws(FabricError) {
             let info = try await link.repairing(consumer) { [link] () throws(NATSError) in
                 try await link.jetStream.consumerInfo(consumer.stream, consumer.name)
             }
+            if case .node = address, info.pending > 0, info.waiting == 0 { await renewPull(consumer, lostAt: asked) }
             return .success(Int(clamping: info.pending))
         } catch {
             return .failure(error)
         }
+    }
+
+    /// Tickets are waiting and the server knows of no pull, so one that this side has long been waiting on is lost.
+    private func renewPull(_ consumer: FabricConsumer, lostAt moment: ContinuousClock.Instant) async {
+        // A pull that was just served ends by itself in this time.
+        guard (try? await Task.sleep(for: NATSCore.handingOver)) != nil else { return }
+        link.jetStream.abandonPulls(consumer.stream, consumer.name, startedBefore: moment - .seconds(2))
     }
 
     package func tickets(

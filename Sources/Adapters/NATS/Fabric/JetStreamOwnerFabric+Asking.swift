@@ -77,7 +77,9 @@ extension JetStreamOwnerFabric {
     private static let joining: Duration = .seconds(2)
 
     private func isBack(within time: Duration) -> Bool {
-        asking.state.reconnectedAt.map { .now - $0 < time } ?? false
+        let state = asking.state
+        guard state.link == .connected, let moment = state.reconnectedAt else { return false }
+        return ContinuousClock.now - moment < time
     }
 
     private func pause(_ time: Duration) async throws(FabricError) {
@@ -88,7 +90,7 @@ extension JetStreamOwnerFabric {
         do throws(NATSError) {
             try await asking.roundTrip()
         } catch {
-            throw FabricError(.unreachable, error.description)
+            throw error.kind == .timeout ? FabricError(.unreachable, error.description) : FabricError(error)
         }
     }
 

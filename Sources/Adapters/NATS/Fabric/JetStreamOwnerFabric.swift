@@ -12,6 +12,7 @@ package final class JetStreamOwnerFabric: OwnerFabric {
     var member: NodeID { NodeID(identity.publicKey) }
     private let freeing: FreeingQueue
     private let receipts: ReceiptSorter
+    private let exchange: LinkRequester
 
     private init(_ link: FabricLink, asking: NATSConnection, _ identity: Ed25519.KeyPair) {
         self.link = link
@@ -19,6 +20,7 @@ package final class JetStreamOwnerFabric: OwnerFabric {
         self.identity = identity
         freeing = FreeingQueue(NodeID(identity.publicKey), link)
         receipts = ReceiptSorter(NodeID(identity.publicKey), link)
+        exchange = LinkRequester(over: asking, as: identity)
         let start = ContinuousClock.now
         gate = PacedGate(Limits.sealedChunkSizeMax...link.settings.unconfirmedBytesMax) { .now - start }
     }
@@ -47,8 +49,19 @@ package final class JetStreamOwnerFabric: OwnerFabric {
     /// Ends everything that is under way and closes the connection.
     package func shutDown() async {
         freeing.stop()
-        await asking.close()
+        async let closed: Void = asking.close()
         await link.connection.close()
+        await closed
+    }
+
+    /// Sends a `link` request.
+    /// - Returns: whether `accept` took a response; false if the node is offline, or silent for `patience`.
+    /// - Throws: `denied` for a member without the owner role, which leaves the connection as it is; `unreachable`.
+    package func exchangeAddresses(
+        with node: NodeID, patience: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Bool
+    ) async throws(FabricError) -> Bool {
+        try await exchange.run(with: node, patience: patience, request: request, accept: accept)
     }
 
     // MARK: - Mailboxes

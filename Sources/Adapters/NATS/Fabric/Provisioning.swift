@@ -3,7 +3,7 @@ import Synchronization
 
 /// Makes the streams and consumers that are missing: at the start, and whenever the broker turns out to have forgotten.
 final class Provisioning: Sendable {
-    private typealias Repair = Task<FabricError?, Never>
+    private typealias Repair = Promise<FabricError?>
 
     private struct State {
         var round = 0
@@ -44,11 +44,16 @@ final class Provisioning: Sendable {
         let repair = state.withLock { state -> Repair? in
             guard state.round == seen else { return nil }
             if let running = state.running { return running }
-            let repair = Task { await self.run() }
+            let repair = Repair()
             state.running = repair
+            // It goes on for the others if this caller is cancelled, and ends with the connection.
+            Task { repair.fulfil(.success(await self.run())) }
             return repair
         }
-        if let error = await repair?.value { throw error }
+        guard let repair else { return }
+        let failure: FabricError?
+        do { failure = try await repair.value() } catch { throw .cancelled }
+        if let failure { throw failure }
     }
 
     private func run() async -> FabricError? {
@@ -201,11 +206,27 @@ final class Provisioning: Sendable {
             } else {
                 guard case .api = error.kind, !error.saysForgotten, !error.isStorageFull else { throw error }
                 // One with other settings is there: it serves as well.
-                _ = try await jetStream.consumerInfo(consumer.stream, consumer.name)
+                try await requireExisting(consumer, refusedWith: error)
                 tell(consumer.text, "using the existing consumer \(consumer.text), although its settings differ")
             }
         }
         state.withLock { $0.known[consumer.text] = reconnects }
+    }
+
+    /// If the consumer is missing, what matters is why it could not be created.
+    private func requireExisting(_ consumer: FabricConsumer, refusedWith refusal: NATSError) async throws(NATSError) {
+        do throws(NATSError) {
+            _ = try await jetStream.consumerInfo(consumer.stream, consumer.name)
+        } catch {
+            guard error.apiErrorCode == JetStreamErrorCode.consumerNotFound else { throw error }
+            let kind: NATSError.Kind =
+                switch refusal.apiErrorCode ?? 0 {
+                case JetStreamErrorCode.pendingAckLimit: .tooFewPendingAcks(needed: FabricConsumers.pendingAcksMax)
+                case JetStreamErrorCode.consumerLimit: .tooManyConsumers
+                default: .consumerRefused
+                }
+            throw NATSError(kind, refusal.operation, refusal.subject, detail: refusal.detail)
+        }
     }
 
     /// A broker whose files were damaged may believe that more was delivered than its stream has. It says nothing, and
@@ -222,7 +243,7 @@ final class Provisioning: Sendable {
                 "recreated consumer \(consumer.text), which was ahead of its stream on the broker"))
     }
 
-    private func isKnown(_ consumer: FabricConsumer) -> Bool {
+    func isKnown(_ consumer: FabricConsumer) -> Bool {
         let reconnects = jetStream.connection.state.reconnects
         return state.withLock { $0.known[consumer.text] == reconnects }
     }

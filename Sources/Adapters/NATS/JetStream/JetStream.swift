@@ -132,6 +132,8 @@ package enum JetStreamErrorCode {
     /// A cluster that does not know of enough servers: they may be starting.
     static let noPeers = 10005
     package static let consumerNotFound = 10014
+    static let consumerLimit = 10026
+    static let pendingAckLimit = 10121
     package static let memoryExceeded = 10028
     package static let storageExceeded = 10047
     package static let streamNotFound = 10059

@@ -153,6 +153,16 @@ private struct PullRequest: Encodable {
 }
 
 extension JetStream {
+    private static func pullSubject(_ stream: String, _ consumer: String) -> String {
+        "$JS.API.CONSUMER.MSG.NEXT.\(stream).\(consumer)"
+    }
+
+    /// Ends this connection's older pulls from a consumer with `consumerGone`, because the server has lost them.
+    func abandonPulls(_ stream: String, _ consumer: String, startedBefore moment: ContinuousClock.Instant) {
+        connection.core.replies.failAll(
+            .consumerGone, subject: Self.pullSubject(stream, consumer), openedBefore: moment)
+    }
+
     /// Asks a pull consumer for up to `batch` messages.
     ///
     /// The server keeps the request for `expires`; zero means "what is there now". A pull that the server forgot is
@@ -164,7 +174,7 @@ extension JetStream {
         idleHeartbeat: Duration? = nil
     ) async throws(NATSError) -> JetStreamPull {
         let what = "\(stream)/\(consumer)"
-        let subject = "$JS.API.CONSUMER.MSG.NEXT.\(stream).\(consumer)"
+        let subject = Self.pullSubject(stream, consumer)
         let waits = expires > .zero
         let request = PullRequest(
             batch: batch, expires: waits ? expires.nanoseconds : nil, maxBytes: maxBytes, noWait: waits ? nil : true,

@@ -1,0 +1,122 @@
+import Glibc
+import Synchronization
+
+/// A second descriptor for the TCP socket of a libnats connection.
+///
+/// libnats 3.4.1 does not hand out its socket, and holds the connection's lock while a write blocks. This descriptor
+/// can be inspected and shut down at any time.
+final class BrokerSocket: Sendable {
+    private struct Pings {
+        var isUnderWay = false
+        /// A PONG has proved that the server read this many bytes.
+        var confirmed: UInt64 = 0
+    }
+
+    /// The server's socket address.
+    let peer: [UInt8]
+    private let descriptor: Int32
+    private let pings = Mutex(Pings())
+
+    /// New descriptors take the lowest free number, so the search ends long before this one.
+    private static let descriptorMax: Int32 = 65_536
+
+    private init(_ descriptor: Int32, peer: [UInt8]) {
+        self.descriptor = descriptor
+        self.peer = peer
+    }
+
+    deinit { close(descriptor) }
+
+    /// This process's connected socket with these ports.
+    static func find(localPort: UInt16, peerPort: UInt16) -> BrokerSocket? {
+        func peer(of descriptor: Int32) -> [UInt8]? {
+            guard address(of: descriptor, isPeer: false)?.port == localPort,
+                let peer = address(of: descriptor, isPeer: true), peer.port == peerPort
+            else { return nil }
+            return peer.bytes
+        }
+        guard let found = (0..<descriptorMax).first(where: { peer(of: $0) != nil }) else { return nil }
+        let copy = fcntl(found, F_DUPFD_CLOEXEC, 0)
+        guard copy >= 0 else { return nil }
+        // The library may have closed it meanwhile, and the number may be in use again.
+        guard let bytes = peer(of: copy) else {
+            close(copy)
+            return nil
+        }
+        return BrokerSocket(copy, peer: bytes)
+    }
+
+    /// Ends the connection: the library's reads and writes fail at once.
+    func cut() { shutdown(descriptor, Int32(SHUT_RDWR)) }
+
+    /// Makes the kernel probe the peer whenever the connection is idle. `SilenceRule` judges the outcome, so the
+    /// kernel's own limit is generous.
+    func keepAlive() {
+        set(SOL_SOCKET, SO_KEEPALIVE, to: 1)
+        set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, to: Int32(SilenceRule.probeAfter))
+        set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, to: 2)
+        set(Int32(IPPROTO_TCP), TCP_KEEPCNT, to: 90)
+    }
+
+    /// Runs `ping`, which blocks until the PONG or a failure.
+    func pinging(_ ping: () -> NATSError?) -> NATSError? {
+        let before = reading?.acknowledged ?? 0
+        pings.withLock { $0.isUnderWay = true }
+        let error = ping()
+        pings.withLock { state in
+            state.isUnderWay = false
+            if error == nil { state.confirmed = max(state.confirmed, before) }
+        }
+        return error
+    }
+
+    /// nil if the kernel does not report the byte counts.
+    var reading: SocketReading? {
+        // Offsets in `struct tcp_info` of linux/tcp.h; glibc's copy ends before the byte counts.
+        var info = [UInt8](repeating: 0, count: 148)
+        var length = socklen_t(info.count)
+        guard getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_INFO, &info, &length) == 0, Int(length) == info.count
+        else { return nil }
+        let bytes = info
+        func word(_ offset: Int) -> Int {
+            Int(bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: UInt32.self) })
+        }
+        func counter(_ offset: Int) -> UInt64 {
+            bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self) }
+        }
+        let (probes, segmentsInFlight, unsent) = (bytes[3], word(24), word(144))
+        let (sinceDataMilliseconds, sinceAckMilliseconds) = (word(52), word(56))
+        let roundTripMicroseconds = word(68) + 4 * word(72)
+        let state = pings.withLock { $0 }
+        var result = SocketReading()
+        result.acknowledged = counter(120)
+        result.received = counter(128)
+        result.unconfirmed = result.acknowledged - min(state.confirmed, result.acknowledged)
+        result.secondsSinceHeard = min(sinceDataMilliseconds, sinceAckMilliseconds) / 1000
+        result.roundTripSeconds = roundTripMicroseconds / 1_000_000
+        result.isUnacknowledged = probes > 0 || segmentsInFlight > 0
+        result.hasUnsent = unsent > 0
+        result.isPinging = state.isUnderWay
+        return result
+    }
+
+    private func set(_ level: Int32, _ option: Int32, to value: Int32) {
+        var value = value
+        setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
+    }
+
+    private static func address(of descriptor: Int32, isPeer: Bool) -> (bytes: [UInt8], port: UInt16)? {
+        var storage = sockaddr_storage()
+        var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
+        let result: Int32 = withUnsafeMutablePointer(to: &storage) { pointer in
+            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { name in
+                isPeer ? getpeername(descriptor, name, &length) : getsockname(descriptor, name, &length)
+            }
+        }
+        let family = Int32(storage.ss_family)
+        guard result == 0, family == AF_INET || family == AF_INET6 else { return nil }
+        let bytes: [UInt8] = withUnsafeBytes(of: storage) { Array($0) }
+        // Both families keep the port in the same place.
+        return (bytes, UInt16(bytes[2]) << 8 | UInt16(bytes[3]))
+    }
+}

@@ -1,0 +1,93 @@
+import CNATS
+import Glibc
+import Synchronization
+
+/// Knowing whether the connection is up without asking the library, whose lock is held during every connect and every
+/// blocked write.
+extension NATSCore {
+    /// Fails at once while the connection is known to be down.
+    func requireLink(_ operation: String, _ subject: String) throws(NATSError) {
+        let state = events.state
+        guard state.link != .connected else { return }
+        guard state.link != .closed else { throw NATSError(.closed, operation, subject) }
+        guard let cause = state.lastError, cause.exceedsLimit else {
+            throw NATSError(.disconnected, operation, subject)
+        }
+        throw NATSError(cause.kind, operation, subject)
+    }
+
+    /// Takes note of the socket and the address of a connection that has just been made. On the queue.
+    func adopt(_ connection: OpaquePointer) {
+        var text: UnsafeMutablePointer<CChar>?
+        let status = natsConnection_GetClientIP(connection, &text)
+        let clientIP: String? = status == NATS_OK ? text.map { String(cString: $0) } : nil
+        free(text)
+        events.update { $0.clientIP = clientIP }
+        let found = Self.findSocket(of: connection)
+        socket.withLock { current in
+            if let old = current { SilenceWatch.shared.remove(old) }
+            current = found
+            if let found { SilenceWatch.shared.add(found, of: self) }
+        }
+        guard found?.reading == nil, natsConnection_Status(connection) == NATS_CONN_STATUS_CONNECTED else { return }
+        let detail = "its socket cannot be inspected, so noticing a silent broker will take minutes"
+        events.send(.failed(NATSError(.unexpected, "watch", "the connection", detail: detail)))
+    }
+
+    /// Records that the connection is lost, and fails everything that waits for a reply.
+    /// - Parameter only: nothing happens unless this is still the connection's socket.
+    /// - Returns: whether the connection counted as up until now.
+    @discardableResult
+    func markDown(_ cause: NATSError, only expected: BrokerSocket? = nil) -> Bool {
+        var wasUp = false
+        let applies: Bool = socket.withLock { current in
+            guard expected == nil || expected === current else { return false }
+            if let old = current { SilenceWatch.shared.remove(old) }
+            current = nil
+            events.update { state in
+                wasUp = state.link == .connected
+                if wasUp { (state.link, state.lastError) = (.disconnected, cause) }
+            }
+            return true
+        }
+        // Replies to what was in flight are lost with the link; waiting for them would only cost time.
+        if applies { replies.failAll(cause.exceedsLimit ? cause.kind : .disconnected, detail: cause.detail) }
+        return wasUp
+    }
+
+    /// Gives up a socket on which nothing arrives. The library then reconnects.
+    func fellSilent(_ silent: BrokerSocket) {
+        let cause = NATSError(
+            .disconnected, "talk to", "broker", detail: "no response for \(SilenceRule.limit) s or longer")
+        if markDown(cause, only: silent) { events.send(.disconnected(cause)) }
+        silent.cut()
+    }
+
+    /// The last step of closing, and the only one that cannot block. Safe to repeat, from any thread.
+    func markClosed() {
+        events.update { $0.link = .closed }
+        socket.withLock { current in
+            guard let old = current else { return }
+            current = nil
+            SilenceWatch.shared.remove(old)
+            old.cut()
+        }
+        replies.failAll(.closed)
+        events.send(.closed)
+    }
+
+    static func connectedURL(of connection: OpaquePointer) -> String? {
+        var buffer = [CChar](repeating: 0, count: 512)
+        guard natsConnection_GetConnectedUrl(connection, &buffer, buffer.count) == NATS_OK else { return nil }
+        return String(decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+
+    private static func findSocket(of connection: OpaquePointer) -> BrokerSocket? {
+        var text: UnsafeMutablePointer<CChar>?
+        var port: Int32 = 0
+        guard natsConnection_GetLocalIPAndPort(connection, &text, &port) == NATS_OK else { return nil }
+        free(text)
+        guard let url = connectedURL(of: connection), let address = try? BrokerAddress(url) else { return nil }
+        return BrokerSocket.find(localPort: UInt16(clamping: port), peerPort: address.port)
+    }
+}
