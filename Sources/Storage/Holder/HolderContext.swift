@@ -31,6 +31,7 @@ package final class HolderContext: Sendable {
     let members = MemberWatch()
     package let owners = OwnerProfiles()
     package let watch = StoreWatch()
+    package let lanes: LaneTimer
 
     package init(
         keys: NodeKeys, index: any ChunkIndex, heads: any HeadStore, blobs: any BlobStore, fabric: any HolderFabric,
@@ -59,6 +60,7 @@ package final class HolderContext: Sendable {
         self.grants = grants
         self.absences = absences
         startedAt = time.uptime
+        lanes = LaneTimer(time)
         self.counters = counters
         self.note = note
     }

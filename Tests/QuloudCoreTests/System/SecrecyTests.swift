@@ -142,12 +142,14 @@ extension SystemTests {
                     }
                 }
                 let dropped = holders[0].context.counters.values.dropped
-                // No request for a key is as long as the longest of them.
-                #expect(dropped["malformed"] == 5 * QuestionKind.allCases.count - 1 && dropped["oversized"] == 1)
+                // No request for a key is as long as the longest of them. Link requests are not read here.
+                #expect(dropped["malformed"] == 5 * (QuestionKind.allCases.count - 1) - 1)
+                #expect(dropped["oversized"] == 1)
                 // Tickets and receipts that are nothing.
                 let connection = world.fabric.owner()
                 try await connection.publish(
                     (0..<8).map { Ticket(address: .lane($0), chunk: .numbered(1), request: entropy.bytes(300)) })
+                holders[0].context.lanes.alert()
                 while world.fabric.ticketCount > 0 { try await Task.sleep(for: .milliseconds(10)) }
                 #expect(try await owner.audit().lost.isEmpty)
             }

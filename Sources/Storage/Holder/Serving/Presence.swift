@@ -17,7 +17,7 @@ package final class Presence: Sendable {
     /// How long to wait for the other's answer before serving; later looks are more patient.
     package static let patience: Duration = .milliseconds(400)
     /// Pauses between looks; the last one for ever.
-    private static let pauses: [Duration] = [.seconds(2), .seconds(5), .seconds(15), .seconds(60)]
+    private static let pauses: [Duration] = [.seconds(2), .seconds(5), .seconds(15), .seconds(60), .seconds(300)]
 
     private let context: HolderContext
     private let incarnation: Bytes32

@@ -7,27 +7,45 @@ package struct AcceptChunks: Sendable {
     let context: HolderContext
     private let room = PromisedRoom()
     let pace: TicketPace
+    private let grace: StopGrace
     /// For tickets that a disk, the index or the broker failed.
     static let afterFailure = Settlement.later(.seconds(5))
+    /// A long pull costs an idle node almost nothing. A short one is soon renewed if the broker loses it.
+    private static let idleWait: Duration = .seconds(300)
+    private static let busyWait: Duration = .seconds(5)
 
     package init(_ context: HolderContext) {
         self.context = context
         pace = TicketPace(time: context.time)
+        grace = StopGrace(context.time)
     }
 
     /// Runs until cancelled. The broker being away is waited out.
     package func run() async {
-        await withTaskGroup(of: Void.self) { group in
-            group.addTask { await workLanes() }
-            group.addTask { await workOwnQueue() }
+        await withTaskCancellationHandler {
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { await workLanes() }
+                group.addTask { await workOwnQueue() }
+            }
+        } onCancel: {
+            grace.begin()
         }
     }
 
     private func workOwnQueue() async {
+        var reported: FabricError?
         while !Task.isCancelled {
-            if await drain(.node(context.keys.id), wait: .seconds(5)) < 0 {
-                try? await context.time.sleep(for: .seconds(1))
+            guard case .failure(let error) = await drain(.node(context.keys.id), wait: Self.idleWait) else {
+                reported = nil
+                continue
             }
+            // Owners' requests may have been missed meanwhile.
+            context.lanes.alert()
+            if error.kind == .unsuitable, reported == nil {
+                reported = error
+                context.note(Note(.chunksRefused, "cannot accept chunks from peers: \(error)"))
+            }
+            try? await context.time.sleep(for: .seconds(1))
         }
     }
 
@@ -35,27 +53,28 @@ package struct AcceptChunks: Sendable {
     /// waiting; a lane with nothing for this node is left to others for a while.
     private func workLanes() async {
         while !Task.isCancelled {
-            let waiting = (try? await context.fabric.waiting(for: context.keys.id)) ?? [:]
-            if let lane = LaneChoice.choose(waiting: waiting, node: context.keys.id),
-                await drain(.lane(lane), wait: .milliseconds(300)) > 0
-            {
+            let waiting = try? await context.fabric.waiting(for: context.keys.id)
+            let lane = waiting.flatMap { LaneChoice.choose(waiting: $0, node: context.keys.id) }
+            if waiting == nil || lane != nil { context.lanes.alert() }
+            if let lane, case .success(let useful) = await drain(.lane(lane), wait: .milliseconds(300)), useful > 0 {
                 continue
             }
-            try? await context.time.sleep(for: .seconds(2) * (0.5 + context.entropy.unit()))
+            await context.lanes.waitForNextLook(draw: context.entropy.unit())
         }
     }
 
     /// Works on tickets of one address until none come or none are for this node. While one batch is made durable, the
-    /// next is fetched. Returns how many chunks were stored or vouched for, −1 when the broker is away.
-    private func drain(_ address: TicketAddress, wait: Duration) async -> Int {
-        await withTaskGroup(of: Void.self) { group in
+    /// next is fetched. Returns how many chunks were stored or vouched for.
+    private func drain(_ address: TicketAddress, wait: Duration) async -> Result<Int, FabricError> {
+        await withTaskGroup(of: Void.self, returning: Result<Int, FabricError>.self) { group in
             var total = 0
             while !Task.isCancelled {
                 let limit = pace.limit(atMost: context.settings.batch)
                 let deliveries: [Delivery]
-                do {
-                    deliveries = try await context.fabric.tickets(from: address, limit: limit, wait: wait)
-                } catch { return total > 0 ? total : -1 }
+                let patience = total > 0 ? min(wait, Self.busyWait) : wait
+                do throws(FabricError) {
+                    deliveries = try await context.fabric.tickets(from: address, limit: limit, wait: patience)
+                } catch { return total > 0 ? .success(total) : .failure(error) }
                 guard !deliveries.isEmpty else { break }
                 let batch = await prepare(deliveries, at: address)
                 await group.next()
@@ -69,7 +88,7 @@ package struct AcceptChunks: Sendable {
                 }
             }
             await group.waitForAll()
-            return total
+            return .success(total)
         }
     }
 
@@ -265,6 +284,11 @@ package struct AcceptChunks: Sendable {
                 Note(.chunksRefused, "cannot store \(Wording.count(batch.holdings.count, "chunk")) for peers: \(error)")
             )
         }
+        await grace.limit { [unsent] in await settle(batch, unsent: unsent) }
+    }
+
+    /// - Parameter unsent: tokens of the deliveries whose receipts did not go out.
+    private func settle(_ batch: Batch, unsent: Set<String>) async {
         await refuse(batch.refused)
         await batch.heartbeat.end()
         let again = batch.done.filter { unsent.contains($0.token) && $0.attempt < TicketRule.attemptsMax }
@@ -295,8 +319,8 @@ package struct AcceptChunks: Sendable {
         var unsent: Set<String> = []
         for (postbox, own) in Dictionary(grouping: receipts, by: \.postbox) {
             do {
-                try await context.fabric.send(
-                    ReceiptEnvelope.seal(own.map(\.receipt), to: postbox.mailbox), to: postbox)
+                let sealed = try ReceiptEnvelope.seal(own.map(\.receipt), to: postbox.mailbox)
+                try await grace.limit { await send(sealed, to: postbox) }.get()
             } catch {
                 context.note(
                     Note(
@@ -306,6 +330,15 @@ package struct AcceptChunks: Sendable {
             }
         }
         return unsent
+    }
+
+    private func send(_ sealed: [UInt8], to postbox: Postbox) async -> Result<Void, FabricError> {
+        do throws(FabricError) {
+            try await context.fabric.send(sealed, to: postbox)
+            return .success(())
+        } catch {
+            return .failure(error)
+        }
     }
 }
 
