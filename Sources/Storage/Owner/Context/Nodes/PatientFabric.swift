@@ -7,13 +7,15 @@ package struct PatientFabric: OwnerFabric {
     private let watch: BrokerWatch
     private let time: any TimeSource
     private let patience: Duration
+    private let outage: OutageClock
 
-    /// - Parameter patience: how long one call may be refused before its error counts.
+    /// - Parameter patience: how long an outage may last before its error counts, also for calls that come late in it.
     package init(_ base: any OwnerFabric, watch: BrokerWatch, time: any TimeSource, patience: Duration) {
         self.base = base
         self.watch = watch
         self.time = time
         self.patience = patience
+        outage = OutageClock(patience: patience)
     }
 
     package func open(_ mailbox: MailboxID) async throws(FabricError) {
@@ -86,15 +88,21 @@ package struct PatientFabric: OwnerFabric {
         var refused: Duration?
         var pause: Duration = .milliseconds(100)
         while true {
+            let start = time.uptime
             do throws(FabricError) {
                 let value = try await work()
+                outage.succeeded(at: time.uptime)
                 if refused != nil { watch.ends(at: time.uptime, isMended: true) }
                 return value
             } catch {
                 let now = time.uptime
-                if error.isOfBroker, refused == nil {
-                    refused = now
-                    watch.begins(at: now)
+                if error.isOfBroker {
+                    // A full broker takes some chunks and refuses others, so each of them waits by itself.
+                    let began = error.kind == .full ? now : outage.refused(attemptFrom: start, at: now)
+                    if refused == nil {
+                        refused = began
+                        watch.begins(at: now)
+                    }
                 }
                 guard let since = refused else { throw error }
                 guard error.isOfBroker, now - since < patience else {
