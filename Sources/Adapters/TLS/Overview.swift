@@ -1,0 +1,4 @@
+// Direct links: `LinkCarrier` on TCP and TLS 1.3, through OpenSSL. Each side proves that it holds its node key.
+//
+// `TLSCarrier` dials and `TLSListener` accepts. Both take a `TLSStream` through its handshake and give it to a
+// `TLSLink`, whose `LinkPump` moves frames on a thread of its own.

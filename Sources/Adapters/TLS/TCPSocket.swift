@@ -1,0 +1,157 @@
+import CSSL
+import Glibc
+import QuloudCore
+import QuloudSystem
+import Synchronization
+
+/// A non-blocking, close-on-exec TCP socket. One thread at a time owns it; others may only use `progress` and
+/// `stopListening`.
+final class TCPSocket: Sendable {
+    private struct State {
+        var isOpen = true
+        var received: UInt64 = 0
+        var acknowledged: UInt64 = 0
+    }
+
+    /// The socket is writable while less than half of this waits in the kernel, where no small frame can overtake it.
+    private static let unsentBytesMax: Int32 = 64 << 10
+    /// Where `tcpi_bytes_acked` is in Linux's `struct tcp_info`, in 64-bit words. Glibc's struct ends before it.
+    private static let bytesAckedIndex = 15
+
+    let number: Int32
+    private let state = Mutex(State())
+
+    private init(_ number: Int32) { self.number = number }
+
+    deinit { close() }
+
+    /// Bytes received plus bytes that the other machine acknowledged.
+    var progress: UInt64 {
+        state.withLock { state in
+            if state.isOpen { state.acknowledged = max(state.acknowledged, bytesAcknowledged()) }
+            return state.received + state.acknowledged
+        }
+    }
+
+    func close() {
+        state.withLock { state in
+            guard state.isOpen else { return }
+            state.isOpen = false
+            state.acknowledged = max(state.acknowledged, bytesAcknowledged())
+            _ = Glibc.close(number)
+        }
+    }
+
+    private func bytesAcknowledged() -> UInt64 {
+        var info = [UInt64](repeating: 0, count: Self.bytesAckedIndex + 1)
+        var size = socklen_t(info.count * MemoryLayout<UInt64>.size)
+        guard getsockopt(number, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0 else { return 0 }
+        return info[Self.bytesAckedIndex]
+    }
+
+    private static func make(family: Int32) throws(Errno) -> TCPSocket {
+        let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
+        let number = Glibc.socket(family, kind, 0)
+        guard number >= 0 else { throw Errno(errno, "create a socket") }
+        return TCPSocket(number)
+    }
+
+    private func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
+        var value = value
+        guard setsockopt(number, level, option, &value, socklen_t(MemoryLayout<Int32>.size)) == 0 else {
+            throw Errno(errno, "set socket option \(option)")
+        }
+    }
+}
+
+// MARK: - Connections
+
+extension TCPSocket {
+    /// Returns at once. Until the connection stands, `send` and `receive` move nothing; if it fails, they throw.
+    static func connecting(to endpoint: Endpoint, _ settings: TLSSettings) throws(Errno) -> TCPSocket {
+        let address = SocketAddress(endpoint)
+        let socket = try make(family: address.family)
+        try socket.tuneForLinks(settings)
+        let code = address.call { Glibc.connect(socket.number, $0, $1) }
+        guard code == 0 || code == EINPROGRESS else { throw Errno(code, "connect") }
+        return socket
+    }
+
+    /// Returns how many bytes the system took.
+    func send(_ bytes: UnsafeRawPointer, count: Int) throws(Errno) -> Int {
+        defer { withExtendedLifetime(self) {} }
+        let sent = Glibc.send(number, bytes, count, Int32(MSG_NOSIGNAL))
+        guard sent >= 0 || errno == EAGAIN || errno == EINTR else { throw Errno(errno, "send") }
+        return max(sent, 0)
+    }
+
+    /// Returns how many bytes there were, or nil at the end of the stream.
+    func receive(into space: UnsafeMutableRawPointer, count: Int) throws(Errno) -> Int? {
+        let received = recv(number, space, count, 0)
+        guard received >= 0 else {
+            guard errno == EAGAIN || errno == EINTR else { throw Errno(errno, "receive") }
+            return 0
+        }
+        state.withLock { $0.received += UInt64(received) }
+        return received == 0 ? nil : received
+    }
+
+    private func tuneForLinks(_ settings: TLSSettings) throws(Errno) {
+        let tcp = Int32(IPPROTO_TCP)
+        try setOption(tcp, TCP_NODELAY, to: 1)
+        try setOption(tcp, TCP_NOTSENT_LOWAT, to: Self.unsentBytesMax)
+        // Probes keep a router's mapping of an idle link alive, and find a peer that has gone.
+        try setOption(SOL_SOCKET, SO_KEEPALIVE, to: 1)
+        try setOption(tcp, TCP_KEEPIDLE, to: 60)
+        try setOption(tcp, TCP_KEEPINTVL, to: 10)
+        try setOption(tcp, TCP_USER_TIMEOUT, to: Int32(clamping: settings.acknowledgementTimeout.wholeMilliseconds))
+    }
+}
+
+// MARK: - Listening
+
+extension TCPSocket {
+    /// Also returns the endpoint with the port that the system chose, if that was 0.
+    static func listening(on endpoint: Endpoint, _ settings: TLSSettings) throws(Errno) -> (
+        socket: TCPSocket, endpoint: Endpoint
+    ) {
+        let address = SocketAddress(endpoint)
+        let socket = try make(family: address.family)
+        // Accepted connections inherit these options.
+        try socket.tuneForLinks(settings)
+        try socket.setOption(SOL_SOCKET, SO_REUSEADDR, to: 1)
+        if endpoint.ip.isIPv6 { try socket.setOption(Int32(IPPROTO_IPV6), IPV6_V6ONLY, to: 0) }
+        let code = address.call { Glibc.bind(socket.number, $0, $1) }
+        guard code == 0 else { throw Errno(code, "bind") }
+        guard Glibc.listen(socket.number, 128) == 0 else { throw Errno(errno, "listen") }
+        let bound = SocketAddress.endpoint { target, room in
+            var size = room
+            _ = getsockname(socket.number, target, &size)
+        }
+        guard let bound else { throw Errno(errno, "get the socket's address") }
+        return (socket, bound)
+    }
+
+    /// Returns nil if no connection waits, or if the one that waited has failed.
+    func accept() throws(Errno) -> (socket: TCPSocket, remote: Endpoint)? {
+        var (accepted, code): (Int32, Int32) = (-1, 0)
+        let remote = SocketAddress.endpoint { target, room in
+            accepted = quloud_tls_accept(number, UnsafeMutableRawPointer(target), room)
+            code = errno
+        }
+        guard accepted >= 0 else {
+            guard code == EAGAIN || code == EINTR || code == ECONNABORTED else { throw Errno(code, "accept") }
+            return nil
+        }
+        let socket = TCPSocket(accepted)
+        guard let remote else { return nil }
+        return (socket, remote)
+    }
+
+    /// Frees the port at once, even while the owner or a forked child still has the descriptor.
+    func stopListening() {
+        state.withLock { state in
+            if state.isOpen { _ = Glibc.shutdown(number, Int32(SHUT_RDWR)) }
+        }
+    }
+}
