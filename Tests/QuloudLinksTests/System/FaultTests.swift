@@ -1,0 +1,102 @@
+import QuloudCore
+import QuloudLinks
+import QuloudOwner
+import QuloudTestKit
+import Testing
+
+extension LinkSystemTests {
+    @Suite struct FaultTests {
+        enum Fault: Sendable, CaseIterable { case breaks, stalls, stallsForward, stallsBack, lies }
+
+        private static func corrupted(_ frame: LinkFrame) -> LinkFate {
+            var body = frame.body
+            body[body.count / 2] ^= 1
+            return .replace(LinkFrame(kind: frame.kind, id: frame.id, body: body))
+        }
+
+        /// Strikes the link that carries the next chunk, as that sets out. The result tells whether it has.
+        private func strike(_ fault: Fault, in world: World) -> Latest<Bool> {
+            let (network, chunks, hasStruck) = (world.network, Gathered<Bool>(), Latest(false))
+            network.intercept { crossing in
+                guard crossing.frame.isLarge, chunks.add(true).count == 1 else { return LinkFate.pass }
+                hasStruck.set(true)
+                switch fault {
+                case .breaks: network.breakLinks(between: crossing.from, and: crossing.to)
+                case .stalls: network.stall(between: crossing.from, and: crossing.to)
+                case .stallsForward: network.stall(from: crossing.from, to: crossing.to)
+                case .stallsBack: network.stall(from: crossing.to, to: crossing.from)
+                case .lies: return Self.corrupted(crossing.frame)
+                }
+                return LinkFate.pass
+            }
+            return hasStruck
+        }
+
+        @Test(arguments: Fault.allCases) func aBackupLosesNothing(_ fault: Fault) async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                // Only the relay can make up for a link that has ended.
+                for member in [node] + holders { member.carrier.stopListening() }
+                let owner = try TestOwner(on: node, quorum: 2)
+                let hasStruck = strike(fault, in: world)
+                let result = try await world.time.flowing { try await owner.backup() }
+                #expect(hasStruck.value)
+                #expect(result.chunksBelowQuorum == 0)
+
+                node.links.setMembers([:])
+                let audit = try await owner.audit()
+                let held = try await holders[0].holdings().count
+                #expect(audit.valid == 2 * held)
+                #expect(try await owner.restores(result.snapshot))
+            }
+        }
+
+        /// With one holder, so that the relay is the only other way.
+        @Test(arguments: [Fault.breaks, .stalls, .stallsForward]) func aRestoreFallsBack(_ fault: Fault) async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder])
+                holders[0].carrier.stopListening()
+                let owner = try TestOwner(on: node, quorum: 1)
+                let snapshot = try await owner.backup().snapshot
+                let hasStruck = strike(fault, in: world)
+                let isRestored = try await world.time.flowing { try await owner.restores(snapshot) }
+                #expect(isRestored)
+                #expect(hasStruck.value)
+                #expect(world.relayed.all.count > 0)
+            }
+        }
+
+        @Test func aHolderThatSendsWrongBytesSpoilsNeitherChainNorRestore() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                let liars = Latest<Set<NodeID>>(Set(holders.map(\.id)))
+                world.network.intercept { crossing in
+                    let lies = crossing.frame.isLarge && liars.value.contains(crossing.from)
+                    return lies ? Self.corrupted(crossing.frame) : LinkFate.pass
+                }
+                let owner = try TestOwner(on: node, quorum: 2)
+                let result = try await owner.backup()
+                #expect(result.chunksBelowQuorum == 0)
+
+                for liar in holders.map(\.id) {
+                    liars.set([liar])
+                    #expect(try await owner.restores(result.snapshot))
+                }
+            }
+        }
+
+        @Test func aMalformedFrameEndsTheLinkAndAnUnknownOneDoesNot() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.members(holders: [.holder])
+                let peer = LinkRecorder(try await node.carrier.dial(holders[0].endpoint, expecting: holders[0].id))
+                peer.link.post(LinkFrame(kind: 200, id: 1, body: [1, 2, 3]))
+                peer.link.post(LinkFrame(kind: 2, id: 2, body: []))
+                let frames = try await peer.frames(2)
+                #expect(frames.contains(LinkFrame(kind: 3, id: 2, body: [])))
+
+                peer.link.post(LinkFrame(kind: 6, id: 3, body: [1, 2, 3]))
+                _ = try await peer.ending()
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+import QuloudCore
+import QuloudTestKit
+
+/// A clock on which short pauses pass by themselves, and timeouts only while a test lets time flow. A slow machine
+/// therefore cannot make a healthy link look dead.
+final class StoppedTime: TimeSource {
+    private let manual = ManualTime()
+
+    var now: Timestamp { Fixture.now }
+    var uptime: Duration { manual.uptime }
+
+    func sleep(for duration: Duration) async throws {
+        if duration > .milliseconds(500) {
+            try await manual.sleep(for: duration)
+        } else {
+            try await Task.sleep(for: duration / 20)
+        }
+    }
+
+    /// Each step queues behind the work that the last one woke, so time flows more slowly on a busy machine.
+    func flow(until isOver: () -> Bool) async throws {
+        while !isOver() {
+            manual.advance(by: .milliseconds(250))
+            try await Task.sleep(for: .milliseconds(4))
+        }
+    }
+
+    /// Lets time flow for as long as `work` takes.
+    func flowing<Value: Sendable>(_ work: () async throws -> Value) async throws -> Value {
+        let clock = Task { try? await self.flow(until: { false }) }
+        defer { clock.cancel() }
+        return try await work()
+    }
+}
+
+/// The suite's time limit ends a wait in vain.
+func eventually(_ isTrue: () async throws -> Bool) async throws {
+    while true {
+        if try await isTrue() { return }
+        try await Task.sleep(for: .milliseconds(2))
+    }
+}
