@@ -27,7 +27,8 @@ package struct ForeignParser: Sendable {
     }
 
     /// Every parser of the project that sees foreign bytes.
-    package static let all = requests + answers + chunks + manifests + control + texts + guests + logs + shares + trusts
+    package static let all: [ForeignParser] = Array(
+        [requests, answers, chunks, manifests, control, texts, guests, logs, shares, trusts, links].joined())
 }
 
 extension ForeignParser.Verdict {
