@@ -11,6 +11,8 @@ package struct Crossing: Sendable {
         case receipts
         case question(QuestionKind)
         case answer(QuestionKind)
+        /// A frame on a direct link that is none of the above.
+        case frame
     }
     package let kind: Kind
     /// The subject, as far as the fabric knows: which chunk, mailbox, node or address.

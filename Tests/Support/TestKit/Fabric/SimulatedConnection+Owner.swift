@@ -202,6 +202,21 @@ extension SimulatedConnection: OwnerFabric {
         }
     }
 
+    /// Sends a `link` request, as `PeerLinks.use` needs it. False if it got no response.
+    package func exchangeAddresses(
+        with node: NodeID, patience: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Bool
+    ) async throws(FabricError) -> Bool {
+        do throws(FabricError) {
+            return try await ask(node, .link, timeout: patience, request: request) { answer -> Bool? in
+                accept(Array(answer)) ? true : nil
+            }
+        } catch {
+            guard error.kind == .timeout || error.kind == .nobody else { throw error }
+            return false
+        }
+    }
+
     /// The next answer after those seen; `nil` when time is up, or nobody works on one any more and that is enough.
     private func answer(
         in inbox: ReturnAddress, after seen: Int, until end: Duration, _ operation: String

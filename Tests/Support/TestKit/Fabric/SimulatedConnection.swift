@@ -30,6 +30,19 @@ package final class SimulatedConnection: Sendable {
         }
         if cut { line?.clear() }
         fabric.bell.ring()
+        fabric.notifyWatchers()
+    }
+
+    /// Reports each time that the broker goes out of reach or comes back, and at once if it is out of reach now.
+    package func watch(_ changed: @escaping @Sendable (_ isAway: Bool) -> Void) {
+        let wasUp = Latest(true)
+        let look: @Sendable () -> Void = { [weak self] in
+            guard let isUp = self?.isUp, isUp != wasUp.value else { return }
+            wasUp.set(isUp)
+            changed(!isUp)
+        }
+        fabric.state.withLock { $0.watchers.append(look) }
+        look()
     }
 
     var isUp: Bool { !state.withLock(\.isCut) && fabric.state.withLock { $0.reachable && !$0.closed } }

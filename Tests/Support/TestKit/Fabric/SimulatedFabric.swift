@@ -72,6 +72,8 @@ package final class SimulatedFabric: Sendable {
         var nextID: UInt64 = 0
         var fate: @Sendable (Crossing) -> Fate = { _ in .pass }
         var taps: [@Sendable (Crossing) -> Void] = []
+        /// Called when any connection may have gone or come back.
+        var watchers: [@Sendable () -> Void] = []
 
         var data: [DataKey: [UInt8]] {
             get { kept.data }
@@ -109,8 +111,12 @@ package final class SimulatedFabric: Sendable {
     }
 
     /// A connection for an owner.
-    /// - Parameter line: what lies between it and the broker; nothing that takes time, if not given.
-    package func owner(over line: SimulatedLine? = nil) -> SimulatedConnection { SimulatedConnection(self, line: line) }
+    /// - Parameters:
+    ///   - node: the member that signs what it sends; a new one, if not given.
+    ///   - line: what lies between it and the broker; nothing that takes time, if not given.
+    package func owner(as node: NodeID? = nil, over line: SimulatedLine? = nil) -> SimulatedConnection {
+        SimulatedConnection(self, party: node, line: line)
+    }
     /// A connection for a holder.
     /// - Parameter node: whose it is, for those who watch the crossings.
     package func holder(_ node: NodeID? = nil, over line: SimulatedLine? = nil) -> SimulatedConnection {
@@ -130,6 +136,12 @@ package final class SimulatedFabric: Sendable {
             if state.reachable, !reachable { state.outages += 1 }
             state.reachable = reachable
         }
+        notifyWatchers()
+    }
+
+    func notifyWatchers() {
+        let watchers = state.withLock { $0.watchers }
+        for watcher in watchers { watcher() }
     }
 
     /// The broker takes what is sent to it and does nothing about it, from now on; `nil` mends it.
@@ -169,6 +181,7 @@ package final class SimulatedFabric: Sendable {
             state.closed = true
             // Whoever watches may hold on to the fabric.
             state.taps = []
+            state.watchers = []
             state.fate = { _ in .pass }
             defer { state.servers = [:] }
             return state.servers.values.flatMap { $0 }
