@@ -1,4 +1,5 @@
 import Foundation
+import QuloudSimulation
 import QuloudSystem
 import Testing
 
@@ -26,6 +27,8 @@ import Testing
         let run = try await simulate("--seeds", Self.seeds)
         #expect(run.exit == .code(0), "\(run.output)")
         #expect(run.output.contains("every invariant held"))
+        let reached = run.output.components(separatedBy: "not reached:")[0]
+        #expect(reached.contains("links: chunk taken from the owner"), "\(run.output)")
     }
 
     #if DEBUG
@@ -106,6 +109,11 @@ import Testing
             outputMax: 1 << 20)
         let end = together.output.split(separator: "\n").first { $0.hasPrefix("@ end \(seed) ") }
         #expect(digest != nil && end?.split(separator: " ")[4] == digest)
+    }
+
+    /// The tests of replays rely on these seeds for covering both cases, and the heir's seeds on having no links.
+    @Test(arguments: [2, 3, 4, 26, 84, 12918, 14047]) func theSameSeedsKeepHavingLinks(seed: Int) {
+        #expect(Simulation.hasLinks(UInt64(seed)) == [3, 4, 26].contains(seed))
     }
 
     @Test(arguments: [3, 26, 84])

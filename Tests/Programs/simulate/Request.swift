@@ -6,7 +6,7 @@ struct Request {
     static let greenCoverageSeeds = 200
     static let usage = """
         Usage: scripts/simulate [--debug] [--seconds S | --seeds N | --seed N [--verbose]] [--jobs J] [--first SEED]
-                                [--until INVARIANT] [--green]
+                                [--until INVARIANT] [--green] [--links]
                scripts/simulate [--debug] --haul GIB
                scripts/simulate [--debug] --long-tail
                scripts/simulate [--debug] --year [DAYS]
@@ -21,6 +21,7 @@ struct Request {
           --first SEED    the first seed (1)
           --jobs J        processes at the same time (one for each core)
           --green         checks status against restores (green-is-true); \(greenCoverageSeeds) seeds or more must also reach every story
+          --links         passes over the seeds whose nodes have no direct links, about half of them
           --haul GIB      sends so many gibibytes over 1 Mbit/s with 300 ms there and back, in simulated time, with cuts
           --long-tail     restores copies and pieces from friends of whom one has a slow line
           --year DAYS     lets a household back up for so many days (365), and shows month by month what that takes
@@ -38,6 +39,7 @@ struct Request {
     var jobs = 0
     var isVerbose = false
     var isGreen = false
+    var needsLinks = false
     var until: String? = nil
 
     init?(_ arguments: [String]) {
@@ -49,6 +51,10 @@ struct Request {
             }
             if option == "--green" {
                 isGreen = true
+                continue
+            }
+            if option == "--links" {
+                needsLinks = true
                 continue
             }
             guard let text = rest.popFirst() else { return nil }

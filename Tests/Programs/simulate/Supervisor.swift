@@ -65,12 +65,13 @@ struct Supervisor {
     private func oneWorker(_ numbers: [UInt64], disks: String, _ totals: inout Totals) async -> ChildProcess.Exit {
         var ends: [Int32] = [0, 0]
         guard pipe(&ends) == 0 else { return .code(-1) }
+        var arguments = ["--worker"] + numbers.map(String.init) + (request.until.map { [$0] } ?? [])
+        if request.isGreen { arguments.append("--green") }
+        if request.needsLinks { arguments.append("--links") }
         let child: ChildProcess
         do {
             child = try await ChildProcess.spawn(
-                "/proc/self/exe",
-                ["--worker"] + numbers.map(String.init) + (request.until.map { [$0] } ?? [])
-                    + (request.isGreen ? ["--green"] : []),
+                "/proc/self/exe", arguments,
                 environment: [
                     "SWIFT_DETERMINISTIC_HASHING=1", "SWIFT_BACKTRACE=enable=no", "PATH=/usr/bin:/bin",
                     "\(SimulatedDisk.placeVariable)=\(disks)",

@@ -14,6 +14,7 @@ enum Worker {
         let numbers = arguments.compactMap { UInt64($0) }
         let until = arguments.first(where: Simulation.invariants.contains)
         let isGreen = arguments.contains("--green")
+        let needsLinks = arguments.contains("--links")
         guard numbers.count == 5, Simulation.prepare() else { return 70 }
         let (first, stride, count, seconds) = (numbers[0], numbers[1], numbers[2], numbers[3])
         raiseDescriptorLimit()
@@ -23,6 +24,7 @@ enum Worker {
         var seed = first
         var done: UInt64 = 0
         while done < count, seconds == 0 || ContinuousClock.now - start < .seconds(Int64(seconds)) {
+            while needsLinks, !Simulation.hasLinks(seed) { seed += stride }
             say("begin \(seed)")
             let outcome =
                 isGreen

@@ -64,5 +64,6 @@ package enum Simulation {
         if world.oracle.violation == nil, ending != .done || world.unfinished > 0 {
             world.oracle.violate(.terminates, "\(world.unfinished) cancelled tasks do not end (\(ending))")
         }
+        world.links?.oracle.checkAllAreClosed()
     }
 }

@@ -78,7 +78,7 @@ package final class PieceCrashes: Sendable {
         settings.stockFrom = 1
         let watch = OwnerWatch(
             counts: { _ in }, judges: { _, _ in }, provesStock: { _ in }, opens: { _ in }, givesUp: { _, _ in },
-            signs: { _, _ in }, letsGo: { _, _ in }, keepsRing: { _ in }, finds: { _ in })
+            signs: { _, _ in }, letsGo: { _, _ in }, keepsRing: { _ in }, finds: { _ in }, misses: { _ in })
         let disk = MountedCatalog(mount: mount, inner: catalog, watch: watch) { mount?.isDead ?? false }
         return OwnerService(
             OwnerContext(

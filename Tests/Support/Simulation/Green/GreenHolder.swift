@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudDaemon
 import QuloudHolder
+import QuloudLinks
 import QuloudServices
 import QuloudSharing
 import QuloudSystem
@@ -15,6 +16,7 @@ struct GreenHolder: Sendable {
     let services: NodeServices
     let isTrustee: Bool
     var isOff = false
+    private let machine: LinkMachine?
     private let work: Task<Void, Never>
 
     var name: String { member.name }
@@ -25,7 +27,13 @@ struct GreenHolder: Sendable {
         member = Member(name: "holder\(number)", node: keys.id, login: keys.id.value, joined: stage.clock.now)
         label = isOnSite ? GreenPlan.site : "site\(number)"
         isTrustee = number % 3 != 0
-        connection = stage.fabric.holder(keys.id)
+        let connection = stage.fabric.holder(keys.id)
+        let machine = stage.links?.join("holder\(number)", keys: keys, as: .holder)
+        (self.connection, self.machine) = (connection, machine)
+        var fabric: any HolderFabric = connection
+        if let links = machine?.start(over: connection, clock: stage.clock) {
+            fabric = LinkedHolderFabric(connection, links: links, limits: LinkLimits.none(stage.clock))
+        }
         var settings = HolderSettings()
         (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
         let index = InMemoryChunkIndex()
@@ -34,7 +42,7 @@ struct GreenHolder: Sendable {
             extensions.sharing = SharingExtension(trustee: Trustee(keys, over: InMemoryDeedStore()) { _ in })
         }
         let context = HolderContext(
-            keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: stage.clock,
+            keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: fabric, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
             witnessing: InMemoryWitnessStore(),
             requestHandlers: extensions.list.requestHandlers, note: { _ in })
@@ -43,9 +51,17 @@ struct GreenHolder: Sendable {
         services.holder = service
         self.services = services
         work = Task { _ = await service.run {} }
+        machine?.run()
+    }
+
+    /// Neither the broker nor any link reaches it.
+    func setOffline(_ isOffline: Bool) {
+        machine?.setOffline(isOffline)
+        connection.setCut(isOffline)
     }
 
     func end() {
+        machine?.stop(isPowerCut: true)
         connection.setCut(true)
         work.cancel()
     }

@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudDaemon
 import QuloudEventLogs
+import QuloudLinks
 import QuloudOwner
 import QuloudServices
 import QuloudSharing
@@ -14,13 +15,23 @@ struct GreenMachine: Sendable {
     /// What outlives a process, and is lost with the machine.
     final class Disk: Sendable {
         let node: NodeID
+        /// nil if it has no links.
+        let machine: LinkMachine?
         let catalog: any OwnerCatalog
         let spool = InMemoryLogSpool()
         let journal: EventJournal
         let confirmations = Mutex<[String: TrusteeConfirmation]>([:])
 
-        init(_ catalog: any OwnerCatalog = InMemoryOwnerCatalog(), on stage: GreenStage) {
-            node = .numbered(stage.draw { $0.next() })
+        init(_ catalog: any OwnerCatalog = InMemoryOwnerCatalog(), on stage: GreenStage) throws {
+            let number = NodeID.numbered(stage.draw { $0.next() })
+            if let links = stage.links {
+                let keys = try NodeKeys(secret: SecretBytes(copying: number.value.bytes))
+                node = keys.id
+                machine = links.join("owner's machine", keys: keys, as: .owner, speed: 1_000_000)
+            } else {
+                node = number
+                machine = nil
+            }
             self.catalog = catalog
             journal = EventJournal(now: { [clock = stage.clock] in clock.now })
         }
@@ -40,10 +51,17 @@ struct GreenMachine: Sendable {
     {
         (self.name, self.disk, self.stage) = (name, disk, stage)
         try await disk.catalog.setQuorum(to: stage.plan.settings.quorum)
-        connection = stage.fabric.owner(over: SimulatedLine(speed: 1_000_000, delay: .milliseconds(10)))
+        let line = SimulatedLine(speed: 1_000_000, delay: .milliseconds(10))
+        let connection = stage.fabric.owner(as: disk.machine?.node, over: line)
+        self.connection = connection
+        let links = disk.machine?.start(over: connection, clock: stage.clock)
+        let linked = links.map { LinkedOwnerFabric(connection, links: $0) }
+        disk.machine?.run()
+        var fabric: any OwnerFabric = connection
+        if let linked { fabric = linked }
         let context = OwnerContext(
-            keys: try Self.keys(words), catalog: disk.catalog, fabric: connection, time: stage.clock,
-            entropy: stage.freshEntropy(), settings: stage.plan.settings, ownNode: disk.node)
+            keys: try Self.keys(words), catalog: disk.catalog, fabric: fabric, time: stage.clock,
+            entropy: stage.freshEntropy(), settings: stage.plan.settings, ownNode: disk.node, links: linked)
         var extensions = NodeExtensions()
         extensions.eventLogs = EventLogExtension(.success(EventLogs(disk.spool, LogRules(), time: stage.clock)))
         extensions.sharing.resume(disk.confirmations.withLock { $0 }) { saved in
@@ -111,5 +129,8 @@ struct GreenMachine: Sendable {
         return nil
     }
 
-    func end() { connection.setCut(true) }
+    func end() {
+        disk.machine?.stop()
+        connection.setCut(true)
+    }
 }

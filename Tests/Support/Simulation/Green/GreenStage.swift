@@ -11,10 +11,14 @@ final class GreenStage: Sendable {
     let clock: NodeClock
     let fabric: SimulatedFabric
     let draw: SharedDraw
+    /// nil in half of the households.
+    let links: LinkWorld?
+    /// The first that the links' oracle found. It does not end the story.
+    let linkViolation: Latest<Violation?>
     private let isVerbose: Bool
     private let slowReleases = Atomic(false)
 
-    init(seed: UInt64, isVerbose: Bool) {
+    init(seed: UInt64, tally: Tally, isVerbose: Bool) {
         self.isVerbose = isVerbose
         draw = SharedDraw(seed: seed, stream: 21)
         plan = draw { GreenPlan(seed: seed, &$0) }
@@ -23,6 +27,16 @@ final class GreenStage: Sendable {
         var rules = SimulatedFabric.Rules()
         rules.hurries = false
         fabric = SimulatedFabric(time: clock, rules: rules)
+        let found = Latest<Violation?>(nil)
+        linkViolation = found
+        if LinkWorld.exists(for: seed) {
+            links = LinkWorld(seed: seed, scheduler: scheduler, tally: tally, isVerbose: isVerbose) { invariant, text in
+                found.set(found.value ?? Violation(invariant: invariant.rawValue, text: text))
+            }
+        } else {
+            links = nil
+        }
+        links?.oracle.tap { [scheduler] in scheduler.record($0.bytes.prefix(32)) }
         let network = SharedDraw(seed: seed, stream: 22)
         fabric.tap { [scheduler] in scheduler.record($0.bytes.prefix(32)) }
         // Messages overtake each other, but none is lost: the other worlds cover an unreliable network.

@@ -21,7 +21,7 @@ extension GreenWorld {
         owner.join(hub, asHost: plan.isHost)
     }
 
-    /// As with the real broker, a removed member loses its connection at once.
+    /// As with the real broker, a removed member loses its connection at once, and the others get the new roster.
     static func hub(host: NodeID, named name: String, of holders: [GreenHolder], on stage: GreenStage) throws
         -> HubService
     {
@@ -31,7 +31,10 @@ extension GreenWorld {
         let book = HubService.Book(MemberList(holders.map(\.member), number: 1))
         return HubService(fabricHost, book: book, time: stage.clock) { _ in
         } admit: { members, _ in
-            for holder in holders where !members.contains(holder.member) { holder.connection.setCut(true) }
+            for holder in holders where !members.contains(holder.member) {
+                holder.connection.setCut(true)
+                stage.links?.remove(holder.member.node)
+            }
         }
     }
 
@@ -43,7 +46,7 @@ extension GreenWorld {
     func setOff(_ holder: GreenHolder, _ isOff: Bool) {
         stage.log("  \(holder.name) is switched \(isOff ? "off" : "on")")
         for index in holders.indices where holders[index].name == holder.name { holders[index].isOff = isOff }
-        holder.connection.setCut(isOff)
+        holder.setOffline(isOff)
         if isOff { hasUnseenAbsence = true }
     }
 

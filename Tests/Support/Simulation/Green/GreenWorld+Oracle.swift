@@ -128,9 +128,9 @@ extension GreenWorld {
 
     private func check(_ set: BackupSet, without lost: [GreenHolder], _ claim: String) async throws {
         stage.log("  trial without \(lost.map(\.name))")
-        for holder in lost { holder.connection.setCut(true) }
+        for holder in lost { holder.setOffline(true) }
         try await withRecoveredMachine(claim) { try await compareNewest(of: set, on: $0) }
-        for holder in lost { holder.connection.setCut(false) }
+        for holder in lost { holder.setOffline(false) }
         // Holders back off while they have no connection.
         try await stage.clock.sleep(for: .seconds(10))
     }

@@ -57,6 +57,7 @@ final class GreenWorld {
             if draw({ $0.chance(0.1) }) { try await examine() }
             stage.log(episode.rawValue)
             try await play(episode)
+            try await playLinkEpisode()
             try await checkPromisedAreListed()
         }
         try await examine()
@@ -66,6 +67,7 @@ final class GreenWorld {
     func end() async {
         owner.end()
         for holder in holders { holder.end() }
+        stage.links?.end()
         for database in databases { try? await database.close() }
     }
 
@@ -128,9 +130,9 @@ final class GreenWorld {
     private static func disk(
         at path: String, on stage: GreenStage
     ) async throws -> (GreenMachine.Disk, SQLiteOwnerCatalog?) {
-        guard stage.plan.usesSQLite else { return (GreenMachine.Disk(on: stage), nil) }
+        guard stage.plan.usesSQLite else { return (try GreenMachine.Disk(on: stage), nil) }
         let database = try await SQLiteOwnerCatalog.open(at: path, executor: SimulatedExecutor(stage.scheduler))
-        return (GreenMachine.Disk(database, on: stage), database)
+        return (try GreenMachine.Disk(database, on: stage), database)
     }
 
     private func passHours() async throws {

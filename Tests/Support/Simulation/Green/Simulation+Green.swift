@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudTestKit
 import Synchronization
 
@@ -6,7 +7,7 @@ extension Simulation {
     package static func runGreen(_ seed: UInt64, tally: Tally, isVerbose: Bool = false) -> Outcome {
         SeededSodium.seed(seed)
         SeededSQLite.seed(seed)
-        let stage = GreenStage(seed: seed, isVerbose: isVerbose)
+        let stage = GreenStage(seed: seed, tally: tally, isVerbose: isVerbose)
         let found = Mutex<Violation?>(nil)
         let problem = stage.scheduler.play(over: stage.fabric) {
             try await withTemporaryFolder(below: SimulatedDisk.place) { folder in
@@ -20,11 +21,12 @@ extension Simulation {
                 await world.end()
             }
         }
+        if problem == nil { stage.links?.oracle.checkAllAreClosed() }
         let scheduler = stage.scheduler
+        let violation = stage.linkViolation.value ?? found.withLock { $0 }
         return Outcome(
             seed: seed,
-            violation: found.withLock { $0 }
-                ?? problem.map { Violation(invariant: Invariant.terminates.rawValue, text: $0) },
+            violation: violation ?? problem.map { Violation(invariant: Invariant.terminates.rawValue, text: $0) },
             steps: scheduler.steps, digest: scheduler.digest,
             nodeTime: (scheduler.uptime - scheduler.passed) * (stage.plan.holdersOffSite + stage.plan.holdersOnSite + 1)
         )

@@ -26,6 +26,12 @@ enum Invariant: String, Sendable, CaseIterable {
     case eventsKept = "events-kept"
     /// 13: whenever status is green, a restore succeeds; and a healthy fabric is green.
     case greenIsTrue = "green-is-true"
+    /// 14: a holder that could not be asked, because the broker was away, never counts as silent or lost.
+    case outageBlameless = "outage-blameless"
+    /// 15: a member that was removed gets no answer over a link.
+    case membersOnly = "members-only"
+    /// 16: without the broker, a restore succeeds if every chunk is on a linked holder.
+    case restoreLinked = "restore-linked"
     /// Nothing waits for ever.
     case terminates
 }

@@ -3,7 +3,10 @@ import QuloudHolder
 
 /// What a long enough run is to reach: a report names what it did not.
 package enum Coverage {
-    package static let faults: Set<String> = Set(
+    package static let faults = commonFaults.union(LinkFault.allCases.map(\.rawValue))
+    package static let states = commonStates.union(LinkMilestone.allCases.map(\.rawValue))
+
+    private static let commonFaults: Set<String> = Set(
         [
             "bit flipped", "broker away", "broker forgets everything", "broker forgets two minutes", "clock jumps",
             "holder cut off", "holder killed", "holder's disk fails", "holder's disk full", "holder's disk replaced",
@@ -13,7 +16,7 @@ package enum Coverage {
             "receipts confirmed, and lost", "receipts kept, not confirmed", "slow line", "slow line broken off",
         ] + Lie.allCases.map(\.fault) + Thief.deeds + TreeTrouble.names + Vigil.names)
 
-    package static let states: Set<String> = Set(
+    private static let commonStates: Set<String> = Set(
         operations + Profile.Weather.allCases.map { "weather: \($0)" } + LossReason.allCases.map { "lost: \($0)" }
             + MessageError.allCases.map { "holder dropped: \($0.rawValue)" }
             + TicketRule.Reason.allCases.map { "ticket left: \($0.rawValue)" } + [
@@ -36,7 +39,7 @@ package enum Coverage {
             ])
 
     /// What a run of `green-is-true` has to reach.
-    package static let green = Set(GreenMilestone.allCases.map(\.rawValue))
+    package static let green = Set(GreenMilestone.allCases.map(\.rawValue)).union(LinkMilestone.green.map(\.rawValue))
 
     /// How anything that an owner does may end.
     private static let operations = ["audit", "backup", "heal", "recover", "renew", "restore"].flatMap { name in

@@ -19,6 +19,8 @@ struct OwnerWatch: Sendable {
     let keepsRing: @Sendable ([UInt8]) -> Void
     /// A checkpoint that a witness showed, and that is not of this catalog's log.
     let finds: @Sendable (ForkEvidence) -> Void
+    /// Nodes that did not answer.
+    let misses: @Sendable ([NodeID]) -> Void
 }
 
 /// An owner's catalog as one opening of it shows it.
@@ -186,6 +188,7 @@ extension MountedCatalog: ReplicaCatalog {
     }
     func missed(_ missed: [MissedAnswer], at moment: Timestamp) async throws(CatalogError) -> [NodeID: Silence] {
         let inner = inner
+        if !isDead() { watch.misses(missed.map(\.node)) }
         return try await write([:]) { () async throws(CatalogError) in try await inner.missed(missed, at: moment) }
     }
     func answered(_ nodes: [NodeID], challenge: Bool) async throws(CatalogError) {

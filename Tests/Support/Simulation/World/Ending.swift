@@ -27,6 +27,7 @@ struct Ending: Sendable {
         let isWhole = unrecoverable.isEmpty
         await checkSnapshots(isWhole: isWhole)
         await checkRecovery(isWhole: isWhole)
+        if isWhole { await checkWithoutBroker() }
         world.oracle.checkPromises()
     }
 
@@ -236,16 +237,21 @@ struct Ending: Sendable {
         }
         let drawn = world.plot { $0.index(max(1, snapshots.count)) }
         for (index, snapshot) in snapshots.enumerated() where index == drawn || index == snapshots.count - 1 {
-            // Over a line that takes minutes for a chunk the first restore may leave files to the next, which goes on from there.
-            let target = InMemoryTree()
-            var isExact = await story.restore(snapshot, into: target)
-            for _ in 0..<7 where !isExact && world.profile.hasSlowLines {
-                isExact = await story.restore(snapshot, into: target)
-            }
+            let isExact = await restoreExactly(snapshot)
             if isWhole, !isExact {
                 world.oracle.violate(.restoreExact, "\(snapshot.id.short) is not restored, and every chunk is there")
             }
         }
+    }
+
+    /// Over a line that takes minutes for a chunk, one restore may leave files to the next, which goes on from there.
+    func restoreExactly(_ snapshot: Snapshot) async -> Bool {
+        let target = InMemoryTree()
+        var isExact = await story.restore(snapshot, into: target)
+        for _ in 0..<7 where !isExact && world.profile.hasSlowLines {
+            isExact = await story.restore(snapshot, into: target)
+        }
+        return isExact
     }
 
     /// 4: recovering, and recovering after an interrupted recovery, give the same.

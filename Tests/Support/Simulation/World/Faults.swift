@@ -40,7 +40,7 @@ struct Faults: Sendable {
             note("broker away")
             world.fabric.setReachable(false)
             await pause(1...90)
-            world.fabric.setReachable(true)
+            world.endShortOutage()
         case .brokerForgets:
             note("broker forgets everything")
             world.fabric.forgetEverything()

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudHolder
+import QuloudLinks
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -27,6 +28,7 @@ final class HolderProcess: Sendable {
     let clock: NodeClock
     let storage: any HolderStorage
     let line: SimulatedLine?
+    private let machine: LinkMachine?
     private let world: World
     private let liar: Liar
     private let state: Mutex<State>
@@ -35,9 +37,12 @@ final class HolderProcess: Sendable {
         throws
     {
         self.number = number
-        keys = try NodeKeys(secret: SecretBytes(copying: secret))
+        let keys = try NodeKeys(secret: SecretBytes(copying: secret))
+        self.keys = keys
         self.storage = storage
         line = world.profile.holderLines[number - 1]?.made()
+        let speed = world.profile.holderLines[number - 1]?.speed
+        machine = world.links?.join("holder \(number)", keys: keys, as: .holder, speed: speed)
         self.clock = clock
         self.world = world
         liar = Liar(keys: keys)
@@ -83,6 +88,7 @@ final class HolderProcess: Sendable {
                 return await run(context, connection)
             } catch {
                 world.log("holder \(number) cannot start: \(error)")
+                if isLife(life) { machine?.stop() }
                 try? await clock.sleep(for: .seconds(5))
             }
         }
@@ -116,11 +122,15 @@ final class HolderProcess: Sendable {
             world.tally.fault(Lie.hollow.fault)
             return true
         }
+        var fabric: any HolderFabric = connection
+        if let links = machine?.start(over: connection, clock: clock) {
+            fabric = LinkedHolderFabric(connection, links: links, limits: LinkLimits.none(clock))
+        }
+        if lie != nil {
+            fabric = LyingFabric(inner: fabric, liar: liar, lie: { [weak self] in self?.lie }, world: world)
+        }
         return HolderContext(
-            keys: keys, index: index, heads: index, blobs: blobs,
-            fabric: lie == nil
-                ? connection
-                : LyingFabric(inner: connection, liar: liar, lie: { [weak self] in self?.lie }, world: world),
+            keys: keys, index: index, heads: index, blobs: blobs, fabric: fabric,
             time: clock, entropy: world.freshEntropy(), settings: settings, isOwn: isOwn,
             witnessing: ObservedWitness(inner: stores.witnessing, onlooker: onlooker),
             note: { [number] note in
@@ -142,6 +152,7 @@ final class HolderProcess: Sendable {
             world.spawn { [self] in await restartWhenDegraded(context) },
         ]
         state.withLock { $0.running = Running(context: context, connection: connection, tasks: tasks) }
+        machine?.run()
         world.oracle.runs(id)
         if lie == .parrot { _ = world.spawn { [liar, world] in await liar.repeatOthers(connection, world) } }
         try? await serves.value()
@@ -176,6 +187,7 @@ final class HolderProcess: Sendable {
             return state.running
         }
         storage.crash()
+        machine?.kill()
         world.oracle.runsNoMore(id)
         guard let running else { return }
         running.connection.setCut(true)

@@ -134,7 +134,7 @@ final class Liar: Sendable {
 
 /// The fabric as a holder uses it that lies.
 struct LyingFabric: HolderFabric {
-    let inner: SimulatedConnection
+    let inner: any HolderFabric
     let liar: Liar
     let lie: @Sendable () -> Lie?
     let world: World

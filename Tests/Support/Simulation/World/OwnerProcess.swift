@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudDaemon
 import QuloudEventLogs
+import QuloudLinks
 import QuloudOwner
 import QuloudServices
 import QuloudSystem
@@ -26,6 +27,8 @@ final class OwnerProcess: Sendable {
     let tree: InMemoryTree
     let settings: OwnerSettings
     let line: SimulatedLine?
+    /// nil if it has no links.
+    let machine: LinkMachine?
     private let ownNode: NodeID?
     private let world: World
     private let disk: Mutex<any OwnerStorage>
@@ -35,7 +38,8 @@ final class OwnerProcess: Sendable {
 
     init(
         _ name: String, root: [UInt8], storage: any OwnerStorage, tree: InMemoryTree, clock: NodeClock,
-        ownNode: NodeID?, settings: OwnerSettings, over line: SimulatedLine? = nil, in world: World
+        ownNode: NodeID?, settings: OwnerSettings, over line: SimulatedLine? = nil, on machine: LinkMachine? = nil,
+        in world: World
     ) throws {
         self.name = name
         keys = try OwnerKeys(root: SecretBytes(copying: root))
@@ -44,6 +48,7 @@ final class OwnerProcess: Sendable {
         self.ownNode = ownNode
         self.settings = settings
         self.line = line
+        self.machine = machine
         self.world = world
         disk = Mutex(storage)
     }
@@ -55,6 +60,7 @@ final class OwnerProcess: Sendable {
     func replaceDisk(_ storage: any OwnerStorage) {
         disk.withLock { $0 = storage }
         events.withLock { $0 = InMemoryLogSpool() }
+        machine?.loseDisk()
     }
 
     /// As the process that runs now has it.
@@ -80,13 +86,15 @@ final class OwnerProcess: Sendable {
         while true {
             do {
                 let context = try await open()
-                let connection = world.fabric.owner(over: line)
+                let connection = world.fabric.owner(as: machine?.node, over: line)
+                let linked = state.withLock(\.life) == life ? link(connection) : nil
                 let logger = Logger(level: .info, style: .text(time: false)) { [world, name] in
                     world.log("\(name): \($0)")
                 }
                 var extensions = NodeExtensions()
                 extensions.eventLogs = EventLogExtension(.success(EventLogs(spool, Self.logRules, time: clock)))
-                let made = OwnerService(context(connection), tree: tree, extensions: extensions.list, logger: logger)
+                let made = OwnerService(
+                    context(connection, linked), tree: tree, extensions: extensions.list, logger: logger)
                 let isCurrent = state.withLock { state in
                     guard state.life == life else { return false }
                     state.service = made
@@ -107,22 +115,36 @@ final class OwnerProcess: Sendable {
 
     func context() async -> OwnerContext { await service().context }
 
-    private func open() async throws -> (SimulatedConnection) -> OwnerContext {
-        let (keys, oracle) = (keys, world.oracle)
+    private func link(_ connection: SimulatedConnection) -> LinkedOwnerFabric? {
+        guard let machine else { return nil }
+        let linked = LinkedOwnerFabric(connection, links: machine.start(over: connection, clock: clock))
+        machine.run()
+        return linked
+    }
+
+    private func open() async throws -> (SimulatedConnection, LinkedOwnerFabric?) -> OwnerContext {
+        let (keys, oracle, linkOracle) = (keys, world.oracle, world.links?.oracle)
         // Between two processes a silence is measured by the wall clock, which may jump a little each time.
         let jumps = Limits.clockSkew * 2 * state.withLock(\.life)
         let watch = OwnerWatch(
-            counts: { oracle.counts($0) }, judges: { oracle.judges($0, $1) },
+            counts: { oracle.counts($0) },
+            judges: { before, after in
+                oracle.judges(before, after)
+                linkOracle?.judges(before, after)
+            },
             provesStock: { oracle.provesStock($0) }, opens: { oracle.opens($0, of: keys) },
             givesUp: { oracle.givesUp($0, silentFor: $1 - jumps) },
             signs: { oracle.signs($0, after: $1) }, letsGo: { oracle.letsGo($0, of: $1) },
-            keepsRing: { oracle.keepsRing($0) }, finds: { oracle.finds($0) })
+            keepsRing: { oracle.keepsRing($0) }, finds: { oracle.finds($0) },
+            misses: { linkOracle?.blames($0, for: "silence") })
         let catalog = try await storage.open(watch)
         let entropy = world.freshEntropy()
-        return { [self] connection in
-            OwnerContext(
-                keys: keys, catalog: catalog, fabric: connection, time: clock, entropy: entropy, settings: settings,
-                ownNode: ownNode, databases: InMemoryDatabases(tree))
+        return { [self] connection, linked in
+            var fabric: any OwnerFabric = connection
+            if let linked { fabric = linked }
+            return OwnerContext(
+                keys: keys, catalog: catalog, fabric: fabric, time: clock, entropy: entropy, settings: settings,
+                ownNode: ownNode, databases: InMemoryDatabases(tree), links: linked)
         }
     }
 
@@ -206,6 +228,7 @@ final class OwnerProcess: Sendable {
             return (state.connection, state.operation, state.schedule)
         }
         storage.crash()
+        machine?.kill()
         connection?.setCut(true)
         if let operation { world.tally.state("owner killed during \(operation.name)") }
         operation?.cancel()

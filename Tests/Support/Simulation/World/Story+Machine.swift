@@ -57,7 +57,8 @@ extension Story {
         guard
             let copy = try? OwnerProcess(
                 "copy of the owner", root: World.ownerRoot, storage: await owner.storage.copy(), tree: files.tree,
-                clock: NodeClock(world.scheduler), ownNode: nil, settings: owner.settings, in: world)
+                clock: NodeClock(world.scheduler), ownNode: nil, settings: owner.settings,
+                on: owner.machine?.copy(named: "copy of the owner"), in: world)
         else { return }
         let side = world.spawn { [self] in _ = await backup(copy) }
         if world.plot({ $0.chance(0.5) }) { files.change() }
@@ -104,7 +105,8 @@ extension Story {
         guard
             let copy = try? OwnerProcess(
                 "old copy of the owner", root: World.ownerRoot, storage: disk, tree: files.tree,
-                clock: NodeClock(world.scheduler), ownNode: nil, settings: owner.settings, in: world)
+                clock: NodeClock(world.scheduler), ownNode: nil, settings: owner.settings,
+                on: owner.machine?.copy(named: "old copy of the owner"), in: world)
         else { return }
         world.setHeadsAreSlow(true)
         for _ in 0..<world.plot({ $0.int(1...3) }) {

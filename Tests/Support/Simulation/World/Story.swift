@@ -62,10 +62,14 @@ final class Story: Sendable {
         stranger = profile.hasStranger ? try Stranger(in: world) : nil
         thief = profile.hasThief ? try Thief(in: world) : nil
         let ownNode = profile.isOwnerHolder ? world.holders.first : nil
+        // For links it is a node of its own even if it is a holder too, since the two crash apart.
+        let machine = try world.links?.join(
+            "owner", keys: NodeKeys(secret: SecretBytes(copying: World.nodeSecret(100))), as: .owner,
+            speed: profile.ownerLine?.speed)
         owner = try OwnerProcess(
             "owner", root: World.ownerRoot, storage: world.ownerStorage(), tree: files.tree,
             clock: ownNode?.clock ?? NodeClock(world.scheduler), ownNode: ownNode?.id, settings: Self.settings(profile),
-            over: profile.ownerLine?.made(), in: world)
+            over: profile.ownerLine?.made(), on: machine, in: world)
         ownNode?.setOwn(owner.isOwn)
         world.watchDurability()
     }
@@ -95,6 +99,7 @@ final class Story: Sendable {
 
     func run() async {
         world.log(world.profile.text)
+        beginLinkFaults()
         for holder in world.holders { await holder.start() }
         let faults = world.spawn { [self] in await Faults(world: world, owner: owner).run() }
         let lineFaults = world.spawn { [self] in await LineFaults(world: world, owner: owner).run() }
@@ -103,6 +108,7 @@ final class Story: Sendable {
             await act()
             if world.trees({ $0.chance(0.2) }) { await treeTrouble() }
             if world.events({ $0.chance(0.3) }) { await writeEvents() }
+            await playLinkEpisodes(after: number)
             if number == world.profile.actions / 2, world.profile.hasVigil { await vigil() }
             world.oracle.checkPromises()
         }

@@ -11,6 +11,8 @@ final class World: Sendable {
     let scheduler: Scheduler
     let fabric: SimulatedFabric
     let oracle: Oracle
+    /// nil in half of the worlds.
+    let links: LinkWorld?
     let tally: Tally
     let plot: SharedDraw
     let lines: SharedDraw
@@ -28,6 +30,7 @@ final class World: Sendable {
         var processes: UInt64 = 0
         var isQuiet = false
         var areHeadsSlow = false
+        var isBrokerHeldAway = false
         var underway = "the start"
         var ears: [@Sendable (Crossing) -> Void] = []
         var disks: [RealDisk] = []
@@ -56,6 +59,15 @@ final class World: Sendable {
         rules.remembersPast = true
         fabric = SimulatedFabric(time: NodeClock(scheduler), rules: rules)
         oracle = Oracle(scheduler, tally: tally, secrets: World.secrets)
+        if LinkWorld.exists(for: seed) {
+            let oracle = oracle
+            links = LinkWorld(seed: seed, scheduler: scheduler, tally: tally, isVerbose: isVerbose) {
+                oracle.violate($0, $1)
+            }
+        } else {
+            links = nil
+        }
+        links?.oracle.tap { [weak self] in self?.see($0) }
         oracle.setGuard(profile.guardFor)
         scheduler.setSlowness(profile.slowness)
         fabric.tap { [weak self] in self?.see($0) }
@@ -73,6 +85,7 @@ final class World: Sendable {
     func becomeQuiet() {
         state.withLock { $0.isQuiet = true }
         scheduler.setSlowness(0)
+        links?.faults.calm()
     }
 
     /// Randomness of a process that starts: never the same twice.
@@ -111,6 +124,7 @@ final class World: Sendable {
     func end() {
         becomeQuiet()
         for holder in holders { holder.crash() }
+        links?.end()
         fabric.close()
         for task in state.withLock({ $0.tasks.sorted { $0.key < $1.key } }) { task.value.cancel() }
     }
@@ -132,6 +146,16 @@ final class World: Sendable {
     var unfinished: Int { state.withLock(\.tasks.count) }
 
     // MARK: The fabric
+
+    /// Keeps the broker away, also if a shorter outage ends meanwhile.
+    func setBrokerHeldAway(_ isAway: Bool) {
+        state.withLock { $0.isBrokerHeldAway = isAway }
+        fabric.setReachable(!isAway)
+    }
+
+    func endShortOutage() {
+        if !state.withLock(\.isBrokerHeldAway) { fabric.setReachable(true) }
+    }
 
     func overhear(_ ear: @escaping @Sendable (Crossing) -> Void) { state.withLock { $0.ears.append(ear) } }
 
