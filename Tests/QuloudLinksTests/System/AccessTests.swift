@@ -43,6 +43,10 @@ extension LinkSystemTests {
                 #expect(try await owner.restores(snapshot))
 
                 let (chunk, before) = (try await owner.chunk(at: friend), try await friend.holdings())
+                // A recovery goes on after this error, and ends at one of the broker.
+                await #expect(throws: ChunkUnavailable.self) {
+                    try await ChunkFetcher(owner.context).fromHolders(ChunkHandle(ChunkID.numbered(1), in: chunk.epoch))
+                }
                 await #expect(throws: FabricError.self) {
                     try await world.time.flowing { try await NodeRequests(owner.context).release([chunk], at: rescuer) }
                 }
