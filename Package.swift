@@ -150,14 +150,14 @@ let package = Package(
             name: "QuloudSimulation",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudFiles", "QuloudHolder",
-                "QuloudOwner", "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "QuloudTestKit", "CJobHooks", "CSQLite", "CSodium",
+                "QuloudLinks", "QuloudOwner", "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing",
+                "QuloudSystem", "QuloudTestKit", "CJobHooks", "CSQLite", "CSodium",
             ], path: "Tests/Support/Simulation"),
         .target(
             name: "QuloudForeignBytes",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudNATS", "QuloudOwner",
-                "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudLinks",
+                "QuloudNATS", "QuloudOwner", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",
@@ -217,7 +217,7 @@ let package = Package(
         .testTarget(
             name: "QuloudDaemonTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudFiles", "QuloudHTTP", "QuloudHolder", "QuloudNATS",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudFiles", "QuloudHTTP", "QuloudHolder", "QuloudNATS", "QuloudNetwork",
                 "QuloudOwner", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(name: "QuloudForeignBytesTests", dependencies: ["QuloudForeignBytes", "QuloudTestKit"]),

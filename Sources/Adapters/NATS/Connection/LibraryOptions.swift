@@ -54,6 +54,8 @@ final class LibraryOptions {
         try check(natsOptions_SetReconnectWait(options, wait), "set", "reconnect wait")
         try check(natsOptions_SetReconnectJitter(options, wait / 5, wait / 5), "set", "reconnect wait")
         try check(natsOptions_SetMaxReconnect(options, -1), "set", "reconnects")
+        // With routes, `NATSCore.reopen` chooses the address again after every loss.
+        try check(natsOptions_SetAllowReconnect(options, settings.routes == nil), "set", "reconnects")
         try check(natsOptions_SetCustomInboxPrefix(options, inboxPrefix), "set", "inbox prefix")
         // What a slow link carries is ahead of the PONG: a chunk of a megabyte takes a hundred seconds at 80 kbit/s.
         try check(natsOptions_SetMaxPingsOut(options, 4), "set", "ping interval")

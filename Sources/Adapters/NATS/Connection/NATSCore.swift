@@ -88,7 +88,10 @@ final class NATSCore: @unchecked Sendable {
 
     /// First connect, with a diagnosis when it fails.
     func open() throws(NATSError) {
-        let server = try greetAny()
+        if settings.routes == nil {
+            let server = try greetAny()
+            events.update { $0.server = server }
+        }
         registered = CallbackRegistry.add(self)
         inboxReceiver = CallbackRegistry.add { [weak self] in self?.replyArrived($0) }
         // The inbox outlives reconnects like any subscription; replies are bounded by who asked for them.
@@ -100,9 +103,8 @@ final class NATSCore: @unchecked Sendable {
             close()
             throw diagnosed(error)
         }
-        events.update { $0.server = server }
         // A needless probe could take the last connection that the server allows.
-        if settings.urls.count > 1 { refreshServer() }
+        if settings.routes == nil, settings.urls.count > 1 { refreshServer() }
         events.send(.connected)
     }
 
@@ -138,6 +140,13 @@ final class NATSCore: @unchecked Sendable {
 
     /// The library reports only the error of the last address, so a silent one hides that the broker refused the login.
     private func connect() throws(NATSError) {
+        if let routes = settings.routes {
+            return try routes.connect(settings) { single, server throws(NATSError) in
+                greeted = single.urls.first
+                try connect(with: single)
+                events.update { $0.server = server }
+            }
+        }
         do throws(NATSError) {
             try connect(with: settingsRepeatingGreeted)
         } catch {

@@ -47,6 +47,8 @@ package struct NATSSettings: Sendable, Equatable {
     package var reconnectWait: Duration
     /// Answers come to inboxes below `_INBOX.` and this.
     package var inbox = "quloud"
+    /// Further addresses of the same broker; nil leaves the choice among `urls` to the library.
+    package var routes: BrokerRoutes?
 
     package init(
         urls: [String], name: String = "quloud", credentials: Credentials = .none, tls: TLS? = nil,

@@ -53,17 +53,14 @@ struct LinkRole: Sendable {
         _ configuration: Configuration, _ carrier: TLSCarrier, _ note: (Note) -> Void
     ) throws -> TLSListener? {
         if let address = HostAndPort(configuration.links.listen, allowingPortZero: true) {
-            do { return try TLSListener(carrier, host: address.host, port: address.port) } catch {
-                throw Failure(
-                    .failed, "cannot listen for direct links on \(address): \(error)",
-                    hint: "choose another address in `[links] listen`")
-            }
+            let host = address.host == "0.0.0.0" ? "::" : address.host
+            return try TLSListener(carrier, host: host, port: address.port)
         }
         let (host, port) = configuration.isBrokerOnLoopback ? ("127.0.0.1", 0) : ("::", QuloudNode.linkPort)
         do { return try TLSListener(carrier, host: host, port: port) } catch {
             let other = try? TLSListener(carrier, host: host, port: 0)
             let consequence = other.map { "using port \($0.port) instead" } ?? "peers cannot connect to this node"
-            note(Note(.linkPortFailed, "cannot listen for direct links on port \(port) (\(error)); \(consequence)"))
+            note(Note(.linkPortFailed, "\(error); \(consequence)"))
             return other
         }
     }

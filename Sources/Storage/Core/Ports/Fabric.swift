@@ -165,9 +165,9 @@ extension FabricError: ExplainedError {
     private var hint: String {
         switch kind {
         case .unreachable: "check that the broker is running and that `[fabric] broker` has its address"
-        case .unable: "check the broker's disk, log and JetStream; the problem is not on this node"
+        case .unable: "check the broker's limits, disk and log; the problem is not on this node"
         case .denied: "check the broker's credentials and permissions; docs/guide/external-broker.md lists the subjects"
-        case .unsuitable: "enable JetStream on the broker and keep its max_payload at 1 MiB or more"
+        case .unsuitable: "change the broker's configuration; docs/guide/external-broker.md lists what Quloud needs"
         case .firstRelease: Failure.firstRelease("").hint ?? ""
         case .full:
             "raise `[broker] memory_max` or `store_max`, or wait for the holders to catch up; the broker's "

@@ -1,4 +1,5 @@
 import QuloudCore
+import Synchronization
 
 extension LinkedHolderFabric {
     private enum Outcome {

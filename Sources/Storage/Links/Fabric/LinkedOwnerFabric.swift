@@ -1,4 +1,5 @@
 import QuloudCore
+import Synchronization
 
 /// An owner's fabric that takes a link where there is one, and the relay otherwise or when the link fails.
 ///

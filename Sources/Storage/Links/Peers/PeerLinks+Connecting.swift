@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import Synchronization
 
 /// When links are made: for work that needs one, for a peer that asks, and to keep those that there were.
 extension PeerLinks {

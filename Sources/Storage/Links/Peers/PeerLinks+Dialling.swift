@@ -1,4 +1,5 @@
 import QuloudCore
+import Synchronization
 
 /// How one attempt to link goes.
 extension PeerLinks {

@@ -33,11 +33,12 @@ extension Placer {
         } else {
             for limit in limits { try await limit.pass(order.sealed.count) }
         }
-        do {
+        do throws(FabricError) {
             try await fabric.publish(order.sealed, as: order.chunk.id, in: box)
-        } catch  where error.kind == .occupied {
+        } catch {
             // Somebody put other bytes in its place, or the broker is in between: it is tried again when no holder can use what is
             // there, and one chunk must not end the run.
+            guard error.kind == .occupied else { throw error }
         }
     }
 
