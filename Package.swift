@@ -126,7 +126,8 @@ let package = Package(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles",
-                "QuloudHTTP", "QuloudHolder", "QuloudLinks", "QuloudMigration", "QuloudNATS", "QuloudNetwork", "QuloudTLS", "QuloudOwner", "QuloudPage",
+                "QuloudHTTP", "QuloudHolder", "QuloudLinks", "QuloudMigration", "QuloudNATS", "QuloudNetwork",
+                "QuloudTLS", "QuloudOwner", "QuloudPage",
                 "QuloudPresentation", "QuloudSQLite", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores",
                 "QuloudSystem", "CTOML",
             ], path: "Sources/App/Daemon"),
@@ -217,7 +218,8 @@ let package = Package(
         .testTarget(
             name: "QuloudDaemonTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudFiles", "QuloudHTTP", "QuloudHolder", "QuloudNATS", "QuloudNetwork",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudFiles", "QuloudHTTP",
+                "QuloudHolder", "QuloudNATS", "QuloudNetwork",
                 "QuloudOwner", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(name: "QuloudForeignBytesTests", dependencies: ["QuloudForeignBytes", "QuloudTestKit"]),

@@ -154,7 +154,7 @@ import Testing
     }
 
     @Test func theAllowanceFollowsTheOwnersLineWithinBounds() {
-        let allowances = [10_000, 100, 7].map { measured(owner: $0).allowance(from: owner, now: .zero) }
+        let allowances = [10_000, 100, 7].compactMap { measured(owner: $0).allowance(from: owner, now: .zero) }
         #expect(allowances[0] < Duration.seconds(1))
         #expect(allowances[1] > Duration.seconds(60))
         #expect(allowances[2] == LinkPace.longest)

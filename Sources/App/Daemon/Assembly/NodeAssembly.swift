@@ -63,7 +63,8 @@ struct NodeAssembly: Sendable {
             opened = extensions
             if hasOwner {
                 owner = try await OwnerRole.open(
-                    configuration, directory: directory, node: keys.id, network: network, isRecovery: purpose.isRecovery,
+                    configuration, directory: directory, node: keys.id, network: network,
+                    isRecovery: purpose.isRecovery,
                     extensions: extensions.list, logger: logger)
             }
             if case .daemon = purpose { _ = owner?.service.context.broker.listen(log) }

@@ -34,7 +34,8 @@ struct NodeNetwork: Sendable {
         let limits = LinkLimits(configuration.limits)
         var (isDaemon, isRescue) = (false, false)
         switch purpose {
-        case .command(needsFabric: false): return NodeNetwork(provider: nil, links: nil, limits: limits, isDaemon: false)
+        case .command(needsFabric: false):
+            return NodeNetwork(provider: nil, links: nil, limits: limits, isDaemon: false)
         case .command: break
         case .daemon: isDaemon = true
         case .recovery(let isOverLinks): isRescue = isOverLinks
@@ -45,7 +46,8 @@ struct NodeNetwork: Sendable {
         // Only a holder would use the broker of a rescued node, which no other machine can reach.
         let provider =
             isRescued && !isDaemon
-            ? nil : try await NATSProvider.open(configuration, directory: directory, as: keys.identity, log: logger.noting)
+            ? nil
+            : try await NATSProvider.open(configuration, directory: directory, as: keys.identity, log: logger.noting)
         do {
             let links = try await LinkRole.open(
                 configuration, directory: directory, keys: keys, book: peers, provider: provider, isDaemon: isDaemon,

@@ -14,6 +14,7 @@ struct LinkRole: Sendable {
     private let book: PeerBook
     private let listener: TLSListener?
     private let host: Latest<NodeID?>
+    private let note: @Sendable (Note) -> Void
     private let following = Latest<Task<Void, Never>?>(nil)
 
     /// Whether only rescuers can be reached, given that there are any.
@@ -43,7 +44,8 @@ struct LinkRole: Sendable {
             as: keys.identity, over: carrier, settings: settings, book: book, time: SystemTime(),
             entropy: SystemEntropy(), note: logger.noting)
         let role = LinkRole(
-            links: links, reachability: reachability, isRescued: isRescued, book: book, listener: listener, host: host)
+            links: links, reachability: reachability, isRescued: isRescued, book: book, listener: listener, host: host,
+            note: logger.noting)
         role.learn(FriendBook(directory, node: keys.id).roster)
         return role
     }
@@ -95,7 +97,9 @@ struct LinkRole: Sendable {
 
     /// The daemon's part: accepts links, and keeps them. Runs until cancelled.
     func run() async {
-        listener?.start(admits: links.admits, accepted: links.accept)
+        listener?.start(
+            admits: links.admits, accepted: links.accept,
+            failed: { [note] in note(Note(.linkPortFailed, "cannot accept direct links: \($0)")) })
         let moves = reachability.changes()
         await withDiscardingTaskGroup { [links, reachability] group in
             group.addTask { await links.run() }

@@ -144,7 +144,13 @@ struct NodeSetup: Sendable {
                 try MemberFile(directory).write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
             var (report, estate) = try await rebuild(request, logger: logger, emit: emit)
-            if access(file, F_OK) != 0 { try writeConfiguration() }
+            if access(file, F_OK) != 0 {
+                try writeConfiguration()
+            } else if gathersFriends {
+                // The file may come from an earlier `recover --from`.
+                let listen = overriding.filter { $0.key == "broker.listen" }
+                if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
+            }
             if !configuration.owner.readOnly { try inherit(estate, isNewMachine: aside == nil, &report, emit: emit) }
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {

@@ -12,7 +12,9 @@ struct OwnerBeside: Sendable {
     private var running: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
 
     /// Files that tell who the node is, and how it enters the fabric.
-    private static let identity = ["node.key", "owner.key", "login.nk", "authority.pem", "friends", "members.json", "peers"]
+    private static let identity = [
+        "node.key", "owner.key", "login.nk", "authority.pem", "friends", "members.json", "peers",
+    ]
 
     private static let prefix = Array(".beside-".utf8)
 

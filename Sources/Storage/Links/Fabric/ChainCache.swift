@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import Synchronization
 
-/// Chunks that a holder is fetching or has just fetched, for the next holder in the chain: they are not in the store yet.
+/// Chunks that are on their way to a holder's store, for the next holder in the chain.
 final class ChainCache: Sendable {
     private struct Key: Hashable {
         let chunk: ChunkID

@@ -10,7 +10,7 @@ extension LinkedHolderFabric {
     }
 
     /// Another holder may itself still be waiting for the chunk, so it gets what the owner's line needs on top.
-    private static let chainPatience: Duration = .seconds(15)
+    private static let chainPatience: Duration = .seconds(8)
 
     package func fetch<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
@@ -71,12 +71,14 @@ extension LinkedHolderFabric {
         guard state.withLock({ $0.paces.isWorthAsking(holder, insteadOf: owner, now: time.uptime) }),
             let session = await links.holderSession(holder, waiting: .ifPromising)
         else { return nil }
-        let timeout = Self.chainPatience + state.withLock { $0.paces.allowance(from: owner, now: time.uptime) }
+        let allowance = state.withLock { $0.paces.allowance(from: owner, now: time.uptime) }
+        let timeout = Self.chainPatience + (allowance ?? .zero)
         let response: LinkMessage?
         do {
             response = try await receive(.question(.chain, ticket.bytes), size, on: session, timeout: timeout)
         } catch { return nil }
-        if response == .answer([]) { return nil }
+        // The owner's line may be to blame, and this holder is about to find out how slow that is.
+        if response == .answer([]) || response == nil && allowance == nil { return nil }
         guard case .answer(let bytes) = response, bytes.count == size, SealedChunk.id(of: bytes) == ticket.request.chunk
         else {
             state.withLock { $0.paces.noteFailure(of: holder, now: time.uptime) }

@@ -41,7 +41,7 @@ package final class LinkedHolderFabric: HolderFabric {
         let deliveries = try await relay.tickets(from: address, limit: limit, wait: wait)
         let now = links.time.uptime
         let held: [(String, HeldTicket)] = deliveries.compactMap { delivery in
-            guard let owner = delivery.sender, let request = try? StoreRequest.unverified(delivery.payload)
+            guard let owner = delivery.sender, let request = try? StoreRequest.verified(delivery.payload)
             else { return nil }
             return (delivery.token, HeldTicket(owner: owner, request: request, bytes: delivery.payload, since: now))
         }

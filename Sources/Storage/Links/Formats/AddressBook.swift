@@ -15,6 +15,9 @@ package struct AddressBook: Sendable, Equatable {
         package var isRescuer = false
 
         package init() {}
+
+        /// What the operator typed for a rescuer.
+        var typedAddress: LinkAddress? { isRescuer ? addresses.first : nil }
     }
 
     package var peers: [NodeID: Entry] = [:]

@@ -29,6 +29,8 @@ final class LinkSession: Sendable {
 
     /// Of one peer at a time; more are dropped, as on the relay.
     private static let requestsMax = 64
+    /// Fewer bytes than this are only pings and requests.
+    private static let busy: UInt64 = 8 << 10
     private static let greeting: Duration = .seconds(15)
     /// More is likely to follow for so long, and should find out at once if the link has died.
     private static let watchedFor: Duration = .seconds(30)
@@ -37,7 +39,8 @@ final class LinkSession: Sendable {
     let isLocal: Bool
     let openedAt: Duration
     /// Bound the chunks that wait in memory for a slow line.
-    let retrievals = ByteGate(capacity: 8), forwards = ByteGate(capacity: 8)
+    let retrievals = ByteGate(capacity: 8)
+    let forwards = ByteGate(capacity: 8)
     private let link: any Link
     private let time: any TimeSource
     private let greeted = Promise<LinkHello>()
@@ -92,7 +95,14 @@ final class LinkSession: Sendable {
         }
         try await send(message.frame(id: id))
         if let response = try await wait(for: response, within: timeout) { return response }
+        var progress = link.progress
         try await roundTrip()
+        // The pong overtakes chunks, so the response may be among those that are still arriving.
+        let end = time.uptime + LinkPace.longest
+        while response.current == nil, link.progress >= progress + Self.busy, time.uptime < end {
+            progress = link.progress
+            _ = try await wait(for: response, within: .seconds(4))
+        }
         return response.current
     }
 

@@ -1,27 +1,43 @@
 import QuloudCore
 import Synchronization
 
-/// The address book of a running node, saved whenever it changes.
+/// The address book of a running node.
 package final class PeerBook: Sendable {
-    private let book: Mutex<AddressBook>
+    private let state: Mutex<(book: AddressBook, isUnsaved: Bool)>
     /// Keeps saves in order without making readers wait for the disk.
     private let saving = Mutex(())
     private let save: @Sendable (AddressBook) throws -> Void
 
     package init(_ book: AddressBook = AddressBook(), save: @escaping @Sendable (AddressBook) throws -> Void) {
-        self.book = Mutex(book)
+        state = Mutex((book, false))
         self.save = save
     }
 
-    package var value: AddressBook { book.withLock { $0 } }
+    package var value: AddressBook { state.withLock { $0.book } }
 
-    /// The change holds for this process even if it cannot be saved.
+    /// Saves at once. The change holds for this process even if that fails.
     package func change(_ edit: (inout AddressBook) -> Void) throws {
-        let isChanged = book.withLock { book in
-            let before = book
-            edit(&book)
-            return book != before
+        _ = changeLater(edit)
+        try flush()
+    }
+
+    /// True if this is the first change since the last save, so that the caller has to see to a `flush`.
+    func changeLater(_ edit: (inout AddressBook) -> Void) -> Bool {
+        state.withLock { state in
+            let before = state
+            edit(&state.book)
+            if state.book != before.book { state.isUnsaved = true }
+            return state.isUnsaved && !before.isUnsaved
         }
-        if isChanged { try saving.withLock { _ in try save(value) } }
+    }
+
+    func flush() throws {
+        try saving.withLock { _ in
+            let before = state.withLock { state in
+                defer { state.isUnsaved = false }
+                return state
+            }
+            if before.isUnsaved { try save(before.book) }
+        }
     }
 }

@@ -53,8 +53,9 @@ extension PeerLinks {
             state.withLock { $0.wake = woken }
             var pause: Duration = .seconds(3600)
             for peer in kept {
-                let known = state.withLock { $0.peers[peer] ?? Peer() }
-                guard known.sessions.isEmpty, known.attempt == nil, let due = known.redial.nextIdleAttempt
+                let (known, isRelayAway) = state.withLock { ($0.peers[peer] ?? Peer(), $0.isRelayAway) }
+                guard known.sessions.isEmpty, known.attempt == nil,
+                    let due = isRelayAway ? known.redial.nextAttemptWithoutRelay : known.redial.nextIdleAttempt
                 else { continue }
                 let left = due - time.uptime
                 if left > .zero { pause = min(pause, left) } else { attempt(peer, isForced: true) }
@@ -94,9 +95,15 @@ extension PeerLinks {
         for endpoint in await endpoints(of: address, allowsLoopback: true) {
             do throws(LinkError) {
                 let link = try await carrier.dial(endpoint, expecting: nil)
-                state.withLock { $0.members[link.peer] = [.hold] }
-                remember(link.peer) { ($0.isRescuer, $0.addresses) = (true, [address]) }
-                try await adopt(link, isIncoming: false)
+                let before = state.withLock { $0.members.updateValue([.hold], forKey: link.peer) }
+                do throws(LinkError) { try await adopt(link, isIncoming: false) } catch {
+                    state.withLock { $0.members[link.peer] = before }
+                    throw error
+                }
+                remember(link.peer) { entry in
+                    entry.isRescuer = true
+                    entry.addresses = [address] + entry.addresses.filter { $0 != address }
+                }
                 return link.peer
             } catch {
                 if failure.kind != .closed { failure = error }
@@ -107,7 +114,8 @@ extension PeerLinks {
 
     /// Answers a `link` request, and dials back, since the other side may be unable to reach this one.
     func answer(linkRequest question: Question) -> [UInt8]? {
-        guard let peer = question.sender, members.contains(peer), let request = try? LinkRequest.parse(question.request),
+        guard let peer = question.sender, members.contains(peer),
+            let request = try? LinkRequest.parse(question.request),
             (try? request.context.check(at: node, question: question, now: time.now)) != nil
         else { return nil }
         let (askedAt, theirs) = (time.uptime, request.hello)
@@ -141,7 +149,10 @@ extension PeerLinks {
 
     private func retryAll() {
         state.withLock { state in
-            for peer in state.peers.keys { state.peers[peer]?.redial = RedialRule() }
+            for peer in state.peers.keys {
+                state.peers[peer]?.redial = RedialRule()
+                state.peers[peer]?.obstacle = .untried
+            }
         }
         wake()
     }
@@ -172,7 +183,7 @@ extension PeerLinks {
     private func carryOut(_ attempt: Attempt, for peer: NodeID) async {
         let obstacle = await connect(peer, until: attempt.isOver)
         let (now, hasLink) = (time.uptime, !sessions(with: peer).isEmpty)
-        // A link to a node that is no holder leaves the work that wanted one without, and it must not ask at once again.
+        // A link to a node that is no holder is of no use to the work that asked, which must not ask again at once.
         let hasFailed = holderSession(peer) == nil
         state.withLock { state in
             state.peers[peer]?.attempt = nil

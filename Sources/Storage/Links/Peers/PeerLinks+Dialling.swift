@@ -60,15 +60,14 @@ extension PeerLinks {
         let plan = DialPlan.order(
             endpoints, worked: book.value.peers[peer]?.worked, own: settings.network(),
             allowsLoopback: settings.allowsLoopback)
-        // A node on this machine is the only one that an operator can mean by a loopback address.
-        let allowsLoopback = settings.allowsLoopback || book.value.peers[peer]?.isRescuer == true
+        let typed = book.value.peers[peer]?.typedAddress
         return await withTaskGroup(of: Bool.self) { group in
             group.addTask { [self] in await race(plan, to: peer) }
             // A slow name server must not delay the others.
             for name in names.prefix(DialPlan.namesMax) {
                 group.addTask { [self] in
                     do { try await time.sleep(for: DialPlan.stagger * min(plan.count, 2)) } catch { return false }
-                    let found = await self.endpoints(of: name, allowsLoopback: allowsLoopback)
+                    let found = await self.endpoints(of: name, allowsLoopback: settings.allowsLoopback || name == typed)
                     return await race(found.filter { !plan.contains($0) }, to: peer)
                 }
             }
@@ -87,14 +86,21 @@ extension PeerLinks {
             resolved: DialPlan.order(all, worked: nil, own: settings.network(), allowsLoopback: allowsLoopback))
     }
 
+    /// Outlives a cancelled attempt. The peer may already rely on this link, and have given up its own for it.
+    private func greet(_ link: any Link) -> Promise<Bool> {
+        let isOpen = Promise<Bool>()
+        let isStarted = spawn { [self] in isOpen.fulfil(.success((try? await adopt(link, isIncoming: false)) != nil)) }
+        if !isStarted { isOpen.fulfil(.success(false)) }
+        return isOpen
+    }
+
     private func race(_ endpoints: [Endpoint], to peer: NodeID) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             for (index, endpoint) in endpoints.enumerated() {
                 group.addTask { [self] in
                     do {
                         try await time.sleep(for: DialPlan.stagger * index)
-                        try await adopt(try await carrier.dial(endpoint, expecting: peer), isIncoming: false)
-                        return true
+                        return try await greet(try await carrier.dial(endpoint, expecting: peer)).value()
                     } catch { return false }
                 }
             }

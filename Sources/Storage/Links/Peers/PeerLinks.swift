@@ -94,6 +94,7 @@ package final class PeerLinks: Sendable {
             peer.attempt?.isOver.fulfil(.success(()))
             for session in peer.sessions { session.close(LinkError(.closed, "this node is stopping")) }
         }
+        save()
     }
 
     // MARK: Members
@@ -199,7 +200,7 @@ package final class PeerLinks: Sendable {
 
     private var handlers: LinkSession.Handlers {
         LinkSession.Handlers(
-            hello: { [self] session, hello in spawn { [self] in learn(hello.addresses, of: session.peer) } },
+            hello: { [self] in learn($1.addresses, of: $0.peer) },
             request: { [self] in await serve($1, $2, on: $0) }, closed: { [self] in forget($0, because: $1) })
     }
 
@@ -256,8 +257,8 @@ package final class PeerLinks: Sendable {
         guard !addresses.isEmpty else { return }
         remember(peer) { entry in
             // The address that the operator typed is the one known to work from here.
-            let typed = entry.isRescuer ? entry.addresses.prefix(1).filter { !addresses.contains($0) } : []
-            entry.addresses = Array((typed + addresses).prefix(LinkAddress.countMax))
+            let typed = entry.typedAddress.map { [$0] } ?? []
+            entry.addresses = Array((typed + addresses.filter { !typed.contains($0) }).prefix(LinkAddress.countMax))
         }
     }
 
@@ -266,9 +267,21 @@ package final class PeerLinks: Sendable {
         remember { edit(&$0.peers[peer, default: AddressBook.Entry()]) }
     }
 
+    /// Peers choose how often their addresses change, so saves are spaced out.
     private func remember(_ edit: (inout AddressBook) -> Void) {
-        do { try book.change(edit) } catch {
-            note(Note(.linkPortFailed, "cannot save the peers' addresses, which restores need without the broker: \(error)"))
+        guard book.changeLater(edit) else { return }
+        spawn { [self] in
+            try? await time.sleep(for: .seconds(1))
+            save()
+        }
+    }
+
+    private func save() {
+        do { try book.flush() } catch {
+            note(
+                Note(
+                    .linkPortFailed,
+                    "cannot save the peers' addresses, which restores need without the broker: \(error)"))
         }
     }
 

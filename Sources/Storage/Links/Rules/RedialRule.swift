@@ -19,6 +19,9 @@ package struct RedialRule: Sendable, Equatable {
     /// When to try for no other reason than that there was a link before; nil for never.
     package var nextIdleAttempt: Duration? { failures < Self.attemptsMax ? next(pauseMax: .seconds(3600)) : nil }
 
+    /// The same while the broker is away, when a peer that needs this node has no way to say so.
+    package var nextAttemptWithoutRelay: Duration { next(pauseMax: .seconds(60)) }
+
     /// Whether work that needs the peer may cause an attempt.
     package func allowsAttempt(at now: Duration, isRelayAway: Bool) -> Bool {
         now >= next(pauseMax: isRelayAway ? .seconds(15) : .seconds(600))

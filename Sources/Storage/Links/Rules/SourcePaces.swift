@@ -60,9 +60,11 @@ package struct SourcePaces: Sendable {
     }
 
     /// How long the owner may need to send the chunks that are ahead of one, in a chain of holders.
-    package func allowance(from owner: NodeID, now: Duration) -> Duration {
-        let speed = max(LinkPace.slowest, speed(of: .node(owner), now: now) ?? LinkPace.assumed)
-        return min(.seconds(Double(8 * Limits.sealedChunkSizeMax) / speed), LinkPace.longest)
+    /// nil while its pace is unknown.
+    package func allowance(from owner: NodeID, now: Duration) -> Duration? {
+        speed(of: .node(owner), now: now).map {
+            min(.seconds(Double(8 * Limits.sealedChunkSizeMax) / max(LinkPace.slowest, $0)), LinkPace.longest)
+        }
     }
 
     private func speed(of source: Source, now: Duration) -> Double? {

@@ -9,6 +9,7 @@ extension OwnerContext {
     /// If the broker was waited for in vain, no holder had a link, and the audit fails.
     /// - Parameter start: the uptime at which the request was made.
     func isOutOfReach(_ error: any Error, askedAt start: Duration) -> Bool {
-        (error as? FabricError)?.isOfBroker == true && time.uptime - start < settings.brokerPatience
+        (error as? FabricError)?.isOfBroker == true
+            && (time.uptime - start < settings.brokerPatience || settings.brokerPatience == .zero && links != nil)
     }
 }

@@ -66,7 +66,7 @@ package final class OwnerContext: Sendable {
         self.attendance = attendance
         self.links = links
         let patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
-        bypass = links.map { BypassFabric(base: fabric, patient: patient, links: $0) }
+        bypass = links.map { BypassFabric(base: fabric, patient: patient, links: $0, time: time) }
         self.fabric = if let bypass, !settings.hasBroker { bypass } else { patient }
     }
 

@@ -80,6 +80,8 @@ actor ChunkLearner {
 
     /// What lies in the trash counts for nothing. It is wanted, so its nodes are asked to go on keeping it.
     private func taken(outOfTrash receipts: [SignedReceipt]) async throws -> [AcceptedReplica] {
+        // A guest may only read.
+        guard context.settings.hasBroker else { return [] }
         var taken: [AcceptedReplica] = []
         for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
             do {

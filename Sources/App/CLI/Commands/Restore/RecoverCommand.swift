@@ -169,7 +169,8 @@ extension RecoverCommand {
         }
         let report = try await session.watching { reporter in
             try await QuloudNode.recover(
-                words: words, oldWords: oldWords, request, from: rescuers, configuration: node.configuration, overriding: overrides,
+                words: words, oldWords: oldWords, request, from: rescuers, configuration: node.configuration,
+                overriding: overrides,
                 configurationFile: node.file, logger: reporter.logger()
             ) { reporter.show($0) }
         }

@@ -15,6 +15,7 @@ struct BypassFabric: OwnerFabric {
     let base: any OwnerFabric
     let patient: any OwnerFabric
     let links: any DirectLinks
+    let time: any TimeSource
     let gaps = Gaps()
 
     func ask<Answer: Sendable>(
@@ -45,13 +46,33 @@ struct BypassFabric: OwnerFabric {
             guard error.isOfBroker else { throw error }
         }
         let left = limit - heard.all.count
-        guard await links.reachesAnyHolder() else {
+        guard try await isLinkedBeforeBrokerReturns() else {
             let rest = try await patient.askAll(kind, patience: patience, limit: left, request: request, accept: accept)
             return heard.all + rest
         }
         gaps.add()
         let rest = await links.askLinked(kind, patience: patience, limit: left, request: request, accept: accept)
         return heard.all + rest
+    }
+
+    /// Throws when patience with the broker is over.
+    private func isLinkedBeforeBrokerReturns() async throws(FabricError) -> Bool {
+        if await links.reachesAnyHolder() { return true }
+        let first = await withTaskGroup(of: Result<Bool, FabricError>.self) { group in
+            group.addTask {
+                do throws(FabricError) { _ = try await patient.brokerTime() } catch { return .failure(error) }
+                return .success(false)
+            }
+            group.addTask {
+                while (try? await time.sleep(for: .seconds(1))) != nil {
+                    if await links.reachesAnyHolder() { return .success(true) }
+                }
+                return .success(false)
+            }
+            defer { group.cancelAll() }
+            return await group.next()
+        }
+        return try (first ?? .success(false)).get()
     }
 
     func open(_ mailbox: MailboxID) async throws(FabricError) { try await patient.open(mailbox) }

@@ -120,7 +120,9 @@ package struct ChunkFetcher: Sendable {
             }
         }
         // The chunk is not lost because those that could be asked do not have it.
-        if search.isIncomplete || context.partialBroadcasts != partial, let patient = context.waitingForBroker {
+        if search.isIncomplete || context.partialBroadcasts != partial, context.settings.hasBroker,
+            let patient = context.waitingForBroker
+        {
             return try await ChunkFetcher(exactly: patient).copy(of: chunk, size: size, effort, body)
         }
         throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts)
