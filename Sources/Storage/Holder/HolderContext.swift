@@ -109,6 +109,9 @@ package struct HolderSettings: Sendable {
     package var auditRate: Int64?
     /// Tickets worked on at once.
     package var batch = 16
+    /// Owners that are served side by side. More than one only where chunks come over links; see `TicketDesks`.
+    package var desks = 1
+    package static let desksWithLinks = 4
     /// How long tickets gather while they come in numbers, so that one transaction takes many.
     package var gather: Duration = .milliseconds(50)
     package init() {}

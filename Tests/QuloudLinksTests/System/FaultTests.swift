@@ -51,6 +51,28 @@ extension LinkSystemTests {
             }
         }
 
+        /// Time stands still, so the slow owner's chunks never arrive.
+        @Test func aSlowOwnerHoldsUpNoOther() async throws {
+            try await World.with { world in
+                let (slow, holders) = try await world.members(holders: [.holder])
+                let quick = try await world.add(9, .owner)
+                world.enrol([slow, quick] + holders)
+                for node in [slow, quick] { try await world.link(node, to: holders[0]) }
+                let isStuck = Latest(false)
+                world.network.intercept { crossing in
+                    guard crossing.from == slow.id, crossing.frame.isLarge else { return LinkFate.pass }
+                    isStuck.set(true)
+                    return LinkFate.delay(.seconds(3600))
+                }
+                let stuck = Task { try await TestOwner(on: slow, quorum: 1).backup() }
+                try await eventually { isStuck.value }
+                let result = try await TestOwner(on: quick, quorum: 1, number: 2).backup()
+                #expect(result.chunksBelowQuorum == 0)
+                stuck.cancel()
+                _ = try? await stuck.value
+            }
+        }
+
         /// With one holder, so that the relay is the only other way.
         @Test(arguments: [Fault.breaks, .stalls, .stallsForward]) func aRestoreFallsBack(_ fault: Fault) async throws {
             try await World.with { world in

@@ -76,7 +76,10 @@ final class TestNode: Sendable {
         settings.capacityBytes = 1 << 32
         settings.reserveFreeBytes = 0
         var side: any HolderFabric = connection
-        if kind == .holder { side = LinkedHolderFabric(connection, links: links, limits: limits) }
+        if kind == .holder {
+            side = LinkedHolderFabric(connection, links: links, limits: limits)
+            settings.desks = HolderSettings.desksWithLinks
+        }
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: side, time: time,
             entropy: entropy, settings: settings, isOwn: { _ in false },

@@ -97,7 +97,7 @@ struct TestOwner: Sendable {
     let context: OwnerContext
     let tree = InMemoryTree()
 
-    init(on node: TestNode, quorum: Int, edit: (inout OwnerSettings) -> Void = { _ in }) throws {
+    init(on node: TestNode, quorum: Int, number: UInt8 = 1, edit: (inout OwnerSettings) -> Void = { _ in }) throws {
         var settings = OwnerSettings()
         settings.quorum = quorum
         // However fast time flows, a chunk waits for all its copies, and only addressed tickets are sent.
@@ -106,7 +106,7 @@ struct TestOwner: Sendable {
         settings.brokerPatience = .seconds(86_400)
         edit(&settings)
         context = OwnerContext(
-            keys: try Fixture.owner(), catalog: InMemoryOwnerCatalog(), fabric: node.fabric, time: node.time,
+            keys: try Fixture.owner(number), catalog: InMemoryOwnerCatalog(), fabric: node.fabric, time: node.time,
             entropy: node.entropy, settings: settings, ownNode: node.id, limits: node.limits, links: node.fabric)
         tree.write("/home/large", SeededEntropy(seed: 1).bytes(Self.fileSize))
         tree.write("/home/small", [1, 2, 3])

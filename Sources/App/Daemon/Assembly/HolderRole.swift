@@ -34,9 +34,11 @@ struct HolderRole: Sendable {
             let heads = SavedHeads(index, in: directory.heads)
             let side = try await network.holder(at: provider, time: SystemTime())
             let fabric = side.connection
+            var settings = HolderSettings(configuration)
+            if network.links != nil { settings.desks = HolderSettings.desksWithLinks }
             let context = HolderContext(
                 keys: keys, index: index, heads: heads, blobs: blobs, fabric: side.fabric, time: SystemTime(),
-                entropy: SystemEntropy(), settings: HolderSettings(configuration), isOwn: isOwn, limits: side.limits,
+                entropy: SystemEntropy(), settings: settings, isOwn: isOwn, limits: side.limits,
                 departure: try DepartureMark(directory).departure(), grants: try GrantFile(directory).grants(),
                 absences: try ExpectedFile(directory).absences(),
                 witnessing: configuration.holder.witness ? index : nil,

@@ -102,6 +102,8 @@ package struct Configuration: Sendable, Equatable {
         package var publicHost = ""
         package var mapsPorts = false
         package var findsOnLAN = true
+        /// Not a key: set for a command that works beside the running daemon.
+        var isBesideDaemon = false
     }
 
     /// What the node keeps for others.

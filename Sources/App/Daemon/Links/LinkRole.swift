@@ -37,6 +37,7 @@ struct LinkRole: Sendable {
         let host = Latest<NodeID?>(nil)
         var settings = LinkSettings()
         settings.serves = isDaemon && configuration.holder.enabled
+        settings.isBesideDaemon = configuration.links.isBesideDaemon
         settings.allowsLoopback = configuration.isBrokerOnLoopback && !isRescued
         settings.network = { reachability.own }
         settings.knownHosts = { $0 == host.value ? provider?.brokerHosts ?? [] : [] }
@@ -46,6 +47,10 @@ struct LinkRole: Sendable {
         let role = LinkRole(
             links: links, reachability: reachability, isRescued: isRescued, book: book, listener: listener, host: host,
             note: logger.noting)
+        if let own = listener?.endpoint {
+            let isAny = own.ip.bytes.allSatisfy { $0 == 0 }
+            links.noteOwnEndpoint(isAny ? Endpoint(IPAddress(bytes: [127, 0, 0, 1]) ?? own.ip, port: own.port) : own)
+        }
         role.learn(FriendBook(directory, node: keys.id).roster)
         return role
     }

@@ -56,6 +56,7 @@ struct OwnerBeside: Sendable {
         var beside = configuration
         beside.node.dataDirectory = directory.path
         beside.holder.enabled = false
+        beside.links.isBesideDaemon = true
         if beside.fabric.broker == .embedded { try beside.fabric.enterBroker(of: configuration) }
         return beside
     }

@@ -53,7 +53,9 @@ extension LinksStatus {
         subject(.unanswered).map {
             Finding(
                 .note, "links", "\($0) relayed, because a request for addresses went unanswered",
-                hint: "a peer does not answer if it is offline, runs an older version, or has [links] enabled = false")
+                hint:
+                    "a peer does not answer if it is offline, stores nothing for others, runs an older version, or has "
+                    + "[links] enabled = false")
         }
     }
 

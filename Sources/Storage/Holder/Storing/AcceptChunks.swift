@@ -6,90 +6,15 @@ import QuloudCrypto
 package struct AcceptChunks: Sendable {
     let context: HolderContext
     private let room = PromisedRoom()
-    let pace: TicketPace
-    private let grace: StopGrace
+    var pace: TicketPace
+    let grace: StopGrace
     /// For tickets that a disk, the index or the broker failed.
     static let afterFailure = Settlement.later(.seconds(5))
-    /// A long pull costs an idle node almost nothing. A short one is soon renewed if the broker loses it.
-    private static let idleWait: Duration = .seconds(300)
-    private static let busyWait: Duration = .seconds(5)
 
     package init(_ context: HolderContext) {
         self.context = context
         pace = TicketPace(time: context.time)
         grace = StopGrace(context.time)
-    }
-
-    /// Runs until cancelled. The broker being away is waited out.
-    package func run() async {
-        await withTaskCancellationHandler {
-            await withTaskGroup(of: Void.self) { group in
-                group.addTask { await workLanes() }
-                group.addTask { await workOwnQueue() }
-            }
-        } onCancel: {
-            grace.begin()
-        }
-    }
-
-    private func workOwnQueue() async {
-        var reported: FabricError?
-        while !Task.isCancelled {
-            guard case .failure(let error) = await drain(.node(context.keys.id), wait: Self.idleWait) else {
-                reported = nil
-                continue
-            }
-            // Owners' requests may have been missed meanwhile.
-            context.lanes.alert()
-            if error.kind == .unsuitable, reported == nil {
-                reported = error
-                context.note(Note(.chunksRefused, "cannot accept chunks from peers: \(error)"))
-            }
-            try? await context.time.sleep(for: .seconds(1))
-        }
-    }
-
-    /// Open calls are rare: they are what the nodes that were asked did not take. One lane at a time, the one with the most
-    /// waiting; a lane with nothing for this node is left to others for a while.
-    private func workLanes() async {
-        while !Task.isCancelled {
-            let waiting = try? await context.fabric.waiting(for: context.keys.id)
-            let lane = waiting.flatMap { LaneChoice.choose(waiting: $0, node: context.keys.id) }
-            if waiting == nil || lane != nil { context.lanes.alert() }
-            if let lane, case .success(let useful) = await drain(.lane(lane), wait: .milliseconds(300)), useful > 0 {
-                continue
-            }
-            await context.lanes.waitForNextLook(draw: context.entropy.unit())
-        }
-    }
-
-    /// Works on tickets of one address until none come or none are for this node. While one batch is made durable, the
-    /// next is fetched. Returns how many chunks were stored or vouched for.
-    private func drain(_ address: TicketAddress, wait: Duration) async -> Result<Int, FabricError> {
-        await withTaskGroup(of: Void.self, returning: Result<Int, FabricError>.self) { group in
-            var total = 0
-            while !Task.isCancelled {
-                let limit = pace.limit(atMost: context.settings.batch)
-                let deliveries: [Delivery]
-                let patience = total > 0 ? min(wait, Self.busyWait) : wait
-                do throws(FabricError) {
-                    deliveries = try await context.fabric.tickets(from: address, limit: limit, wait: patience)
-                } catch { return total > 0 ? .success(total) : .failure(error) }
-                guard !deliveries.isEmpty else { break }
-                let batch = await prepare(deliveries, at: address)
-                await group.next()
-                // Not cancelled with the rest: what is held is finished or handed back before the node stops.
-                group.addTask { await Task { await finish(batch) }.value }
-                total += batch.useful
-                if batch.useful == 0 { break }
-                // Several, also one after the other, but not as many as there may be: in a moment there are more.
-                if total > 1, deliveries.count < limit {
-                    try? await context.time.sleep(for: pace.pause(usually: context.settings.gather))
-                }
-            }
-            await group.waitForAll()
-            return .success(total)
-        }
     }
 
     // MARK: Deciding
@@ -120,7 +45,7 @@ package struct AcceptChunks: Sendable {
         var postbox: Postbox { Postbox(member, request.mailbox) }
     }
 
-    private func prepare(_ deliveries: [Delivery], at address: TicketAddress) async -> Batch {
+    func prepare(_ deliveries: [Delivery], at address: TicketAddress) async -> Batch {
         var batch = Batch(blobs: context.blobs.batch(), heartbeat: TicketHeartbeat(for: deliveries, in: context))
         var candidates: [Candidate] = []
         var mailboxes: Set<MailboxID> = []
@@ -273,7 +198,7 @@ package struct AcceptChunks: Sendable {
     // MARK: Making durable
 
     /// Blob and directory entry, then the index, then the receipts, then the tickets: in this order and no other.
-    private func finish(_ batch: Batch) async {
+    func finish(_ batch: Batch) async {
         defer { room.redeem(batch.promised) }
         var unsent = Set(batch.done.map(\.token))
         do {

@@ -107,21 +107,25 @@ extension LinkedHolderFabric {
     private func fetchFromRelay<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, size: Int, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws(FabricError) -> Value? {
-        do { try await limits.down.pass(size) } catch { throw FabricError(.failed, "cancelled") }
-        let time = links.time
-        let passage = state.withLock { $0.relayPace.begin(size, now: time.uptime) }
-        var value: Value?
-        defer {
-            let hasArrived = value != nil
-            state.withLock { state in
-                guard hasArrived else { return state.relayPace.forget(passage) }
-                // Several fetches share the connection, which `LinkPace` allows for.
-                state.relayPace.end(passage, now: time.uptime)
-                guard let speed = state.relayPace.speed else { return }
-                state.paces.note(size, took: .seconds(Double(size) / speed), from: .relay, now: time.uptime)
-            }
+        let passage: LinkPace.Passage
+        do {
+            try await limits.down.pass(size)
+            passage = try await relayGate.enter(size)
+        } catch { throw FabricError(.failed, "cancelled") }
+        let value: Value?
+        do throws(FabricError) { value = try await relay.fetch(chunk, from: postbox, body) } catch {
+            relayGate.failed(passage)
+            throw error
         }
-        value = try await relay.fetch(chunk, from: postbox, body)
+        guard value != nil else {
+            relayGate.failed(passage)
+            return nil
+        }
+        relayGate.arrived(passage)
+        if let speed = relayGate.speed {
+            let (took, now) = (Duration.seconds(Double(size) / speed), links.time.uptime)
+            state.withLock { $0.paces.note(size, took: took, from: .relay, now: now) }
+        }
         return value
     }
 }

@@ -14,7 +14,6 @@ package final class LinkedHolderFabric: HolderFabric {
         /// By their deliveries' tokens, until they are settled.
         var tickets: [String: HeldTicket] = [:]
         var paces = SourcePaces()
-        var relayPace = LinkPace()
     }
 
     /// No ticket is valid for longer.
@@ -24,11 +23,15 @@ package final class LinkedHolderFabric: HolderFabric {
     let links: PeerLinks
     let limits: LinkLimits
     let cache = ChainCache()
+    /// All desks share the connection to the broker, which drops a client that is slow to take what it asked for.
+    let relayGate: PacedGate
     let state = Mutex(State())
 
     /// - Parameter limits: it applies the one on downloads itself, since only it knows whether they cross the line.
     package init(_ relay: any HolderFabric, links: PeerLinks, limits: LinkLimits) {
         (self.relay, self.links, self.limits) = (relay, links, limits)
+        let time = links.time
+        relayGate = PacedGate(Limits.sealedChunkSizeMax...(4 * Limits.sealedChunkSizeMax)) { time.uptime }
     }
 
     package func waiting(for node: NodeID) async throws(FabricError) -> [TicketAddress: Int] {
@@ -40,6 +43,7 @@ package final class LinkedHolderFabric: HolderFabric {
     ) async throws(FabricError) -> [Delivery] {
         let deliveries = try await relay.tickets(from: address, limit: limit, wait: wait)
         let now = links.time.uptime
+        guard !deliveries.isEmpty else { return [] }
         let held: [(String, HeldTicket)] = deliveries.compactMap { delivery in
             guard let owner = delivery.sender, let request = try? StoreRequest.verified(delivery.payload)
             else { return nil }

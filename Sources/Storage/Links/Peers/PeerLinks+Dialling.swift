@@ -15,7 +15,14 @@ extension PeerLinks {
         let obstacle = Latest(PeerPath.Obstacle.unanswered)
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { (try? await isLinked.value()) != nil }
-            group.addTask { [self] in await dial(peer, at: remembered) }
+            group.addTask { [self] in
+                async let isDialled = dial(peer, at: remembered)
+                if settings.isBesideDaemon {
+                    if entry.worked != nil { try? await time.sleep(for: .seconds(1)) }
+                    if await connectThroughDaemon(to: peer) { return true }
+                }
+                return await isDialled
+            }
             group.addTask { [self] in
                 if !remembered.isEmpty { try? await time.sleep(for: .milliseconds(500)) }
                 guard !Task.isCancelled, let told = await exchangeAddresses(with: peer) else { return false }

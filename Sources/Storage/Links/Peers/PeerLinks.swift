@@ -10,6 +10,8 @@ package typealias AddressExchange =
 package struct LinkSettings: Sendable {
     /// This process is a holder.
     package var serves = false
+    /// This process is a command, and the node's daemon is running.
+    package var isBesideDaemon = false
     /// As in `DialPlan`.
     package var allowsLoopback = false
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
@@ -105,7 +107,9 @@ package final class PeerLinks: Sendable {
     package func setMembers(_ members: [NodeID: Set<MemberRole>]) {
         state.withLock { $0.members = members.filter { $0.key != node } }
         // A recovered host learns its members one after the other, so an empty list proves nothing.
-        if members.count > 1 { remember { book in book.peers = book.peers.filter { members[$0.key] != nil } } }
+        if members.count > 1 {
+            remember { book in book.peers = book.peers.filter { members[$0.key] != nil || $0.key == node } }
+        }
         closeStrangers()
         wake()
     }
@@ -117,7 +121,7 @@ package final class PeerLinks: Sendable {
         }
     }
 
-    package func admits(_ peer: NodeID) -> Bool { rights(of: peer) != nil }
+    package func admits(_ peer: NodeID) -> Bool { peer == node || rights(of: peer) != nil }
 
     private func rights(of peer: NodeID) -> LinkRights? {
         if let roles = state.withLock({ $0.members[peer] }) { return .member(roles) }
@@ -152,14 +156,23 @@ package final class PeerLinks: Sendable {
 
     /// Takes a link that a peer has dialled.
     package func accept(_ link: any Link) {
-        let isStarted = spawn { [self] in try? await adopt(link, isIncoming: true) }
+        let isStarted = spawn { [self] in
+            if link.peer == node { await serveCommand(on: link) } else { try? await adopt(link, isIncoming: true) }
+        }
         if !isStarted { link.close() }
     }
 
-    func adopt(_ link: any Link, isIncoming: Bool) async throws(LinkError) {
+    /// - Parameter prepare: runs before anybody else can use the link.
+    func adopt(
+        _ link: any Link, isIncoming: Bool, prepare: (LinkSession) async throws(LinkError) -> Void = { _ in }
+    ) async throws(LinkError) {
         let session = LinkSession(
             link, isIncoming: isIncoming, isLocal: settings.network().isLocal(link.remote.ip), time: time)
         try await session.open(saying: hello, handlers)
+        do throws(LinkError) { try await prepare(session) } catch {
+            session.close(error)
+            throw error
+        }
         let before: Peer? = state.withLock { state in
             guard !state.isClosed, session.isOpen else { return nil }
             defer { state.peers[link.peer, default: Peer()].sessions.append(session) }
@@ -268,7 +281,7 @@ package final class PeerLinks: Sendable {
     }
 
     /// Peers choose how often their addresses change, so saves are spaced out.
-    private func remember(_ edit: (inout AddressBook) -> Void) {
+    func remember(_ edit: (inout AddressBook) -> Void) {
         guard book.changeLater(edit) else { return }
         spawn { [self] in
             try? await time.sleep(for: .seconds(1))

@@ -35,6 +35,7 @@ struct GreenHolder: Sendable {
             fabric = LinkedHolderFabric(connection, links: links, limits: LinkLimits.none(stage.clock))
         }
         var settings = HolderSettings()
+        if fabric is LinkedHolderFabric { settings.desks = HolderSettings.desksWithLinks }
         (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
         let index = InMemoryChunkIndex()
         var extensions = NodeExtensions()

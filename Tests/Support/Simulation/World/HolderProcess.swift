@@ -125,6 +125,7 @@ final class HolderProcess: Sendable {
         var fabric: any HolderFabric = connection
         if let links = machine?.start(over: connection, clock: clock) {
             fabric = LinkedHolderFabric(connection, links: links, limits: LinkLimits.none(clock))
+            settings.desks = HolderSettings.desksWithLinks
         }
         if lie != nil {
             fabric = LyingFabric(inner: fabric, liar: liar, lie: { [weak self] in self?.lie }, world: world)

@@ -82,6 +82,9 @@ extension Story {
         }
         let done = await backup(owner, despite: trouble)
         isOver.set()
+        // The hooks refer to the tree that keeps them.
+        tree.afterLook { _ in }
+        tree.beforeRead { _, _ in }
         if let path = trouble.path { tree.mend("/" + path) }
         if case .covered(let path) = trouble { tree.uncover(path) }
         if let done, world.trees({ $0.chance(0.5) }) { await restore(done.snapshot) }

@@ -1,0 +1,86 @@
+import QuloudCore
+import Synchronization
+
+/// Sorts a holder's tickets by owner onto a few desks that work side by side. Over a link a chunk comes at the pace of
+/// its owner's line, so in one queue a slow owner's backlog would hold up everybody else.
+final class TicketDesks: Sendable {
+    private struct State {
+        /// Tickets at each desk that it has not begun yet.
+        var waiting: [[Delivery]]
+        /// Whose tickets each desk has waiting or in its current batch.
+        var current: [Set<NodeID?>]
+        var changed = Promise<Void>()
+    }
+
+    /// No ticket that is worth keeping is larger than a few kilobytes.
+    private static let bytesMax = 4 << 20
+
+    let count: Int
+    private let state: Mutex<State>
+
+    init(count: Int) {
+        self.count = count
+        state = Mutex(State(waiting: Array(repeating: [], count: count), current: Array(repeating: [], count: count)))
+    }
+
+    var waiting: [Delivery] { state.withLock { Array($0.waiting.joined()) } }
+
+    var isBusy: Bool { state.withLock { $0.waiting.contains { !$0.isEmpty } || $0.current.contains { !$0.isEmpty } } }
+
+    /// An owner stays at its desk while it has tickets there; otherwise it goes to the one with the least to do.
+    func add(_ deliveries: [Delivery]) {
+        change { state in
+            for delivery in deliveries {
+                let desks = 0..<count
+                let known = desks.first { desk in
+                    state.current[desk].contains(delivery.sender)
+                        || state.waiting[desk].contains { $0.sender == delivery.sender }
+                }
+                func load(_ desk: Int) -> Int { state.waiting[desk].count + state.current[desk].count }
+                state.waiting[known ?? desks.min { load($0) < load($1) } ?? 0].append(delivery)
+            }
+        }
+    }
+
+    /// The next batch of a desk, which is done with its last one. Waits for at least one ticket; none when cancelled.
+    func take(at desk: Int, limit: Int) async -> [Delivery] {
+        await wait { state in
+            let batch = Array(state.waiting[desk].prefix(limit))
+            state.waiting[desk].removeFirst(batch.count)
+            state.current[desk] = Set(batch.map(\.sender))
+            return batch.isEmpty ? nil : batch
+        } ?? []
+    }
+
+    /// Returns when more tickets fit in memory, or the task is cancelled.
+    func waitForRoom() async {
+        await wait { $0.waiting.joined().reduce(0) { $0 + $1.payload.count } < Self.bytesMax ? () : nil }
+    }
+
+    /// Returns when some ticket waits, or the task is cancelled.
+    func waitForBacklog() async {
+        await wait { $0.waiting.contains { !$0.isEmpty } ? () : nil }
+    }
+
+    @discardableResult
+    private func wait<Value: Sendable>(for attempt: (inout State) -> Value?) async -> Value? {
+        while !Task.isCancelled {
+            let (value, changed) = state.withLock { state in (attempt(&state), state.changed) }
+            if let value {
+                change { _ in }
+                return value
+            }
+            try? await changed.value()
+        }
+        return nil
+    }
+
+    private func change(_ edit: (inout State) -> Void) {
+        let changed = state.withLock { state in
+            edit(&state)
+            defer { state.changed = Promise() }
+            return state.changed
+        }
+        changed.fulfil(.success(()))
+    }
+}
