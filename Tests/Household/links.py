@@ -2,6 +2,7 @@
 
 import os
 import re
+import time
 
 import peers
 import readme
@@ -80,6 +81,35 @@ def nat(internet):
         expect(any(re.search("(?i)relay", text) and str(LINK_PORT) in text for text in advice),
                f"a finding names the relay and the port to forward: {findings}")
 
+    def the_limits_of_the_host_cover_the_relay():
+        # Far below what the lines carry. The first slices pass at once, hence the margin.
+        rate, size = 250_000, 1_500_000
+        soonest = 0.8 * size / rate
+
+        def limit(direction, value):
+            before = hub.starts
+            hub.sudo(f"quloud config {'set' if value else 'unset'} limits.{direction} {value}")
+            eventually("the host serves again", lambda: hub.starts > before)
+
+        def await_members():
+            eventually("the members are back at the broker",
+                       lambda: not any(peers.status(one)["machine"]["isBrokerAway"] for one in (garden, attic)))
+
+        def seconds_for(work):
+            await_members()
+            began = time.monotonic()
+            with relaying(hub, size):
+                work()
+            return time.monotonic() - began
+
+        films = peers.Films.write(garden, size)
+        for direction, work in ("down", films.back_up), ("up", films.restore):
+            limit(direction, f"'{rate * 8 // 1000} kbit/s'")
+            took = seconds_for(work)
+            limit(direction, "")
+            expect(took >= soonest, f"limits.{direction} holds the relay to {soonest} s or more, but it took {took} s")
+        await_members()
+
     def one_open_port_serves_both_directions():
         peers.open_link_port(attic)
         await_path(garden, attic, "direct")
@@ -92,6 +122,7 @@ def nat(internet):
 
     yield two_closed_routers_use_the_relay
     yield doctor_explains_the_relay
+    yield the_limits_of_the_host_cover_the_relay
     yield one_open_port_serves_both_directions
 
 

@@ -2,3 +2,5 @@
 //
 // `TLSCarrier` dials and `TLSListener` accepts. Both take a `TLSStream` through its handshake and give it to a
 // `TLSLink`, whose `LinkPump` moves frames on a thread of its own.
+//
+// `Forwarder` uses the same sockets to meter the broker's port.

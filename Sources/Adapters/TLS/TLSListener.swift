@@ -71,7 +71,7 @@ package final class TLSListener: Sendable {
         socket.stopListening()
     }
 
-    private static func bind(
+    static func bind(
         host: String, port: UInt16, _ settings: TLSSettings
     ) throws(ListenError) -> (socket: TCPSocket, endpoint: Endpoint) {
         var addresses = AddressLookup.blockingAddresses(of: host)

@@ -64,6 +64,10 @@ package struct BrokerConfig: Sendable, Equatable {
     package var members: [Member]?
     /// Strangers are heard.
     package var isDoorOpen = false
+    /// Behind a forwarder, the server itself listens on this port of `innerHost`.
+    var innerPort: UInt16?
+
+    package static let innerHost = "127.0.0.1"
 
     package init(directory: String) {
         self.directory = directory
@@ -105,8 +109,8 @@ package struct BrokerConfig: Sendable, Equatable {
         var lines = [
             "# written by quloud at every start; changes are lost",
             "server_name: \(Self.quoted(name))",
-            "host: \(Self.quoted(listenHost))",
-            "port: \(port)",
+            "host: \(Self.quoted(innerPort == nil ? listenHost : Self.innerHost))",
+            "port: \(innerPort ?? port)",
             "pid_file: \(Self.quoted(directory + "/broker.pid"))",
             // A client that is slow to take in a chunk is not dead: ten seconds are too few below 1 Mbit/s.
             "write_deadline: \"120s\"",
@@ -134,6 +138,17 @@ package struct BrokerConfig: Sendable, Equatable {
             )
         }
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    /// Puts a forwarded client's address into the server's greeting, which precedes TLS. Members learn their public
+    /// address from it.
+    package static func greeting(_ bytes: [UInt8], for client: String) -> [UInt8] {
+        func field(_ address: String) -> [UInt8] { Array("\"client_ip\":\"\(address)\"".utf8) }
+        let old = field(innerHost)
+        guard let start = bytes.indices.first(where: { bytes[$0...].starts(with: old) }) else { return bytes }
+        var edited = bytes
+        edited.replaceSubrange(start..<(start + old.count), with: field(client))
+        return edited
     }
 
     private static let door = "door"

@@ -13,6 +13,10 @@ package actor EmbeddedBroker {
         case restarting(attempt: Int, why: String)
     }
 
+    /// Listens on the broker's port in the server's place, and forwards to the server's port on loopback.
+    package typealias Front = @Sendable (_ port: UInt16, _ innerPort: UInt16) throws -> CloseFront
+    package typealias CloseFront = @Sendable () -> Void
+
     private static let readyMax = Duration.seconds(60)
     private static let crashesMax = 3
     private static let stopMax = Duration.seconds(6)
@@ -20,6 +24,8 @@ package actor EmbeddedBroker {
     private var config: BrokerConfig
     private let files: BrokerFiles
     private let log: FabricLog
+    private let front: Front?
+    private var closeFront: CloseFront?
     private var binary: ServerBinary?
     private var login = BrokerConfig.Login(user: "", password: "")
     private var port: UInt16 = 0
@@ -35,7 +41,8 @@ package actor EmbeddedBroker {
     }
 
     /// - Parameter log: told when the server had to begin with an empty store.
-    package init(_ config: BrokerConfig, log: @escaping FabricLog = { _ in }) {
+    package init(_ config: BrokerConfig, log: @escaping FabricLog = { _ in }, behind front: Front? = nil) {
+        self.front = front
         self.config = config
         self.log = log
         files = BrokerFiles(directory: config.directory)
@@ -93,6 +100,7 @@ package actor EmbeddedBroker {
             let child = try await prepareAndLaunch()
             watcher = Task { [weak self] in await self?.watch(child) }
         } catch {
+            closeFront?()
             state = .stopped
             throw error
         }
@@ -107,7 +115,8 @@ package actor EmbeddedBroker {
                 return try await launch()
             } catch {
                 guard error.detail.contains("address already in use") else { throw error }
-                guard config.port == nil, attempt < 5 else { throw BrokerError(.portTaken, error.detail) }
+                let wasChosen = config.port == nil || front != nil
+                guard wasChosen, attempt < 5 else { throw BrokerError(.portTaken, error.detail) }
                 attempt += 1
             }
         }
@@ -121,7 +130,9 @@ package actor EmbeddedBroker {
         await endLeftover()
         try files.claimStore(for: binary.version)
         login = if let configured = config.login { configured } else { try files.loginOrNew() }
+        closeFront?()
         port = try choosePort()
+        try openFront()
         try files.save(port: port)
         name = config.serverName + "-" + String(UInt64.random(in: 0...UInt64.max), radix: 36)
         try files.write(config.serverConfiguration(port: port, login: login, name: name), to: files.configuration)
@@ -146,11 +157,24 @@ package actor EmbeddedBroker {
             return fixed
         }
         if let saved = files.savedPort(), Self.isFree(saved, config.listenHost) { return saved }
+        return try Self.anyFreePort(on: config.listenHost, besides: 0)
+    }
+
+    private static func anyFreePort(on host: String, besides taken: UInt16) throws(BrokerError) -> UInt16 {
         for _ in 0..<100 {
             let port = UInt16.random(in: 20_000..<32_000)
-            if Self.isFree(port, config.listenHost) { return port }
+            if port != taken, isFree(port, host) { return port }
         }
-        throw BrokerError(.portTaken, "no free port on \(config.listenHost)")
+        throw BrokerError(.portTaken, "no free port on \(host)")
+    }
+
+    private func openFront() throws(BrokerError) {
+        guard let front else { return }
+        let inner = try Self.anyFreePort(on: BrokerConfig.innerHost, besides: port)
+        config.innerPort = inner
+        do { closeFront = try front(port, inner) } catch {
+            throw BrokerError(.portTaken, "cannot listen on port \(port) of \(config.listenHost): \(error)")
+        }
     }
 
     private static func isFree(_ port: UInt16, _ host: String) -> Bool {
@@ -324,6 +348,7 @@ package actor EmbeddedBroker {
         await watcher?.value
         // A start that was under way may have made another one meanwhile.
         if let child { await Self.end(child) }
+        closeFront?()
         watcher = nil
         child = nil
         files.removePID()

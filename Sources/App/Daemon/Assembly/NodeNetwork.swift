@@ -47,12 +47,15 @@ struct NodeNetwork: Sendable {
         let provider =
             isRescued && !isDaemon
             ? nil
-            : try await NATSProvider.open(configuration, directory: directory, as: keys.identity, log: logger.noting)
+            : try await NATSProvider.open(
+                configuration, directory: directory, as: keys.identity, limits: limits, log: logger.noting)
         do {
             let links = try await LinkRole.open(
                 configuration, directory: directory, keys: keys, book: peers, provider: provider, isDaemon: isDaemon,
                 isRescued: isRescued, logger: logger)
-            return NodeNetwork(provider: provider, links: links, limits: limits, isDaemon: isDaemon)
+            // Without links, all that the roles send passes the broker's meter, and must not count twice.
+            let own = links == nil && provider?.relayLimits != nil ? LinkLimits.none(SystemTime()) : limits
+            return NodeNetwork(provider: provider, links: links, limits: own, isDaemon: isDaemon)
         } catch {
             await provider?.close()
             throw error

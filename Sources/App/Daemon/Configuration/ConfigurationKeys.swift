@@ -238,8 +238,8 @@ extension ConfigurationKey {
             "limits", "up", \.limits.up,
             """
             The upload rate limit, for this node's data and its peers' data, such as \(RateRule.example). In a list, \
-            the first entry that matches the time of day applies. Empty means unlimited. The embedded broker's traffic \
-            is not limited.
+            the first entry that matches the time of day applies. Empty means unlimited. On the broker host it also \
+            covers what the broker relays beyond the LAN.
             """
         ),
         .rates("limits", "down", \.limits.down, "The download rate limit, in the same format as up."),

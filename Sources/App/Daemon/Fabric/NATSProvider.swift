@@ -43,12 +43,15 @@ struct NATSProvider: Sendable {
     let roster: RosterFile?
     /// Held while `roster` is replaced, which the daemon and a command may want to do at once.
     let rosterLock = ByteGate(capacity: 1)
+    /// The node's limits, if its own broker applies them to all that it relays.
+    let relayLimits: LinkLimits?
     private let log: FabricLog
 
     /// Starts the embedded broker if the configuration says so, or takes the address it names.
     /// - Parameter identity: the node's, which signs what it sends.
     static func open(
-        _ configuration: Configuration, directory: DataDirectory, as identity: Ed25519.KeyPair, log: @escaping FabricLog
+        _ configuration: Configuration, directory: DataDirectory, as identity: Ed25519.KeyPair,
+        limits: LinkLimits? = nil, log: @escaping FabricLog
     ) async throws -> NATSProvider {
         let node = NodeID(identity.publicKey)
         var fabric = FabricSettings()
@@ -61,7 +64,7 @@ struct NATSProvider: Sendable {
             settings.inbox = FabricPermissions.inbox(of: node)
             return NATSProvider(
                 settings: settings, identity: identity, fabric: fabric, broker: nil, hub: nil,
-                roster: RosterFile(directory), log: log)
+                roster: RosterFile(directory), relayLimits: nil, log: log)
         case .embedded:
             fabric.dataStorage = configuration.broker.dataIn == .memory ? .memory : .file
             let room =
@@ -78,12 +81,14 @@ struct NATSProvider: Sendable {
                 // A member that finds the door shut takes itself for removed.
                 config.isDoorOpen = list.isGathering(at: SystemTime().now)
             }
-            let broker = EmbeddedBroker(config, log: log)
+            let meter = RelayMeter(limits, configuration.limits, broker: config)
+            let broker = EmbeddedBroker(config, log: log, behind: meter?.front(log: log))
             try await broker.start()
             var settings = await broker.settings
             settings.inbox = FabricPermissions.inbox(of: node)
             let provider = NATSProvider(
-                settings: settings, identity: identity, fabric: fabric, broker: broker, hub: hub, roster: nil, log: log)
+                settings: settings, identity: identity, fabric: fabric, broker: broker, hub: hub, roster: nil,
+                relayLimits: meter?.limits, log: log)
             do {
                 // Other nodes may use the broker before this one does, or this one not at all.
                 try await provider.prepareOwn(broker)

@@ -39,6 +39,7 @@ struct LinkRole: Sendable {
         settings.serves = isDaemon && configuration.holder.enabled
         settings.isBesideDaemon = configuration.links.isBesideDaemon
         settings.allowsLoopback = configuration.isBrokerOnLoopback && !isRescued
+        settings.relayLimits = provider?.relayLimits
         settings.network = { reachability.own }
         settings.knownHosts = { $0 == host.value ? provider?.brokerHosts ?? [] : [] }
         let links = PeerLinks(

@@ -89,7 +89,7 @@ package final class LinkedHolderFabric: HolderFabric {
                 switch question.kind {
                 case .link: links.answer(linkRequest: question)
                 case .chain: nil
-                default: await answer(question)
+                default: await answer(links.settings.relayLimits == nil ? question : Self.asLocal(question))
                 }
             }
         } catch { failure = error }
@@ -99,6 +99,13 @@ package final class LinkedHolderFabric: HolderFabric {
             for session in links.allSessions { await session.finishWork() }
         }
         if let failure { throw failure }
+    }
+
+    /// For a request over a broker that applies the upload limit itself.
+    private static func asLocal(_ question: Question) -> Question {
+        Question(
+            kind: question.kind, request: question.request, returnAddress: question.returnAddress,
+            sender: question.sender, isLocal: true)
     }
 
     /// A chunk that is on its way to the store; nil leaves the request to the store.

@@ -57,7 +57,9 @@ extension LinkedOwnerFabric {
         do { try await turn.enter(1) } catch { throw FabricError(.failed, "cancelled") }
         defer { turn.leave(1) }
         guard let offer = offers[place], !offer.isOnRelay else { return }
-        do { try await pass(offer.sealed.count, in: place.mailbox) } catch { throw FabricError(.failed, "cancelled") }
+        do {
+            try await pass(offer.sealed.count, in: place.mailbox, except: links.settings.relayLimits?.up)
+        } catch { throw FabricError(.failed, "cancelled") }
         offers.change(place) { $0.wasRelayed = true }
         do throws(FabricError) {
             try await relay.publish(offer.sealed, as: place.chunk, in: place.mailbox)
@@ -70,8 +72,8 @@ extension LinkedOwnerFabric {
         if offers[place] == nil { await relay.free([place.chunk], in: place.mailbox) }
     }
 
-    private func pass(_ bytes: Int, in mailbox: MailboxID) async throws {
-        for limit in offers.limits(of: mailbox) { try await limit.pass(bytes) }
+    private func pass(_ bytes: Int, in mailbox: MailboxID, except applied: RateLimit? = nil) async throws {
+        for limit in offers.limits(of: mailbox) where limit !== applied { try await limit.pass(bytes) }
     }
 
     /// Responds to a holder's request for a chunk.

@@ -76,7 +76,10 @@ extension LinkedOwnerFabric: DirectLinks {
 
     package func limitUploads(in mailbox: MailboxID, to limits: [RateLimit]) { offers.limit(mailbox, to: limits) }
 
-    package func isLocal(_ node: NodeID) -> Bool { links.holderSession(node)?.isLocal == true }
+    /// A broker that meters the relay runs on this machine, so the way to it is local too.
+    package func isLocal(_ node: NodeID) -> Bool {
+        links.holderSession(node)?.isLocal ?? (links.settings.relayLimits != nil)
+    }
 
     package func reachesAnyHolder() async -> Bool { await links.reachesAnyHolder() }
 

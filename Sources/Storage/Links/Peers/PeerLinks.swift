@@ -14,6 +14,8 @@ package struct LinkSettings: Sendable {
     package var isBesideDaemon = false
     /// As in `DialPlan`.
     package var allowsLoopback = false
+    /// The limits that this node's own broker applies. Its chunks on the relay must not count against them twice.
+    package var relayLimits: LinkLimits?
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
     /// Host names of a peer besides those that it tells: the broker host may not know its own public address.
     package var knownHosts: @Sendable (NodeID) -> [String] = { _ in [] }

@@ -29,6 +29,9 @@ package struct RateRule: Sendable, Equatable {
     /// A warning about one of those texts; see `RateText.doubt`.
     package static func doubt(about text: String) -> String? { (try? RateText(parts(of: text).rate))?.doubt }
 
+    /// At any hour.
+    package var hasLimit: Bool { lines.contains { $0.rate != nil } }
+
     /// Bytes in a second; nil for as fast as it goes.
     package func rate(at moment: Timestamp) -> Double? {
         guard !lines.isEmpty else { return nil }

@@ -1,0 +1,226 @@
+import Glibc
+import QuloudCore
+import QuloudSystem
+import Synchronization
+
+/// Forwards a TCP port to a server on loopback at a metered pace, until it is closed or released. TLS passes through.
+package final class Forwarder: Sendable {
+    /// Paces one direction of all metered connections together.
+    package struct Meter: Sendable {
+        let allowance: @Sendable () -> Int?
+        let pay: @Sendable (Int) async -> Void
+
+        /// - Parameters:
+        ///   - allowance: how many bytes may pass in one round; nil while there is no limit.
+        ///   - pay: gets the bytes of a round, and returns when the next one may begin.
+        package init(allowance: @escaping @Sendable () -> Int?, pay: @escaping @Sendable (Int) async -> Void) {
+            self.allowance = allowance
+            self.pay = pay
+        }
+    }
+
+    /// The closures run on the forwarder's thread.
+    package struct Handlers: Sendable {
+        package var isMetered: @Sendable (IPAddress) -> Bool = { _ in true }
+        /// Edits the server's first bytes to a client.
+        package var greeting: @Sendable ([UInt8], IPAddress) -> [UInt8] = { bytes, _ in bytes }
+        /// Gets an error once, until a connection is accepted again.
+        package var failed: @Sendable (Errno) -> Void = { _ in }
+
+        package init() {}
+    }
+
+    private let socket: TCPSocket
+    private let control: Acceptor.Control
+
+    /// - Parameters:
+    ///   - host: as for `TLSListener`.
+    ///   - up: for what the server sends; `down` is for what it receives.
+    package init(
+        host: String, port: UInt16, to server: Endpoint, up: Meter, down: Meter, handlers: Handlers
+    ) throws(Errno) {
+        let socket = try Forwarder.bind(host: host, port: port)
+        let control = Acceptor.Control(poller: try Poller())
+        let gates = [Gate(up, control.poller), Gate(down, control.poller)]
+        try SystemThread.start { Forwarding(socket, server, gates, handlers, control).run() }
+        self.socket = socket
+        self.control = control
+    }
+
+    deinit { close() }
+
+    /// Frees the port at once, and ends all connections. Safe to repeat.
+    package func close() {
+        control.close()
+        socket.stopListening()
+    }
+
+    /// A client that is slow to take a chunk gets as long as the broker gives it.
+    fileprivate static let settings = TLSSettings(acknowledgementTimeout: .seconds(120))
+
+    private static func bind(host: String, port: UInt16) throws(Errno) -> TCPSocket {
+        do throws(ListenError) {
+            return try TLSListener.bind(host: host, port: port, settings).socket
+        } catch {
+            switch error {
+            case .portInUse: throw Errno(EADDRINUSE, "bind")
+            case .unknownHost: throw Errno(EADDRNOTAVAIL, "bind")
+            case .failed(_, let cause): throw cause
+            }
+        }
+    }
+}
+
+/// Stays shut from the end of a round until its meter is paid.
+private final class Gate: Sendable {
+    let meter: Forwarder.Meter
+    private let poller: Poller
+    private let isPaying = Atomic(false)
+
+    init(_ meter: Forwarder.Meter, _ poller: Poller) {
+        self.meter = meter
+        self.poller = poller
+    }
+
+    var isOpen: Bool { !isPaying.load(ordering: .sequentiallyConsistent) }
+
+    func pay(_ bytes: Int) {
+        isPaying.store(true, ordering: .sequentiallyConsistent)
+        Task { [self] in
+            await meter.pay(bytes)
+            isPaying.store(false, ordering: .sequentiallyConsistent)
+            poller.wake()
+        }
+    }
+}
+
+/// One direction of a connection. It reads only when all that it has read is sent.
+private final class Flow {
+    let source: TCPSocket
+    let target: TCPSocket
+    let gate: Gate?
+    var editFirst: (([UInt8]) -> [UInt8])?
+    private var pending: ArraySlice<UInt8> = []
+    private(set) var isSourceOver = false
+    /// The opposite flow goes on, because the target's last words may say why it left.
+    private(set) var isTargetOver = false
+
+    init(from source: TCPSocket, to target: TCPSocket, through gate: Gate?) {
+        self.source = source
+        self.target = target
+        self.gate = gate
+    }
+
+    var interest: (TCPSocket, Readiness) {
+        guard pending.isEmpty else { return (target, Readiness(write: true)) }
+        return (source, Readiness(read: !isTargetOver && (gate?.isOpen ?? true)))
+    }
+
+    /// Returns how many bytes it read.
+    func advance(reading limit: Int, through space: UnsafeMutableRawBufferPointer) -> Int {
+        var count = 0
+        if pending.isEmpty, let start = space.baseAddress {
+            guard let received = try? source.receive(into: start, count: min(limit, space.count)) else {
+                isSourceOver = true
+                return 0
+            }
+            guard received > 0 else { return 0 }
+            let bytes = [UInt8](space[..<received])
+            pending = ArraySlice(editFirst?(bytes) ?? bytes)
+            editFirst = nil
+            count = received
+        }
+        let sent: Int? = pending.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Int? in
+            guard let start = bytes.baseAddress else { return 0 }
+            return try? target.send(start, count: bytes.count)
+        }
+        isTargetOver = sent == nil
+        pending = pending.dropFirst(sent ?? pending.count)
+        if pending.isEmpty { pending = [] }
+        return count
+    }
+}
+
+/// The work of a forwarder's thread.
+private final class Forwarding {
+    /// Strangers must not use up the descriptors that the node needs for its own work.
+    private static let connectionsMax = 4096
+    /// About one packet, and enough for a whole greeting.
+    private static let sliceMin = 1400
+
+    private let listener: TCPSocket
+    private let server: Endpoint
+    /// Up, then down.
+    private let gates: [Gate]
+    private let handlers: Forwarder.Handlers
+    private let control: Acceptor.Control
+    private var connections: [[Flow]] = []
+    private var isFailing = false
+
+    init(
+        _ listener: TCPSocket, _ server: Endpoint, _ gates: [Gate], _ handlers: Forwarder.Handlers,
+        _ control: Acceptor.Control
+    ) {
+        self.listener = listener
+        self.server = server
+        self.gates = gates
+        self.handlers = handlers
+        self.control = control
+    }
+
+    func run() {
+        let space = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 1)
+        defer { space.deallocate() }
+        while !control.isClosed {
+            do throws(Errno) {
+                try turn(space)
+            } catch {
+                report(error)
+                // After an error such as EMFILE the listener stays readable.
+                usleep(50_000)
+            }
+        }
+        listener.close()
+    }
+
+    private func turn(_ space: UnsafeMutableRawBufferPointer) throws(Errno) {
+        let flows: [Flow] = connections.flatMap { $0 }
+        let sockets: [(TCPSocket, Readiness)] = [(listener, Readiness(read: true))] + flows.map { $0.interest }
+        let states = try control.poller.wait(for: sockets, until: nil)
+        var ready: [Flow] = []
+        for (flow, state) in zip(flows, states.dropFirst()) where state.read || state.write { ready.append(flow) }
+        for flow in ready where flow.gate == nil { _ = flow.advance(reading: space.count, through: space) }
+        for gate in gates { round(of: ready.filter { $0.gate === gate }, at: gate, space) }
+        connections.removeAll { pair in pair.contains { $0.isSourceOver } || pair.allSatisfy { $0.isTargetOver } }
+        if states[0].read, !control.isClosed { try accept() }
+    }
+
+    /// Every connection gets an equal share, so one member's chunks do not hold up another's requests.
+    private func round(of flows: [Flow], at gate: Gate, _ space: UnsafeMutableRawBufferPointer) {
+        guard !flows.isEmpty else { return }
+        let allowance = gate.meter.allowance()
+        let slice: Int = allowance.map { max(Self.sliceMin, $0 / flows.count) } ?? space.count
+        var total = 0
+        for flow in flows { total += flow.advance(reading: slice, through: space) }
+        if allowance != nil, total > 0 { gate.pay(total) }
+    }
+
+    private func accept() throws(Errno) {
+        guard let (client, remote) = try listener.accept() else { return }
+        let isMetered = handlers.isMetered(remote.ip)
+        guard !isMetered || connections.count < Self.connectionsMax else {
+            return report(Errno(EMFILE, "accept more than \(Self.connectionsMax) connections"))
+        }
+        let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
+        let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
+        let greeting = handlers.greeting
+        up.editFirst = { greeting($0, remote.ip) }
+        connections.append([up, Flow(from: client, to: inner, through: isMetered ? gates[1] : nil)])
+        isFailing = false
+    }
+
+    private func report(_ error: Errno) {
+        if !isFailing, !control.isClosed { handlers.failed(error) }
+        isFailing = true
+    }
+}
