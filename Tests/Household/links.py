@@ -57,10 +57,19 @@ def lan(internet):
         eventually("both are back at the broker",
                    lambda: not any(peers.status(one)["machine"]["isBrokerAway"] for one in (desk, storage)))
 
+    def a_node_starts_although_the_tls_handshake_stalls():
+        # The broker's greeting is small enough to pass, and its certificate is not.
+        before = desk.starts
+        with hub.home.dropping(f"tcp sport {BROKER_PORT} meta length gt 700"):
+            desk.sudo("systemctl reload quloud")
+            eventually("desk serves again", lambda: desk.starts > before)
+        eventually("desk is back at the broker", lambda: not peers.status(desk)["machine"]["isBrokerAway"])
+
     yield a_new_member_is_announced
     yield the_first_backup_and_its_restore_stay_on_the_lan
     yield the_link_of_a_removed_member_closes
     yield a_node_stops_and_reloads_while_the_broker_is_silent
+    yield a_node_starts_although_the_tls_handshake_stalls
 
 
 def nat(internet):
@@ -83,7 +92,7 @@ def nat(internet):
 
     def the_limits_of_the_host_cover_the_relay():
         # Far below what the lines carry. The first slices pass at once, hence the margin.
-        rate, size = 250_000, 1_500_000
+        rate, size = 100_000, 1_000_000
         soonest = 0.8 * size / rate
 
         def limit(direction, value):

@@ -19,6 +19,8 @@ final class BrokerSocket: Sendable {
 
     /// New descriptors take the lowest free number, so the search ends long before this one.
     private static let descriptorMax: Int32 = 65_536
+    /// After this many free numbers in a row, no more are in use.
+    private static let gapMax: Int32 = 4096
 
     private init(_ descriptor: Int32, peer: [UInt8]) {
         self.descriptor = descriptor
@@ -44,6 +46,28 @@ final class BrokerSocket: Sendable {
             return nil
         }
         return BrokerSocket(copy, peer: bytes)
+    }
+
+    /// Ends this process's TLS handshakes with these ports on which nothing has arrived for that long.
+    ///
+    /// The library's socket is blocking only during its handshake. That tells it from every other socket.
+    static func cutHandshakes(with ports: Set<UInt16>, silentFor seconds: Int) {
+        func isHandshake(_ descriptor: Int32) -> Bool {
+            guard let peer = address(of: descriptor, isPeer: true), ports.contains(peer.port) else { return false }
+            return fcntl(descriptor, F_GETFL) & O_NONBLOCK == 0
+        }
+        var lastOpen: Int32 = 0
+        for descriptor in 0..<descriptorMax {
+            guard descriptor - lastOpen <= gapMax else { return }
+            guard fcntl(descriptor, F_GETFD) >= 0 else { continue }
+            lastOpen = descriptor
+            guard isHandshake(descriptor) else { continue }
+            let copy = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
+            guard copy >= 0 else { continue }
+            let socket = BrokerSocket(copy, peer: [])
+            // Checked again, because the number may have been reused meanwhile.
+            if isHandshake(copy), let reading = socket.reading, reading.secondsSinceHeard >= seconds { socket.cut() }
+        }
     }
 
     /// Ends the connection: the library's reads and writes fail at once.

@@ -1,5 +1,6 @@
 import CNATS
 import Glibc
+import QuloudSystem
 import Synchronization
 
 /// Knowing whether the connection is up without asking the library, whose lock is held during every connect and every
@@ -61,6 +62,26 @@ extension NATSCore {
             .disconnected, "talk to", "broker", detail: "no response for \(SilenceRule.limit) s or longer")
         if markDown(cause, only: silent) { events.send(.disconnected(cause)) }
         silent.cut()
+    }
+
+    /// Seconds of silence after which a TLS handshake is given up. A server allows its clients less.
+    static let handshakeSilenceMax = 10
+
+    /// libnats 3.4.1 has no timeout for the TLS handshake, and would wait forever for a broker that greets and then
+    /// vanishes. Repeats until the connection is closed.
+    func watchHandshakes() {
+        let pause: Duration = .seconds(SilenceRule.limit - Self.handshakeSilenceMax)
+        _ = sweeper.add(at: .now + pause) { [weak self] in
+            guard let core = self else { return }
+            let link = core.events.state.link
+            guard link != .closed else { return }
+            if link != .connected {
+                let urls: [String] = core.settings.routes?.urls(after: core.settings.urls) ?? core.settings.urls
+                let ports: [UInt16] = urls.compactMap { (try? BrokerAddress($0))?.port }
+                BrokerSocket.cutHandshakes(with: Set(ports), silentFor: NATSCore.handshakeSilenceMax)
+            }
+            core.watchHandshakes()
+        }
     }
 
     /// The last step of closing, and the only one that cannot block. Safe to repeat, from any thread.

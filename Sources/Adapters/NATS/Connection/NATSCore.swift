@@ -92,6 +92,7 @@ final class NATSCore: @unchecked Sendable {
             let server = try greetAny()
             events.update { $0.server = server }
         }
+        watchHandshakes()
         registered = CallbackRegistry.add(self)
         inboxReceiver = CallbackRegistry.add { [weak self] in self?.replyArrived($0) }
         // The inbox outlives reconnects like any subscription; replies are bounded by who asked for them.
@@ -173,6 +174,7 @@ final class NATSCore: @unchecked Sendable {
         var created: OpaquePointer?
         var status = NATS_ERR
         var attempt = 0
+        let began = ContinuousClock.now
         repeat {
             attempt += 1
             signatureGotLost.store(false, ordering: .relaxed)
@@ -180,6 +182,12 @@ final class NATSCore: @unchecked Sendable {
         } while status != NATS_OK && attempt < 8 && mayHaveLostSignature(status)
         guard status == NATS_OK, let connection = created else {
             let address = (try? BrokerAddress(self.settings.urls.first ?? ""))?.description ?? "broker"
+            // `watchHandshakes` has cut it, and no certificate is to blame.
+            if status == NATS_SSL_ERROR, settings.urls.count == 1,
+                ContinuousClock.now - began >= Duration.seconds(Self.handshakeSilenceMax)
+            {
+                throw NATSError(.unreachable, "connect to", address, detail: "timed out during the TLS handshake")
+            }
             throw LibraryStatus.connectError(status, address)
         }
         handle = connection
