@@ -62,16 +62,18 @@ package enum BrokerDoor {
 
     /// The authority that the broker at an address shows, in PEM. Whoever joins finds out whether it is the right one.
     package static func authority(at url: String) async throws(FabricError) -> [UInt8] {
-        let result: Result<[UInt8], NATSError> = await withCheckedContinuation { continuation in
-            DispatchQueue(label: "quloud.door.probe").async {
-                do throws(NATSError) {
-                    let shown = try InfoProbe.authority(BrokerAddress(url), timeout: .seconds(10))
-                    continuation.resume(returning: .success(shown))
-                } catch {
-                    continuation.resume(returning: .failure(error))
-                }
+        let outcome = Promise<Result<[UInt8], NATSError>>()
+        DispatchQueue(label: "quloud.door.probe").async {
+            let probed: Result<[UInt8], NATSError>
+            do throws(NATSError) {
+                probed = .success(try InfoProbe.authority(BrokerAddress(url), timeout: .seconds(10)))
+            } catch {
+                probed = .failure(error)
             }
+            outcome.fulfil(.success(probed))
         }
+        // A cancelled caller leaves the probe to end with its timeout.
+        guard let result = try? await outcome.value() else { throw FabricError.cancelled }
         do throws(NATSError) { return try result.get() } catch { throw FabricError(error) }
     }
 

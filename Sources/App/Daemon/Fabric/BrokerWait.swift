@@ -24,7 +24,7 @@ struct BrokerWait: Sendable {
         let time = SystemTime()
         let start = time.uptime
         var (pause, toldAt) = (Duration.seconds(1), Duration?.none)
-        while let error = try await attempt(provider) {
+        while let error = try await attempt(provider, mayGoOn: mayGoOn && toldAt == nil) {
             let what = error.description
             if mayGoOn, error.isOfBroker, toldAt == nil {
                 logger.tell(
@@ -62,12 +62,14 @@ struct BrokerWait: Sendable {
     }
 
     /// `nil` when it can be used, else why not yet.
-    private func attempt(_ provider: NATSProvider) async throws -> FabricError? {
+    private func attempt(_ provider: NATSProvider, mayGoOn: Bool) async throws -> FabricError? {
         do throws(FabricError) {
             try await provider.prepare()
             return nil
         } catch {
             guard !isRequired else { throw error }
+            // `Membership` goes to the door once the node runs, so the links need not wait for that.
+            if mayGoOn, error.isOfBroker { return error }
             let readmission = await provider.returns(after: error)
             guard error.isOfBroker || error.kind == .denied && readmission != .refused else { throw error }
             return error
