@@ -6,8 +6,8 @@ import QuloudServices
 import QuloudSystem
 import QuloudTLS
 
-/// Applies the node's rate limits to its broker's connections from beyond the LAN. nats-server cannot limit them, so the
-/// node takes the broker's port and forwards it.
+/// Applies the node's rate limits to its broker's connections from beyond the LAN. nats-server cannot limit them, so
+/// the node takes the broker's port and forwards it.
 struct RelayMeter: Sendable {
     let limits: LinkLimits
     private let up: RateRule
