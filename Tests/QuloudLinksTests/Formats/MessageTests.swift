@@ -68,7 +68,7 @@ import Testing
         func zeros(_ count: Int) -> [UInt8] { [UInt8](repeating: 0, count: count) }
         let oversized = LinkMessage.question(.prove, zeros(Limits.messageSizeMax + 1)).frame(id: 1)
         let frames: [LinkFrame] = [
-            LinkFrame(kind: 1, id: 0, body: zeros(8) + [2, 0]), LinkFrame(kind: 6, id: 1, body: zeros(64) + [3, 0]),
+            LinkFrame(kind: 1, id: 0, body: zeros(8) + [2, 0]), LinkFrame(kind: 6, id: 1, body: zeros(64) + [4, 0]),
             LinkFrame(kind: 6, id: 1, body: zeros(64) + [0, 3]), LinkFrame(kind: 8, id: 1, body: [3]),
             LinkFrame(kind: 8, id: 1, body: [2, 9] + zeros(288)), oversized,
         ]

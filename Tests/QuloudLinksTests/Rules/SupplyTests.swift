@@ -60,6 +60,28 @@ import Testing
         }
     }
 
+    private func awaited(after waited: Duration) -> [NodeID] {
+        offers.awaited(before: holders[0], at: place, waited: waited, now: waited)
+    }
+
+    @Test func aBusyHolderWaitsForTheOthersButNotForThoseThatAskForNothing() {
+        #expect(offers.hasBacklog)
+        #expect(awaited(after: .zero) == [holders[1], holders[2]])
+        #expect(awaited(after: .seconds(1)) == [])
+        #expect(way(to: holders[1]) == .bytes)
+        #expect(awaited(after: .zero) == [holders[2]])
+        _ = way(to: holders[2])
+        #expect(awaited(after: .zero) == [])
+    }
+
+    @Test func aBusyHolderIsTheLastSourceEvenIfItCameEarly() {
+        _ = way(to: holders[1])
+        _ = awaited(after: .zero)
+        let request = ChunkRequest(chunk: place.chunk, mailbox: place.mailbox, source: .anyAfterOthers, relay: .slower)
+        #expect(offers.way(for: request, from: holders[0], isLocal: false, now: .zero) == .holders([holders[1]]))
+        #expect(way(to: holders[2]) == .holders([holders[1], holders[0]]))
+    }
+
     @Test func onlyAddresseesAreSuppliedAndOnlyWhileTheRunLasts() {
         #expect(way(to: .numbered(4)) == nil)
         offers.close(place.mailbox)

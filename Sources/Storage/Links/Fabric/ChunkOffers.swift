@@ -27,6 +27,8 @@ final class ChunkOffers: Sendable {
         var limits: [MailboxID: [RateLimit]] = [:]
         var heardAt: [NodeID: Duration] = [:]
         var relayedAt: [NodeID: Duration] = [:]
+        /// Holders whose lines are busy with their own backups, going by their latest requests.
+        var busy: Set<NodeID> = []
         var uploads = 0
         var interruptions = 0
     }
@@ -39,6 +41,10 @@ final class ChunkOffers: Sendable {
     subscript(place: Place) -> Offer? { state.withLock { $0.offers[place] } }
 
     var isUploading: Bool { state.withLock { $0.uploads > 0 } }
+    /// Some chunk with a ticket has yet to leave this machine.
+    var hasBacklog: Bool {
+        state.withLock { $0.offers.values.contains { !$0.addressees.isEmpty && $0.uploaded.isEmpty && !$0.isOnRelay } }
+    }
     var interruptions: Int { state.withLock(\.interruptions) }
 
     /// A chunk that is offered again may have been lost or replaced on the relay.
@@ -87,6 +93,20 @@ final class ChunkOffers: Sendable {
         }
     }
 
+    /// The holders that should get a chunk before a busy one does, which has `waited` so long for that.
+    func awaited(before holder: NodeID, at place: Place, waited: Duration, now: Duration) -> [NodeID] {
+        state.withLock { state in
+            guard let offer = state.offers[place], offer.addressees.contains(holder), !offer.isOnRelay,
+                !offer.supplied.contains(holder),
+                waited < SupplyRule.patience(hasSource: !offer.supplied.isEmpty || !offer.earlier.isEmpty)
+            else { return [] }
+            state.busy.insert(holder)
+            return offer.addressees.subtracting(state.busy).subtracting(offer.supplied).sorted().filter { other in
+                waited < .seconds(1) || state.heardAt[other].map { now - $0 < Self.lately } == true
+            }
+        }
+    }
+
     /// Decides how a holder gets a chunk, and notes that; nil if it has no ticket for it.
     func way(for request: ChunkRequest, from holder: NodeID, isLocal: Bool, now: Duration) -> SupplyRule.Way? {
         let place = Place(mailbox: request.mailbox, chunk: request.chunk)
@@ -95,7 +115,10 @@ final class ChunkOffers: Sendable {
             let others = offer.addressees.subtracting([holder])
             var facts = SupplyRule.Facts()
             // The last in the chain has not passed it on yet, so no holder uploads it twice.
-            facts.sources = offer.supplied.prefix { $0 != holder }.reversed() + offer.earlier.filter { $0 != holder }
+            let sources = offer.supplied.prefix { $0 != holder }.reversed() + offer.earlier.filter { $0 != holder }
+            if request.source == .any { state.busy.remove(holder) }
+            let busy = state.busy
+            facts.sources = sources.filter { !busy.contains($0) } + sources.filter(busy.contains)
             (facts.isLocal, facts.isOnRelay, facts.others) = (isLocal, offer.isOnRelay, others.count)
             facts.isRelayExpected = others.contains { state.relayedAt[$0].map { now - $0 < Self.lately } == true }
             let way = SupplyRule.way(for: request, facts)

@@ -49,6 +49,7 @@ extension LinkedHolderFabric {
 
     private func fetch(_ ticket: HeldTicket, fromOwnerOn session: LinkSession) async -> Outcome {
         var source = state.withLock { $0.paces.firstSource(from: ticket.owner, now: links.time.uptime) }
+        if source == .any, links.state.withLock(\.supplier)?.hasBacklog() == true { source = .anyAfterOthers }
         while true {
             let request = ChunkRequest(
                 chunk: ticket.request.chunk, mailbox: ticket.request.mailbox, source: source,
@@ -56,7 +57,7 @@ extension LinkedHolderFabric {
             switch try? await receive(.get(request), ticket.request.size, on: session, timeout: LinkPace.longest) {
             case .answer(let bytes): return .bytes(bytes)
             case .directions(.relay): return .relay
-            case .directions(.holders(let holders)) where source == .any:
+            case .directions(.holders(let holders)) where source.allowsHolders:
                 for holder in holders {
                     if let bytes = await fetch(ticket, fromHolder: holder) { return .bytes(bytes) }
                 }

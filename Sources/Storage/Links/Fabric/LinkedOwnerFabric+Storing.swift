@@ -76,9 +76,21 @@ extension LinkedOwnerFabric {
         for limit in offers.limits(of: mailbox) where limit !== applied { try await limit.pass(bytes) }
     }
 
+    private func letOthersGoAhead(of holder: NodeID, at place: Place) async throws {
+        let (time, began) = (links.time, links.time.uptime)
+        while offers.awaited(before: holder, at: place, waited: time.uptime - began, now: time.uptime)
+            .contains(where: { links.holderSession($0) != nil })
+        {
+            try await time.sleep(for: .milliseconds(50))
+        }
+    }
+
     /// Responds to a holder's request for a chunk.
     func supply(_ request: ChunkRequest, _ id: UInt32, on session: LinkSession) async {
         let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+        if request.source == .anyAfterOthers, !session.isLocal {
+            do { try await letOthersGoAhead(of: session.peer, at: place) } catch { return }
+        }
         guard let way = offers.way(for: request, from: session.peer, isLocal: session.isLocal, now: links.time.uptime),
             let sealed = offers[place]?.sealed
         else { return await session.respond(.directions(.unknown), to: id) }

@@ -12,7 +12,8 @@ package final class LinkedOwnerFabric: OwnerFabric {
     package init(_ relay: any OwnerFabric, links: PeerLinks) {
         (self.relay, self.links) = (relay, links)
         let supplier = PeerLinks.Supplier(
-            supply: { [self] in await supply($1, $2, on: $0) }, lost: { [offers] in offers.interrupt($0) })
+            supply: { [self] in await supply($1, $2, on: $0) }, lost: { [offers] in offers.interrupt($0) },
+            hasBacklog: { [offers] in offers.hasBacklog })
         links.state.withLock { $0.supplier = supplier }
     }
 

@@ -42,6 +42,7 @@ package final class PeerLinks: Sendable {
         let supply: @Sendable (LinkSession, ChunkRequest, _ id: UInt32) async -> Void
         /// The last link to a node has ended.
         let lost: @Sendable (NodeID) -> Void
+        let hasBacklog: @Sendable () -> Bool
     }
     struct State {
         var members: [NodeID: Set<MemberRole>] = [:]

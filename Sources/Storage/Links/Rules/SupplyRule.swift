@@ -21,9 +21,12 @@ package enum SupplyRule {
         package init() {}
     }
 
+    /// How long a busy holder waits for the others to go ahead. They may never ask, so the wait has to end.
+    static func patience(hasSource: Bool) -> Duration { .seconds(hasSource ? 3 : 10) }
+
     package static func way(for request: ChunkRequest, _ facts: Facts) -> Way {
         if request.source == .owner { return .bytes }
-        if request.source == .any, !facts.sources.isEmpty { return .holders(facts.sources) }
+        if request.source.allowsHolders, !facts.sources.isEmpty { return .holders(facts.sources) }
         // The relay costs the host's line, and pays only when one upload to it serves several holders.
         let isShared = facts.isOnRelay || facts.isRelayExpected || request.source == .ownerOrRelay && facts.others > 0
         return isShared && !facts.isLocal && request.relay != .slower ? .relay : .bytes
