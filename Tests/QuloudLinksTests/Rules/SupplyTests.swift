@@ -152,18 +152,20 @@ import Testing
         #expect(relay(measured(owner: nil, relay: 50_000)) == .slower)
     }
 
-    @Test func anOwnerWhosePaceIsUnknownIsProbedAfterEightChunks() {
-        func sources(_ start: SourcePaces) -> [ChunkRequest.Source] {
+    @Test func anOwnerWhosePaceIsUnknownIsProbedAfterEightChunksOfALongRun() {
+        func sources(_ start: SourcePaces, secondsApart: Int = 10) -> [ChunkRequest.Source] {
             var paces = start
             var chosen: [ChunkRequest.Source] = []
-            for _ in 0..<10 {
-                chosen.append(paces.firstSource(from: owner, now: .zero))
-                paces.noteChained(for: owner)
+            for step in 0..<10 {
+                let now = Duration.seconds(step * secondsApart)
+                chosen.append(paces.firstSource(from: owner, now: now))
+                paces.noteChained(for: owner, now: now)
             }
             return chosen
         }
         var expected = [ChunkRequest.Source](repeating: .any, count: 10)
         #expect(sources(measured(owner: 1000)) == expected)
+        #expect(sources(SourcePaces(), secondsApart: 1) == expected)
         expected[8] = .owner
         #expect(sources(SourcePaces()) == expected)
     }

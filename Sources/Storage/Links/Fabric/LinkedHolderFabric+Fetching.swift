@@ -85,7 +85,7 @@ extension LinkedHolderFabric {
             state.withLock { $0.paces.noteFailure(of: holder, now: time.uptime) }
             return nil
         }
-        state.withLock { $0.paces.noteChained(for: owner) }
+        state.withLock { $0.paces.noteChained(for: owner, now: time.uptime) }
         return bytes
     }
 

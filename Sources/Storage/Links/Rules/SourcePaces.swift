@@ -12,13 +12,14 @@ package struct SourcePaces: Sendable {
     private static let tellingBytes = 64 << 10
     /// Above this many bytes a second, differences are mostly the processors'.
     private static let ample = Double(4 << 20)
-    /// After so many chunks from other holders, one is taken from the owner to have a comparison.
-    private static let probeAfter = 8
+    /// After so many chunks from other holders, one is taken from the owner to have a comparison. That costs the
+    /// owner's line a second upload, which a short run would not earn back.
+    private static let probeAfter = (chunks: 8, time: Duration.seconds(45))
 
     /// Seconds a byte, because an average of speeds would be dominated by frames that lay ready in a buffer.
     private var costs: [Source: (value: Double, at: Duration)] = [:]
     private var failedAt: [NodeID: Duration] = [:]
-    private var chained: [NodeID: Int] = [:]
+    private var chained: [NodeID: (chunks: Int, since: Duration, last: Duration)] = [:]
 
     package init() {}
 
@@ -30,7 +31,10 @@ package struct SourcePaces: Sendable {
     }
 
     /// Another holder supplied a chunk of this owner's.
-    package mutating func noteChained(for owner: NodeID) { chained[owner, default: 0] += 1 }
+    package mutating func noteChained(for owner: NodeID, now: Duration) {
+        let run = chained[owner].flatMap { now - $0.last < Self.memory ? $0 : nil }
+        chained[owner] = ((run?.chunks ?? 0) + 1, run?.since ?? now, now)
+    }
 
     /// A holder sent wrong bytes, or kept this one waiting in vain.
     package mutating func noteFailure(of node: NodeID, now: Duration) { failedAt[node] = now }
@@ -45,9 +49,9 @@ package struct SourcePaces: Sendable {
 
     /// What to ask the owner for first.
     package mutating func firstSource(from owner: NodeID, now: Duration) -> ChunkRequest.Source {
-        guard speed(of: .node(owner), now: now) == nil, chained[owner, default: 0] >= Self.probeAfter else {
-            return .any
-        }
+        guard speed(of: .node(owner), now: now) == nil, let run = chained[owner], now - run.last < Self.memory,
+            run.chunks >= Self.probeAfter.chunks, run.last - run.since >= Self.probeAfter.time
+        else { return .any }
         chained[owner] = nil
         return .owner
     }
