@@ -5,11 +5,14 @@ extension AcceptChunks {
     func fetch(_ candidates: [Candidate], into batch: inout Batch) async {
         var failure: BlobStoreError?
         await withTaskGroup(of: (Candidate, Fetched).self) { group in
-            var next = candidates.makeIterator()
+            var rest = candidates[...]
             let blobs = batch.blobs
-            for _ in 0..<4 {
-                if let candidate = next.next() { group.addTask { (candidate, await fetch(candidate, into: blobs)) } }
+            func fetchNext() {
+                guard let candidate = rest.popFirst() else { return }
+                group.addTask { (candidate, await fetch(candidate, into: blobs)) }
+                if rest.isEmpty { lastFetchBegan() }
             }
+            for _ in 0..<4 { fetchNext() }
             while let (candidate, fetched) = await group.next() {
                 switch fetched {
                 case .written(let holding, let receipt):
@@ -23,11 +26,9 @@ extension AcceptChunks {
                     batch.later.append((candidate.delivery, Self.afterFailure))
                 }
                 // A disk that did not take one is not sent more.
-                if failure == nil, let candidate = next.next() {
-                    group.addTask { (candidate, await fetch(candidate, into: blobs)) }
-                }
+                if failure == nil { fetchNext() }
             }
-            while let candidate = next.next() { batch.later.append((candidate.delivery, Self.afterFailure)) }
+            for candidate in rest { batch.later.append((candidate.delivery, Self.afterFailure)) }
         }
         if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
     }

@@ -21,7 +21,10 @@ extension AcceptChunks {
                 let desks = TicketDesks(count: context.settings.desks)
                 group.addTask { await workOwnQueue { await deal(onto: desks) } }
                 group.addTask { await hold(desks) }
-                for desk in 0..<desks.count { group.addTask { await work(at: desk, of: desks) } }
+                for seats in desks.seats {
+                    let pace = TicketPace(time: context.time)
+                    for seat in seats { group.addTask { await work(at: seat, of: desks, pace) } }
+                }
             }
         } onCancel: {
             grace.begin()
@@ -111,11 +114,12 @@ extension AcceptChunks {
         } catch { return .failure(error) }
     }
 
-    private func work(at desk: Int, of desks: TicketDesks) async {
+    private func work(at seat: Int, of desks: TicketDesks, _ pace: TicketPace) async {
         var own = self
-        own.pace = TicketPace(time: context.time)
+        own.pace = pace
+        own.lastFetchBegan = { desks.makeWay(at: seat) }
         while !Task.isCancelled {
-            _ = await own.drain(.node(context.keys.id)) { limit, _ in await desks.take(at: desk, limit: limit) }
+            _ = await own.drain(.node(context.keys.id)) { limit, _ in await desks.take(at: seat, limit: limit) }
         }
     }
 

@@ -7,6 +7,7 @@ package struct AcceptChunks: Sendable {
     let context: HolderContext
     private let room = PromisedRoom()
     var pace: TicketPace
+    var lastFetchBegan: @Sendable () -> Void = {}
     let grace: StopGrace
     /// For tickets that a disk, the index or the broker failed.
     static let afterFailure = Settlement.later(.seconds(5))
