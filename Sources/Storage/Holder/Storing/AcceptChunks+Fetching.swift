@@ -51,9 +51,9 @@ extension AcceptChunks {
             passage = try await pace.gate.enter(request.size)
         } catch { return .failed }
         do {
-            wrapped = try await context.fabric.fetch(request.chunk, from: candidate.postbox) {
-                sealed -> Result<Wrapped, any Error>? in
-                guard sealed.count == request.size, SealedChunk.id(of: sealed) == request.chunk else {
+            wrapped = try await context.fabric.fetchChecked(request.chunk, from: candidate.postbox) {
+                sealed, isGenuine -> Result<Wrapped, any Error>? in
+                guard sealed.count == request.size, isGenuine else {
                     context.counters.drop(.foreign)
                     return nil
                 }

@@ -2,8 +2,13 @@ import QuloudCore
 import Synchronization
 
 extension LinkedHolderFabric {
+    private struct Fetched {
+        let bytes: [UInt8]
+        /// They were found to have the chunk's id.
+        let isChecked: Bool
+    }
     private enum Outcome {
-        case bytes([UInt8])
+        case bytes(Fetched)
         case relay
         /// This process of the owner did not supply it; another one may.
         case nothing
@@ -15,21 +20,35 @@ extension LinkedHolderFabric {
     package func fetch<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws(FabricError) -> Value? {
+        try await fetchChecked(chunk, from: postbox) { bytes, _ in body(bytes) }
+    }
+
+    package func fetchChecked<Value: Sendable>(
+        _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
+    ) async throws(FabricError) -> Value? {
+        let matching = tickets(for: chunk, from: postbox)
+        // An owner that calls the lanes has put the chunk on the relay.
+        if let ticket = matching.filter({ $0.request.node != nil }).max(by: { $0.request.issued < $1.request.issued }),
+            let fetched = await fetchOverLinks(ticket)
+        {
+            return fetched.bytes.withUnsafeBytes { body($0, fetched.isChecked || SealedChunk.id(of: $0) == chunk) }
+        }
+        return try await fetchFromRelay(chunk, from: postbox, size: matching.first?.request.size ?? 0) {
+            body($0, SealedChunk.id(of: $0) == chunk)
+        }
+    }
+
+    /// A holder fetches only for a ticket that it has verified, so a sole match needs no second check.
+    private func tickets(for chunk: ChunkID, from postbox: Postbox) -> [HeldTicket] {
         let matching = state.withLock { state in
             state.tickets.values.filter {
                 $0.owner == postbox.member && $0.request.chunk == chunk && $0.request.mailbox == postbox.mailbox
             }
         }
-        // An owner that calls the lanes has put the chunk on the relay.
-        if let ticket = matching.filter({ $0.request.node != nil }).max(by: { $0.request.issued < $1.request.issued }),
-            let bytes = await fetchOverLinks(ticket)
-        {
-            return bytes.withUnsafeBytes(body)
-        }
-        return try await fetchFromRelay(chunk, from: postbox, size: matching.first?.request.size ?? 0, body)
+        return matching.count == 1 ? matching : matching.filter { (try? StoreRequest.verified($0.bytes)) != nil }
     }
 
-    private func fetchOverLinks(_ ticket: HeldTicket) async -> [UInt8]? {
+    private func fetchOverLinks(_ ticket: HeldTicket) async -> Fetched? {
         let sessions = links.sessions(with: ticket.owner)
         guard !sessions.isEmpty else { return nil }
         // Before the owner is asked, because from then on it may send other holders here.
@@ -37,9 +56,9 @@ extension LinkedHolderFabric {
         defer { forwarded.fulfil(.success([])) }
         for session in sessions {
             switch await fetch(ticket, fromOwnerOn: session) {
-            case .bytes(let bytes):
-                forwarded.fulfil(.success(bytes))
-                return bytes
+            case .bytes(let fetched):
+                forwarded.fulfil(.success(fetched.bytes))
+                return fetched
             case .relay: return nil
             case .nothing: continue
             }
@@ -55,11 +74,12 @@ extension LinkedHolderFabric {
                 chunk: ticket.request.chunk, mailbox: ticket.request.mailbox, source: source,
                 relay: state.withLock { $0.paces.relay(comparedWith: ticket.owner, now: links.time.uptime) })
             switch try? await receive(.get(request), ticket.request.size, on: session, timeout: LinkPace.longest) {
-            case .answer(let bytes): return .bytes(bytes)
+            case .answer(let bytes): return .bytes(Fetched(bytes: bytes, isChecked: false))
             case .directions(.relay): return .relay
             case .directions(.holders(let holders)) where source.allowsHolders:
                 for holder in holders {
-                    if let bytes = await fetch(ticket, fromHolder: holder) { return .bytes(bytes) }
+                    guard let bytes = await fetch(ticket, fromHolder: holder) else { continue }
+                    return .bytes(Fetched(bytes: bytes, isChecked: true))
                 }
                 source = .ownerOrRelay
             default: return .nothing

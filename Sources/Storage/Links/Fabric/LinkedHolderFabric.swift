@@ -11,7 +11,7 @@ package final class LinkedHolderFabric: HolderFabric {
         let since: Duration
     }
     struct State {
-        /// By their deliveries' tokens, until they are settled.
+        /// By their deliveries' tokens, until they are settled. Their proofs are not verified.
         var tickets: [String: HeldTicket] = [:]
         var paces = SourcePaces()
     }
@@ -45,7 +45,7 @@ package final class LinkedHolderFabric: HolderFabric {
         let now = links.time.uptime
         guard !deliveries.isEmpty else { return [] }
         let held: [(String, HeldTicket)] = deliveries.compactMap { delivery in
-            guard let owner = delivery.sender, let request = try? StoreRequest.verified(delivery.payload)
+            guard let owner = delivery.sender, let request = try? StoreRequest.unverified(delivery.payload)
             else { return nil }
             return (delivery.token, HeldTicket(owner: owner, request: request, bytes: delivery.payload, since: now))
         }
