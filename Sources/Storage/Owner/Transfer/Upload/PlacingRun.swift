@@ -14,8 +14,9 @@ package struct PlacingRun: Sendable {
         _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>
     ) async throws {
         releaseLock = context.releaseLock
+        let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
         placer = Placer(
-            context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: context.settings.memoryMax,
+            context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: memoryLeft,
             needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1, needsAll: true
         ) { count in
             progress.update { $0.replicasConfirmed += count }

@@ -32,8 +32,11 @@ package final class SealingStage: Sendable {
         self.context = context
         self.placer = placer
         self.progress = progress
-        gate = ByteGate(capacity: context.settings.memoryMax / 4)
+        gate = ByteGate(capacity: Self.share(of: context.settings.memoryMax))
     }
+
+    /// Plaintext that may wait. It counts twice against a run's memory, since slices keep their read buffers alive.
+    static func share(of memoryMax: Int) -> Int { memoryMax / 8 }
 
     /// Takes plaintext when there is room for it. Its reference appears in `slot`.
     @discardableResult
