@@ -67,6 +67,8 @@ extension PeerLinks {
     /// The broker went or came back, so peers that could not be reached are worth another try.
     package func noteRelay(isAway: Bool) {
         state.withLock { $0.isRelayAway = isAway }
+        // A new public address cuts the links along with the broker's connection, and nothing else tells of it.
+        for session in allSessions { session.watch() }
         retryAll()
     }
 
@@ -192,7 +194,8 @@ extension PeerLinks {
             state.peers[peer]?.obstacle = obstacle
         }
         attempt.isOver.fulfil(.success(()))
-        if !hasLink, !Task.isCancelled { remember(peer) { $0.isRelayed = true } }
+        // During an outage a failure says nothing about the peer.
+        if !hasLink, !Task.isCancelled, !state.withLock(\.isRelayAway) { remember(peer) { $0.isRelayed = true } }
         wake()
     }
 }
