@@ -15,6 +15,9 @@ final class TCPSocket: Sendable {
 
     /// The socket is writable while less than half of this waits in the kernel, where no small frame can overtake it.
     private static let unsentBytesMax: Int32 = 64 << 10
+    /// Keeps packets within 1,280 bytes. Some internet paths drop larger ones without saying so, and then a link opens
+    /// but carries no chunk. The size that the dialling side announces binds both directions.
+    private static let internetSegmentMax: Int32 = 1220
     /// Where `tcpi_bytes_acked` is in Linux's `struct tcp_info`, in 64-bit words. Glibc's struct ends before it.
     private static let bytesAckedIndex = 15
 
@@ -72,6 +75,7 @@ extension TCPSocket {
         let address = SocketAddress(endpoint)
         let socket = try make(family: address.family)
         try socket.tuneForLinks(settings)
+        if endpoint.ip.scope == .global { try socket.setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: internetSegmentMax) }
         let code = address.call { Glibc.connect(socket.number, $0, $1) }
         guard code == 0 || code == EINPROGRESS else { throw Errno(code, "connect") }
         return socket
@@ -112,15 +116,16 @@ extension TCPSocket {
 
 extension TCPSocket {
     /// Also returns the endpoint with the port that the system chose, if that was 0.
-    static func listening(on endpoint: Endpoint, _ settings: TLSSettings) throws(Errno) -> (
-        socket: TCPSocket, endpoint: Endpoint
-    ) {
+    static func listening(
+        on endpoint: Endpoint, _ settings: TLSSettings, awaitsAddress: Bool = false
+    ) throws(Errno) -> (socket: TCPSocket, endpoint: Endpoint) {
         let address = SocketAddress(endpoint)
         let socket = try make(family: address.family)
         // Accepted connections inherit these options.
         try socket.tuneForLinks(settings)
         try socket.setOption(SOL_SOCKET, SO_REUSEADDR, to: 1)
         if endpoint.ip.isIPv6 { try socket.setOption(Int32(IPPROTO_IPV6), IPV6_V6ONLY, to: 0) }
+        if awaitsAddress { try socket.setOption(Int32(IPPROTO_IP), IP_FREEBIND, to: 1) }
         let code = address.call { Glibc.bind(socket.number, $0, $1) }
         guard code == 0 else { throw Errno(code, "bind") }
         guard Glibc.listen(socket.number, 128) == 0 else { throw Errno(errno, "listen") }
