@@ -22,6 +22,7 @@ final class LinkSession: Sendable {
         var working: [UInt32: Task<Void, Never>] = [:]
         var frames: UInt64 = 0
         var usedAt: Duration
+        var heardAt: Duration = .zero
         var watchdog: Task<Void, Never>?
         var failure: LinkError?
         var isIdle: Bool { waiting.isEmpty && working.isEmpty }
@@ -58,6 +59,8 @@ final class LinkSession: Sendable {
     var hello: LinkHello? { greeted.current }
     var isOpen: Bool { state.withLock { $0.failure == nil } }
     var isIdle: Bool { state.withLock(\.isIdle) }
+    /// When the last frame arrived.
+    var heardAt: Duration { state.withLock(\.heardAt) }
 
     /// Returns once the peer has said hello, which also shows that it accepts this node.
     func open(saying hello: LinkHello, _ handlers: Handlers) async throws(LinkError) {
@@ -154,7 +157,11 @@ final class LinkSession: Sendable {
     }
 
     private func receive(_ frame: LinkFrame, _ took: Duration, _ handlers: Handlers) {
-        state.withLock { $0.frames += 1 }
+        let now = time.uptime
+        state.withLock { state in
+            state.frames += 1
+            state.heardAt = now
+        }
         let parsed: LinkMessage?
         do throws(WireError) { parsed = try LinkMessage.parse(frame) } catch {
             return close(LinkError(.garbled, "the peer sent a malformed frame: \(error)"))

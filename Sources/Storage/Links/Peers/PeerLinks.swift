@@ -142,7 +142,16 @@ package final class PeerLinks: Sendable {
         state.withLock { $0.peers[peer]?.sessions ?? [] }.reversed().filter(\.isOpen)
     }
 
-    func holderSession(_ peer: NodeID) -> LinkSession? { sessions(with: peer).first { $0.hello?.serves == true } }
+    /// The newest, unless an earlier process of the holder still answers. The newer one is then a copy of that
+    /// machine, which lacks the later chunks, and which only the broker can tell to stop.
+    func holderSession(_ peer: NodeID) -> LinkSession? {
+        let serving = sessions(with: peer).filter { $0.hello?.serves == true }
+        guard let newest = serving.first else { return nil }
+        let original = serving.last {
+            $0.hello?.incarnation != newest.hello?.incarnation && $0.heardAt > newest.openedAt
+        }
+        return original ?? newest
+    }
 
     var holderSessions: [LinkSession] { members.sorted().compactMap(holderSession) }
 
@@ -204,6 +213,10 @@ package final class PeerLinks: Sendable {
         }
         for session in older {
             session.watch()
+            // Shows `holderSession` at once whether the earlier process is still there.
+            if newest.hello?.serves == true, session.hello?.incarnation != newest.hello?.incarnation {
+                session.post(.ping)
+            }
             // Only one side chooses, or each might close the link that the other keeps.
             guard node < session.peer, session.hello?.incarnation == newest.hello?.incarnation else { continue }
             spawn { [time] in
