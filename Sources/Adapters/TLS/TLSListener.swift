@@ -7,6 +7,12 @@ package enum ListenError: Error, Sendable, Equatable, CustomStringConvertible {
     case unknownHost(String)
     case failed(Endpoint, Errno)
 
+    /// No interface of this machine has the address at the moment.
+    package var lacksAddress: Bool {
+        guard case .failed(_, let error) = self else { return false }
+        return error.code == EADDRNOTAVAIL
+    }
+
     package var description: String {
         switch self {
         case .portInUse(let endpoint): "cannot listen for links on \(endpoint): the port is in use"
@@ -34,8 +40,10 @@ package final class TLSListener: Sendable {
     ///   - host: an address, or a name, whose lookup blocks. "::" stands for all addresses of IPv6 and IPv4, or of IPv4
     ///     alone on a machine without IPv6.
     ///   - port: 0 for any free port.
-    package init(_ carrier: TLSCarrier, host: String, port: UInt16) throws(ListenError) {
-        let (socket, endpoint) = try TLSListener.bind(host: host, port: port, carrier.context.settings)
+    ///   - awaitsAddress: binds an address that this machine lacks, and gets connections once it has it.
+    package init(_ carrier: TLSCarrier, host: String, port: UInt16, awaitsAddress: Bool = false) throws(ListenError) {
+        let (socket, endpoint) = try TLSListener.bind(
+            host: host, port: port, awaitsAddress: awaitsAddress, carrier.context.settings)
         let control: Acceptor.Control
         do throws(Errno) {
             control = try Acceptor.start(on: socket, context: carrier.context)
@@ -72,7 +80,7 @@ package final class TLSListener: Sendable {
     }
 
     static func bind(
-        host: String, port: UInt16, _ settings: TLSSettings
+        host: String, port: UInt16, awaitsAddress: Bool = false, _ settings: TLSSettings
     ) throws(ListenError) -> (socket: TCPSocket, endpoint: Endpoint) {
         var addresses = AddressLookup.blockingAddresses(of: host)
         if addresses.map({ $0.bytes }) == [[UInt8](repeating: 0, count: 16)] {
@@ -82,7 +90,7 @@ package final class TLSListener: Sendable {
         for address in addresses {
             let endpoint = Endpoint(address, port: port)
             do throws(Errno) {
-                return try TCPSocket.listening(on: endpoint, settings)
+                return try TCPSocket.listening(on: endpoint, settings, awaitsAddress: awaitsAddress)
             } catch {
                 failure = error.code == EADDRINUSE ? .portInUse(endpoint) : .failed(endpoint, error)
                 // Only an address that this machine lacks is a reason to try the next.

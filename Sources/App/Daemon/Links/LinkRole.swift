@@ -62,7 +62,12 @@ struct LinkRole: Sendable {
     ) throws -> TLSListener? {
         if let address = HostAndPort(configuration.links.listen, allowingPortZero: true) {
             let host = address.host == "0.0.0.0" ? "::" : address.host
-            return try TLSListener(carrier, host: host, port: address.port)
+            do throws(ListenError) { return try TLSListener(carrier, host: host, port: address.port) } catch {
+                // A VPN may come up later or not at all, and backups and the broker must not wait for it.
+                guard error.lacksAddress else { throw error }
+                note(Note(.linkPortFailed, "\(error); peers can connect once this machine has that address"))
+                return try TLSListener(carrier, host: host, port: address.port, awaitsAddress: true)
+            }
         }
         let (host, port) = configuration.isBrokerOnLoopback ? ("127.0.0.1", 0) : ("::", QuloudNode.linkPort)
         do { return try TLSListener(carrier, host: host, port: port) } catch {

@@ -25,6 +25,13 @@ extension LinksStatus {
                 .note, "links", "this node accepts no links; it can only dial peers that do",
                 hint: "check [links] listen, and the daemon log")
         }
+        // A node whose broker is on loopback has no addresses, and always takes a free port.
+        if advice.isPortTemporary, !advice.ownAddresses.isEmpty, advice.mapping(of: .links)?.externalPort == nil {
+            return Finding(
+                .note, "links",
+                "listening on TCP port \(port), which changes at each start, so no forwarding reaches it",
+                hint: "free port 4223 and restart the daemon, or choose another port with links.listen")
+        }
         let proof = isReachedFromInternet ? ", and a peer has reached it from the internet" : ""
         return Finding(.good, "links", "listening on TCP port \(port)\(proof)")
     }
