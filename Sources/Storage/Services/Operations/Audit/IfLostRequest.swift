@@ -16,16 +16,22 @@ package struct IfLostRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> IfLostReport {
         let owner = try node.owner()
-        // Without a broker the last observation has to do.
-        if node.isRunning, await node.machineStatus().isBrokerAway != true { _ = try? await owner.lookAround() }
+        let machine = await node.machineStatus()
+        if node.isRunning, machine.isBrokerAway != true { _ = try? await owner.lookAround() }
         let summary = try await owner.context.catalog.summary()
         let holders = HolderStates(summary, in: owner.context)
         let (gone, losesMachine) = try await gone(holders, node)
-        let offline = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id).filter(holders.offline.contains)
+        let holding = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
+        // Without the broker, only a link shows that a holder is there. Without links, the last observation has to do.
+        var unlinked: Set<NodeID> = []
+        if machine.isBrokerAway == true, let links = machine.links {
+            unlinked = Set(holding.filter { $0 != node.node && links.peer($0.description)?.path != .direct })
+        }
+        let offline = holding.filter { holders.offline.contains($0) || unlinked.contains($0) }
         var report = IfLostReport(
             lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,
             offlineHolders: try await node.names(of: offline.filter { !gone.contains($0) }))
-        let survey = try await RestoreSurvey(owner.context, without: gone)
+        let survey = try await RestoreSurvey(owner.context, without: gone.union(unlinked))
         var room = Self.listedMax
         let all = try await owner.context.catalog.snapshots()
         // The files of a folder that has shrunk are only in its last whole snapshot.
