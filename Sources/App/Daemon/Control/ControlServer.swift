@@ -113,7 +113,8 @@ final class ControlServer: Sendable {
                 if let block = report as? ByteBlock { return connection.send(block: block.bytes) }
                 connection.send(Answer.done(report))
             } catch {
-                connection.send(Answer.failed(Failure(explaining: error)))
+                // Cancelled work fails with the error of whatever it was waiting for.
+                connection.send(Answer.failed(Task.isCancelled ? Failure.interrupted : Failure(explaining: error)))
             }
         } onCancel: {
             work.cancel()
