@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudServices
 
 /// `quloud vault request`: asks trustees for the key to a vault of somebody else.
@@ -50,9 +51,17 @@ struct VaultWish {
             }
             return [one]
         }
-        let seen = try await asking.run(
-            AskTrustees.Wish(.look, vault: vault, owner: card, nodes: asked ?? [])
-        ).filter { card != nil || owner == nil || $0.trust.owner.name == owner }
+        func look(at nodes: [NodeID]) async throws -> [VaultOffer] {
+            try await asking.run(AskTrustees.Wish(.look, vault: vault, owner: card, nodes: nodes))
+                .filter { card != nil || owner == nil || $0.trust.owner.name == owner }
+        }
+        var seen = try await look(at: asked ?? [])
+        if seen.isEmpty, asked == nil, let names = node.friends.roster?.names {
+            // The catalog lacks the members that joined since the last roll call.
+            let known = try await node.owner().context.catalog.nodes().map(\.id)
+            let newcomers = Set(names.keys).subtracting(known + [node.node])
+            if !newcomers.isEmpty { seen = try await look(at: newcomers.sorted()) }
+        }
         guard wish != .look, let first = seen.first else { return seen }
         // Nobody is asked for anything before it is sure whose vault it is: anybody can call one so.
         guard Set(seen.map(\.trust.owner)).count == 1 else {
