@@ -36,6 +36,7 @@ struct OwnerRole: Sendable {
             let side = try await network.owner()
             var settings = OwnerSettings(configuration)
             if side?.isCutOff == true {
+                settings.linkPatience = settings.brokerPatience
                 settings.brokerPatience = .zero
                 settings.hasBroker = !isRecovery && network.links?.isRescued != true
             }

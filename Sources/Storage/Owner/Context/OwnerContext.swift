@@ -66,7 +66,10 @@ package final class OwnerContext: Sendable {
         self.attendance = attendance
         self.links = links
         let patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
-        bypass = links.map { BypassFabric(base: fabric, patient: patient, links: $0, time: time) }
+        let relinking =
+            settings.linkPatience > settings.brokerPatience
+            ? PatientFabric(fabric, watch: broker, time: time, patience: settings.linkPatience) : patient
+        bypass = links.map { BypassFabric(base: fabric, patient: patient, relinking: relinking, links: $0, time: time) }
         self.fabric = if let bypass, !settings.hasBroker { bypass } else { patient }
     }
 
@@ -202,6 +205,8 @@ package struct OwnerSettings: Sendable {
     package var stockFrom = Limits.batchMax
     /// How long the broker may be away, or unable to work, before an operation is given up.
     package var brokerPatience: Duration = .seconds(600)
+    /// How long a process that does not wait for the broker waits for a link to return, once it has lost all of them.
+    package var linkPatience: Duration = .zero
     /// False on a machine that was recovered over links, until it joins a network.
     package var hasBroker = true
     package var placement = PlacementPolicy()

@@ -14,6 +14,8 @@ struct BypassFabric: OwnerFabric {
 
     let base: any OwnerFabric
     let patient: any OwnerFabric
+    /// For a request while no holder is linked. It waits for a link to return even where `patient` does not wait.
+    let relinking: any OwnerFabric
     let links: any DirectLinks
     let time: any TimeSource
     let gaps = Gaps()
@@ -26,7 +28,7 @@ struct BypassFabric: OwnerFabric {
             return try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
         } catch {
             guard error.isOfBroker, await !links.reachesAnyHolder() else { throw error }
-            return try await patient.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            return try await relinking.ask(node, kind, timeout: timeout, request: request, accept: accept)
         }
     }
 
@@ -37,11 +39,16 @@ struct BypassFabric: OwnerFabric {
         // `accept` takes each node's answer only once, so those from before a failure have to be kept.
         let heard = Gathered<Answer>()
         do throws(FabricError) {
-            return try await base.askAll(kind, patience: patience, limit: limit, request: request) { bytes in
+            let answers = try await base.askAll(kind, patience: patience, limit: limit, request: request) { bytes in
                 let answer = accept(bytes)
                 if let answer { heard.add(answer) }
                 return answer
             }
+            guard kind == .announce, answers.count < limit else { return answers }
+            // A holder that has lost the broker hears only its link.
+            let linked = await links.askLinked(
+                kind, patience: patience, limit: limit - answers.count, request: request, accept: accept)
+            return answers + linked
         } catch {
             guard error.isOfBroker else { throw error }
         }
