@@ -1,5 +1,6 @@
 """Links, lines and the broker host fail in silence, as they do behind a router."""
 
+import shlex
 import time
 from concurrent.futures import ThreadPoolExecutor
 from itertools import combinations
@@ -159,12 +160,28 @@ def host_off(internet):
         garden.sudo("systemctl stop quloud")
         films.restore()
 
+    new = None
+
     def a_lost_machine_is_recovered_from_one_friend():
+        nonlocal new
         garden.destroy()
         new = Machine(garden.home, "garden")
         peers.recover_from(attic, "attic.example", new, garden.words)
+        readme.start(new)
         new.sudo("quloud restore latest --to /srv/restored")
         expect(readme.has_files_of(garden, new, folders=[films.folder]), "the films are as they were")
+        for command, status in ("friends", 10), ("doctor", (3, 4)), ("backup /srv/restored", 20):
+            text = new.sudo(f"quloud {command}", status).text
+            expect("recovered directly from a friend" in text and "quloud join" in text
+                   and "[links] listen" not in text and "broker is running" not in text,
+                   f"`{command}` says that the machine has to join: {text}")
+
+    def a_guest_that_joins_is_a_guest_no_more():
+        expect(attic.json("quloud friends")[0]["guests"], "attic lists its guest")
+        new.sudo("systemctl stop quloud")
+        code = shlex.quote(hub.json("quloud invite garden --replace --ticket")[0]["code"])
+        eventually("the new machine has joined", lambda: new.json(f"quloud join hub.example {code}", (0, 20)))
+        eventually("attic lists no guest", lambda: not attic.json("quloud friends")[0].get("guests"))
 
     yield a_chain_takes_each_byte_over_the_line_of_the_owner_once
     # The first restore begins before any node has noticed.
@@ -175,3 +192,4 @@ def host_off(internet):
         yield a_holder_that_cannot_be_asked_is_not_blamed
         yield a_restore_needs_neither_host_nor_daemon
         yield a_lost_machine_is_recovered_from_one_friend
+    yield a_guest_that_joins_is_a_guest_no_more

@@ -42,6 +42,16 @@ import Testing
         #expect(open.text.contains("run `quloud doctor` on the other side"))
     }
 
+    @Test func aListenerOnLoopbackIsNamedAsTheCause() throws {
+        var status = try links(dialledFrom: "192.168.1.7", isLocal: true)
+        status.addresses = ["home.example:4223", "127.0.0.1:4223"]
+        #expect(!status.diagnosis.text.contains("loopback"))
+        status.advice.ownAddresses = ["192.168.1.5"]
+        #expect(status.diagnosis.first?.severity == .note)
+        #expect(status.diagnosis.text.contains("loopback address 127.0.0.1:4223"))
+        #expect(!status.diagnosis.text.contains("forward"))
+    }
+
     @Test func troubleWithTheRouterIsANote() throws {
         var status = try links(dialledFrom: "192.168.1.7", isLocal: true)
         status.advice.routerAddress = "100.64.0.9"

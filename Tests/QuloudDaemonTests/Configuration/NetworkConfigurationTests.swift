@@ -32,6 +32,14 @@ import Testing
         #expect(throws: ConfigurationError.self) { try configuration("links.listen = \"4223\"") }
     }
 
+    @Test func linkAddressesMustSuitOtherMachines() {
+        #expect(ConfigurationCheck.linkListenAddress("14223")?.hasSuffix("\"0.0.0.0:14223\"") == true)
+        #expect(ConfigurationCheck.linkListenAddress("any")?.hasSuffix("\"0.0.0.0:4223\"") == true)
+        #expect(ConfigurationCheck.linkListenAddress("") == nil)
+        for text in ["0.0.0.0", "0.0.0.0:4223", "::"] { #expect(ConfigurationCheck.linkPublicHost(text) != nil) }
+        for text in ["", "192.0.2.1", "home.example:1"] { #expect(ConfigurationCheck.linkPublicHost(text) == nil) }
+    }
+
     private static let brokers: [(String, Bool)] = [
         ("", true), ("broker.listen = \"0.0.0.0:4222\"", false), ("broker.listen = \"[::1]:0\"", true),
         ("fabric.broker = [\"tls://[::1]\", \"nats://localhost:1/\", \"nats://127.0.0.2\"]", true),

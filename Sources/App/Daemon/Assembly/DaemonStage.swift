@@ -10,7 +10,7 @@ final class DaemonStage: OperationRunner {
     private enum Phase: Sendable {
         case opening
         case waiting(String)
-        case serving(NodeServices)
+        case serving(NodeServices, isLinked: @Sendable () -> Bool)
     }
     static let starting = Failure(
         .locked, "the node is starting", hint: "try again in a moment; its log says what it does")
@@ -48,17 +48,22 @@ final class DaemonStage: OperationRunner {
         _ = try? await turn.taking(.alone) { self.phase.withLock { $0 = .opening } }
     }
 
-    func serves(_ services: NodeServices) {
+    /// - Parameter isLinked: whether any peer has a direct link at the moment.
+    func serves(_ services: NodeServices, isLinked: @escaping @Sendable () -> Bool) {
         var services = services
         services.openPage = openPage
-        phase.withLock { $0 = .serving(services) }
+        phase.withLock { $0 = .serving(services, isLinked: isLinked) }
     }
 
     func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
         // What began now would work by the old configuration, and be broken off. Commands ask again.
         guard !isReloading() else { throw Self.starting }
         switch phase.withLock({ $0 }) {
-        case .serving(let services): return try await services.perform(operation, emit: emit)
+        case .serving(let services, let isLinked):
+            let adapted: Emit = { event in
+                if let shown = OutageNotes.adapt(event, to: Wanted.self, isLinked: isLinked) { emit(shown) }
+            }
+            return try await services.perform(operation, emit: adapted)
         case .opening:
             throw Self.starting
         case .waiting(let what):

@@ -22,10 +22,8 @@ struct NodeNetwork: Sendable {
         var fabric: any OwnerFabric { linked ?? connection.side }
     }
 
-    private static let noBroker = FabricError(
-        .unreachable,
-        "this machine was recovered directly from a friend and has no broker yet; run `quloud join`, or "
-            + "`quloud recover --listen` if it replaces the broker host")
+    /// How long a command tries only the broker. Dialling without it fails for peers that have to dial back.
+    private static let brokerHeadStart: Duration = .seconds(2)
 
     static func open(
         _ configuration: Configuration, for purpose: NodeAssembly.Purpose, directory: DataDirectory, keys: NodeKeys,
@@ -72,7 +70,7 @@ struct NodeNetwork: Sendable {
             let late = LateConnection<any OwnerFabric>(after: reason, connect: nil)
             return side(late.standingIn(with: LateOwnerFabric(late: late)), isCutOff: true)
         }
-        if links?.isRescued == true { return cutOff(Self.noBroker) }
+        if links?.isRescued == true { return cutOff(RescuedNode.noBroker) }
         guard let provider else { return nil }
         if let absence {
             let late = LateConnection<any OwnerFabric>(after: absence) { () async throws(FabricError) in
@@ -80,11 +78,22 @@ struct NodeNetwork: Sendable {
             }
             return side(late.standingIn(with: LateOwnerFabric(late: late)))
         }
+        let dialling = dialAfterHeadStart()
+        defer { dialling?.cancel() }
         do throws(FabricError) {
             return side(try await provider.owner())
         } catch {
             guard !isDaemon, error.isOfBroker, await links?.links.reachesAnyHolder() == true else { throw error }
             return cutOff(error)
+        }
+    }
+
+    /// Dials the remembered holders while a silent broker is still being tried, so that the two waits overlap.
+    private func dialAfterHeadStart() -> Task<Void, Never>? {
+        guard !isDaemon, let peers = links?.links else { return nil }
+        return Task<Void, Never> {
+            do { try await Task.sleep(for: Self.brokerHeadStart) } catch { return }
+            _ = await peers.reachesAnyHolder()
         }
     }
 

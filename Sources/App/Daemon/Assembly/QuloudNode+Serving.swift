@@ -98,7 +98,7 @@ extension QuloudNode {
             services.sayFarewell = { _ = try await askHost(Farewell.encoded) }
         }
         await RecoveryUpkeep(assembly)?.proposeSettings(logger)
-        stage.serves(services)
+        stage.serves(services, isLinked: { assembly.links?.isLinked == true })
         do {
             try await NodeDaemon(
                 assembly: assembly, control: control, page: page, logger: logger

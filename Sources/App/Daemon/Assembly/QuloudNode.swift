@@ -173,6 +173,7 @@ package enum QuloudNode {
         try await explainedOnceReady {
             let directory = DataDirectory(path: configuration.node.dataDirectory)
             try directory.requireNode()
+            if Wanted.name == FriendsRequest.name, RescuedNode.isHere(configuration) { throw RescuedNode.noFriends }
             if let daemon = ControlClient(path: directory.controlSocket) {
                 return try await daemon.perform(operation, emit: emit)
             }
@@ -305,13 +306,15 @@ package enum QuloudNode {
         while true {
             do { return try await work() } catch {
                 let isStarting = error as? Failure == DaemonStage.starting || error is DirectoryLockError
-                guard isStarting, ContinuousClock.now < end else { throw Failure(explaining: error) }
+                guard isStarting, ContinuousClock.now < end else {
+                    throw RescuedNode.explaining(Failure(explaining: error))
+                }
                 try await Task.sleep(for: .milliseconds(100))
             }
         }
     }
 
     static func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
-        do { return try await work() } catch { throw Failure(explaining: error) }
+        do { return try await work() } catch { throw RescuedNode.explaining(Failure(explaining: error)) }
     }
 }

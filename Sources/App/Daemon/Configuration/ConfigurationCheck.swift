@@ -73,6 +73,18 @@ enum ConfigurationCheck {
             ? "is not an address and port; use a value such as \"127.0.0.1:0\"" : nil
     }
 
+    static func linkListenAddress(_ text: String) -> String? {
+        guard !text.isEmpty, listenAddress(text) != nil else { return nil }
+        return "is not an address and port; use a value such as \"0.0.0.0:\(UInt16(text) ?? QuloudNode.linkPort)\""
+    }
+
+    static func linkPublicHost(_ text: String) -> String? {
+        guard let host = HostAndPort(text, defaultPort: 0)?.host, let ip = IPAddress(literal: host),
+            ip.bytes.allSatisfy({ $0 == 0 })
+        else { return publicHost(text) }
+        return "is not an address that peers can dial; use your public name or address, such as \"home.example\""
+    }
+
     static func publicHost(_ text: String) -> String? {
         text.isEmpty || HostAndPort(text, defaultPort: 0) != nil
             ? nil : "is not a host name or address; use a value such as \"home.example\" or \"home.example:14222\""

@@ -99,7 +99,7 @@ extension ConfigurationKey {
             The address on which the daemon accepts links, such as "0.0.0.0:4223". If empty, it uses TCP port 4223 on \
             all addresses, or a free port if that one is taken. If the broker is on loopback, so is the default.
             """,
-            check: { $0.isEmpty ? nil : ConfigurationCheck.listenAddress($0) }),
+            check: ConfigurationCheck.linkListenAddress),
         .text(
             "links", "public_host", \.links.publicHost,
             """
@@ -107,7 +107,7 @@ extension ConfigurationKey {
             "home.example" or "home.example:14223". Set it if you forward a port on the router yourself. The port \
             defaults to the one that the daemon listens on.
             """,
-            check: ConfigurationCheck.publicHost),
+            check: ConfigurationCheck.linkPublicHost),
         .flag(
             "links", "map_ports", \.links.mapsPorts,
             """

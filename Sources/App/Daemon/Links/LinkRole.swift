@@ -82,9 +82,18 @@ struct LinkRole: Sendable {
     var knowsPeers: Bool { book.value.peers.values.contains { $0.linkedOn > 0 } }
 
     var status: LinksStatus {
-        LinksStatus(
-            port: listener?.port, addresses: reachability.own.addresses, paths: links.paths,
-            advice: reachability.advice)
+        let paths = links.paths
+        var status = LinksStatus(
+            port: listener?.port, addresses: reachability.own.addresses, paths: paths, advice: reachability.advice)
+        status.dropSourcePorts(of: paths)
+        return status
+    }
+
+    var isLinked: Bool {
+        links.paths.values.contains { path in
+            guard case .direct = path else { return false }
+            return true
+        }
     }
 
     /// Follows the roster until `close`, and exchanges addresses over one role's connection to the broker.
@@ -133,5 +142,28 @@ struct LinkRole: Sendable {
         host.set(roster.host)
         let members = roster.members.map { ($0.node, $0.roles) } + [(roster.host, Set(MemberRole.allCases))]
         links.setMembers(Dictionary(members, uniquingKeysWith: { $1 }))
+        endAdmissions(of: links.members)
+    }
+
+    /// A guest that has joined needs no admission, and must not fall back on it if it is removed.
+    private func endAdmissions(of members: Set<NodeID>) {
+        guard book.value.guests.keys.contains(where: { members.contains($0) }) else { return }
+        do {
+            try book.change { known in known.guests = known.guests.filter { !members.contains($0.key) } }
+        } catch {
+            note(Note(.linkPortFailed, "cannot save that a guest has joined: \(Failure(explaining: error).message)"))
+        }
+    }
+}
+
+extension LinksStatus {
+    /// The port from which a peer dialled is arbitrary, and would be mistaken for the one that it listens on.
+    mutating func dropSourcePorts(of paths: [NodeID: PeerPath]) {
+        for (node, path) in paths {
+            guard case .direct(let endpoint, _, let isIncoming) = path, isIncoming,
+                let index = peers.firstIndex(where: { $0.node == node.description })
+            else { continue }
+            peers[index].address = endpoint.ip.description
+        }
     }
 }

@@ -27,6 +27,7 @@ struct Doctor: Sendable {
 
     /// A daemon with links knows more, and `quloud doctor` asks it instead.
     private var network: [Finding] {
+        guard !RescuedNode.isHere(configuration) else { return [RescuedNode.finding] }
         let isHost = configuration.fabric.broker == .embedded && configuration.broker.isShared
         guard isHost || RosterFile(directory).isThere, !configuration.isBrokerOnLoopback else { return [] }
         guard !isRunning || !configuration.links.enabled else { return [] }

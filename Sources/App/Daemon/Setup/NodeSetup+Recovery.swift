@@ -74,13 +74,19 @@ extension NodeSetup {
         }
     }
 
-    /// - Parameter isNewMachine: false where the same owner was here before, with its files and its configuration.
-    func inherit(_ estate: Estate, isNewMachine: Bool, _ report: inout RecoverReport, emit: Emit) throws {
+    /// - Parameters:
+    ///   - isNewMachine: false where the same owner was here before, with its files and its configuration.
+    ///   - becomesHost: the machine takes over the lost one's broker.
+    func inherit(
+        _ estate: Estate, isNewMachine: Bool, becomesHost: Bool, _ report: inout RecoverReport, emit: Emit
+    ) throws {
+        guard !configuration.owner.readOnly else { return }
         var sets = configuration.backups
         if let settings = estate.settings {
             let back = SettingsReturn(
                 configuration: configuration, given: Set(overriding.map(\.key)), file: file,
-                paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker)
+                paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker,
+                becomesHost: becomesHost)
             (report.settings, sets) = try back.run(settings, merges: isNewMachine)
         } else if !estate.isComplete {
             let text =

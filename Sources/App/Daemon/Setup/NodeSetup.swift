@@ -151,7 +151,7 @@ struct NodeSetup: Sendable {
                 let listen = overriding.filter { $0.key == "broker.listen" }
                 if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
             }
-            if !configuration.owner.readOnly { try inherit(estate, isNewMachine: aside == nil, &report, emit: emit) }
+            try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {
                 if (try? aside.key.isLocked) == true {

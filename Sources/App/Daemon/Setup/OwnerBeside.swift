@@ -57,7 +57,10 @@ struct OwnerBeside: Sendable {
         beside.node.dataDirectory = directory.path
         beside.holder.enabled = false
         beside.links.isBesideDaemon = true
-        if beside.fabric.broker == .embedded { try beside.fabric.enterBroker(of: configuration) }
+        // No holder uses a rescued node's own broker, and naming it would hide that the node depends on its links.
+        if beside.fabric.broker == .embedded, !RescuedNode.isHere(configuration) {
+            try beside.fabric.enterBroker(of: configuration)
+        }
         return beside
     }
 }

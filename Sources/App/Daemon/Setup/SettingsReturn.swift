@@ -11,6 +11,8 @@ struct SettingsReturn: Sendable {
     let file: String
     let paths: ConfigurationPaths
     let isBrokerHost: Bool
+    /// This recovery makes the machine the broker host. An earlier one, from a friend, left out the broker's name.
+    var becomesHost = false
 
     /// - Parameter merges: false where the machine was set up before, and only its catalog was rebuilt.
     /// - Returns: nil when the configuration has these settings already; and the sets that it has now.
@@ -18,18 +20,36 @@ struct SettingsReturn: Sendable {
         guard stored != PortableSettings(configuration).stored else { return (nil, configuration.backups) }
         var report = RestoredSettings(file: file)
         var sets = configuration.backups
+        var isMerged = merges
         do {
-            if merges { sets = try merge(try PortableSettings(stored: stored, paths: paths), into: &report) }
+            if merges {
+                sets = try merge(try PortableSettings(stored: stored, paths: paths), into: &report)
+            } else if becomesHost {
+                isMerged = try restorePublicHost(try PortableSettings(stored: stored, paths: paths), into: &report)
+            }
         } catch {
             report = RestoredSettings(file: file)
             report.problem = Failure(explaining: error).message
         }
-        if !merges || report.problem != nil || !report.kept.isEmpty {
+        if !isMerged || report.problem != nil || !report.kept.isEmpty {
             let copy = DataDirectory(path: configuration.node.dataDirectory).recoveredSettings
             try AtomicFile.write(stored, to: Array(copy.utf8), permissions: 0o600, replacing: true)
             report.copy = copy
         }
         return (report, sets)
+    }
+
+    /// - Returns: whether that was the only setting in which the file differed.
+    private func restorePublicHost(_ saved: PortableSettings, into report: inout RestoredSettings) throws -> Bool {
+        guard configuration.broker.publicHost.isEmpty,
+            let entry = saved.values.first(where: { $0.key.path == PortableSettings.publicHost })
+        else { return false }
+        let text = entry.key.text(entry.value)
+        var edit = try ConfigurationEdit(file)
+        try edit.set(entry.key, to: text)
+        let written = try edit.save(paths)
+        report.keys = ["\(entry.key.title) = \(text)"]
+        return PortableSettings(written).stored == saved.stored
     }
 
     private func merge(_ saved: PortableSettings, into report: inout RestoredSettings) throws -> [Configuration.Backup]

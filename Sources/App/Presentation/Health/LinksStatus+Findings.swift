@@ -25,6 +25,11 @@ extension LinksStatus {
                 .note, "links", "this node accepts no links; it can only dial peers that do",
                 hint: "check [links] listen, and the daemon log")
         }
+        if let address = loopbackAddress {
+            return Finding(
+                .note, "links", "listening only on the loopback address \(address), which other machines cannot reach",
+                hint: "run `quloud config set links.listen 0.0.0.0:\(port)`")
+        }
         // A node whose broker is on loopback has no addresses, and always takes a free port.
         if advice.isPortTemporary, !advice.ownAddresses.isEmpty, advice.mapping(of: .links)?.externalPort == nil {
             return Finding(
@@ -34,6 +39,15 @@ extension LinksStatus {
         }
         let proof = isReachedFromInternet ? ", and a peer has reached it from the internet" : ""
         return Finding(.good, "links", "listening on TCP port \(port)\(proof)")
+    }
+
+    /// Where the node listens, if that is on loopback although its broker is not.
+    private var loopbackAddress: String? {
+        // Public names come first. A node whose broker is on loopback reports no addresses of its own.
+        guard !advice.ownAddresses.isEmpty, let address = addresses.last, let colon = address.lastIndex(of: ":")
+        else { return nil }
+        let host = String(address[..<colon])
+        return host == "localhost" || IPAddress(literal: host)?.scope == .loopback ? address : nil
     }
 
     private var direct: Finding? {
@@ -46,6 +60,10 @@ extension LinksStatus {
     private var unreachable: Finding? {
         guard let subject = subject(.unreachable) else { return nil }
         let text = "\(subject) relayed, because neither side could connect to the other"
+        if let address = loopbackAddress {
+            return Finding(
+                .note, "links", text + "; this node listens only on \(address)", hint: "change links.listen first")
+        }
         guard let port, let remedy = portRemedy else {
             return Finding(
                 .note, "links", text, hint: "run `quloud doctor` on the other side; one open port per pair is enough")

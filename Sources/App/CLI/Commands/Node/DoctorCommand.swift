@@ -36,7 +36,11 @@ extension DoctorCommand {
         do {
             let loaded = try session.existingNode()
             let findings = await QuloudNode.examine(loaded.configuration, configurationFile: loaded.file)
-            return findings + (await status(session, besides: findings))
+            let reported = await status(session, besides: findings)
+            guard QuloudNode.isRescued(loaded.configuration) else { return findings + reported }
+            // `findings` has the one reason why such a node has no broker and accepts no links.
+            let others = reported.filter { $0.name != .brokerAway && ($0.subject != "links" || $0.severity == .good) }
+            return findings + others
         } catch {
             let failure = Failure(explaining: error)
             return failure.messages.map { Finding(.attention, "configuration", $0, hint: failure.hint ?? "") }
