@@ -20,7 +20,7 @@ package struct LinksStatus: Codable, Sendable, Equatable {
         package var path: Path
         /// Whether a direct link stays on the LAN.
         package var isLocal: Bool?
-        /// The other end of a direct link, as `address:port`.
+        /// The other end of a direct link, as `address:port`; only the address if the peer dialled.
         package var address: String?
         /// Why there is no link: "untried", "unanswered" (offline, too old, or links are off) or "unreachable".
         package var obstacle: PeerPath.Obstacle?
