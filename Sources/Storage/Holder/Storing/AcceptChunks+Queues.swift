@@ -22,7 +22,7 @@ extension AcceptChunks {
                 group.addTask { await workOwnQueue { await deal(onto: desks) } }
                 group.addTask { await hold(desks) }
                 for seats in desks.seats {
-                    let pace = TicketPace(time: context.time)
+                    let pace = TicketPace(time: context.time, isLinked: true)
                     for seat in seats { group.addTask { await work(at: seat, of: desks, pace) } }
                 }
             }

@@ -4,7 +4,7 @@ import Synchronization
 /// Sorts a holder's tickets by owner onto a few desks that work side by side. Over a link a chunk comes at the pace of
 /// its owner's line, so in one queue a slow owner's backlog would hold up everybody else.
 ///
-/// A desk has two seats. The second begins a batch while the first awaits its last chunks, so the line is never idle.
+/// A desk has several seats. The next begins a batch while the others await their last chunks, so no line stands idle.
 final class TicketDesks: Sendable {
     private struct State {
         /// Tickets at each desk that it has not begun yet.
@@ -19,7 +19,7 @@ final class TicketDesks: Sendable {
     /// No ticket that is worth keeping is larger than a few kilobytes.
     private static let bytesMax = 4 << 20
 
-    private static let seatsPerDesk = 2
+    private static let seatsPerDesk = 4
 
     private let count: Int
     private let state: Mutex<State>

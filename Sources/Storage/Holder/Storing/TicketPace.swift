@@ -15,8 +15,10 @@ final class TicketPace: Sendable {
     /// Of the chunks fetched lately.
     private let averageSize = Mutex<Double?>(nil)
 
-    init(time: any TimeSource) {
-        gate = PacedGate(Limits.sealedChunkSizeMax...(4 * Limits.sealedChunkSizeMax)) { time.uptime }
+    /// - Parameter isLinked: a fetch may wait for another holder, so a slow one is no reason to have fewer under way.
+    init(time: any TimeSource, isLinked: Bool = false) {
+        let most = 4 * Limits.sealedChunkSizeMax
+        gate = PacedGate((isLinked ? most : Limits.sealedChunkSizeMax)...most) { time.uptime }
     }
 
     /// Tickets to take now, at least one.
