@@ -74,8 +74,9 @@ class Machine:
         self._take_address()
 
     def _take_address(self):
+        # Debian's default. The test machine may use BBR, which misjudges a shaped line that has no delay.
         self.namespaces.shell(f"ip address add dev eth0 {self.address}{self.home.interface_options};"
-                              f"ip route add default via {self.home.address(1)}")
+                              f"ip route add default via {self.home.address(1)} congctl cubic")
 
     def renumber(self):
         """The router assigns another address on the LAN, and does not reuse the old one."""
