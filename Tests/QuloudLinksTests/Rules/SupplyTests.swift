@@ -29,6 +29,14 @@ import Testing
         #expect(way(.ownerOrRelay, relay: .faster, { $0.others = 0 }) == .bytes)
     }
 
+    @Test func aLineIsBusyWithItsOwnBackupOrWithABacklogThatAnotherRunShares() {
+        let (run, other) = (MailboxID.numbered(1), MailboxID.numbered(2))
+        #expect(SupplyRule.isBusy(forwarding: [:], for: run, hasOwnBacklog: true))
+        #expect(SupplyRule.isBusy(forwarding: [run: 2, other: 1], for: run, hasOwnBacklog: false))
+        #expect(!SupplyRule.isBusy(forwarding: [run: 1, other: 1], for: run, hasOwnBacklog: false))
+        #expect(!SupplyRule.isBusy(forwarding: [run: 8], for: run, hasOwnBacklog: false))
+    }
+
     @Test func theLANASlowRelayAndAnInsistentHolderGetTheBytes() {
         #expect(way(.any, relay: .faster, { ($0.isOnRelay, $0.isLocal) = (true, true) }) == .bytes)
         #expect(way(.any, relay: .slower, { $0.isOnRelay = true }) == .bytes)

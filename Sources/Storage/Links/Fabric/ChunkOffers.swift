@@ -27,7 +27,7 @@ final class ChunkOffers: Sendable {
         var limits: [MailboxID: [RateLimit]] = [:]
         var heardAt: [NodeID: Duration] = [:]
         var relayedAt: [NodeID: Duration] = [:]
-        /// Holders whose lines are busy with their own backups, going by their latest requests.
+        /// Holders whose lines are busy with other backups, going by their latest requests.
         var busy: Set<NodeID> = []
         var uploads = 0
         var interruptions = 0

@@ -68,7 +68,7 @@ extension LinkedHolderFabric {
 
     private func fetch(_ ticket: HeldTicket, fromOwnerOn session: LinkSession) async -> Outcome {
         var source = state.withLock { $0.paces.firstSource(from: ticket.owner, now: links.time.uptime) }
-        if source == .any, links.state.withLock(\.supplier)?.hasBacklog() == true { source = .anyAfterOthers }
+        if source == .any, links.isLineBusy(for: ticket.request.mailbox) { source = .anyAfterOthers }
         while true {
             let request = ChunkRequest(
                 chunk: ticket.request.chunk, mailbox: ticket.request.mailbox, source: source,

@@ -7,7 +7,7 @@ package struct ChunkRequest: Sendable, Equatable {
         /// The other holders that the owner named were of no use.
         case ownerOrRelay
         case owner
-        /// As `any`, from a holder whose line is busy with its own backup: it would rather not pass the chunk on.
+        /// As `any`, from a holder whose line is busy with another backup: it would rather not pass the chunk on.
         case anyAfterOthers
 
         var allowsHolders: Bool { self == .any || self == .anyAfterOthers }

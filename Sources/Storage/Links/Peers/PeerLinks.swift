@@ -50,6 +50,8 @@ package final class PeerLinks: Sendable {
         var exchange: AddressExchange?
         var answer: (@Sendable (Question) async -> [UInt8]?)?
         var supplier: Supplier?
+        /// Chunks that wait for the internet line on their way to other holders, by run.
+        var forwarding: [MailboxID: Int] = [:]
         var tasks: [UInt64: Task<Void, Never>] = [:]
         var lastTask: UInt64 = 0
         var isRelayAway = false
@@ -274,9 +276,25 @@ package final class PeerLinks: Sendable {
             guard let answer = await state.withLock(\.answer)?(question), answer.count <= LinkFrame.bodyMax,
                 !Task.isCancelled
             else { return }
+            let run = kind == .chain && !session.isLocal ? (try? StoreRequest.unverified(request))?.mailbox : nil
+            countForwarding(1, of: run)
             await session.respond(.answer(answer), to: id)
+            countForwarding(-1, of: run)
         default: break
         }
+    }
+
+    private func countForwarding(_ change: Int, of run: MailboxID?) {
+        guard let run else { return }
+        state.withLock { state in
+            let count = state.forwarding[run, default: 0] + change
+            state.forwarding[run] = count > 0 ? count : nil
+        }
+    }
+
+    func isLineBusy(for run: MailboxID) -> Bool {
+        let (forwarding, supplier) = state.withLock { ($0.forwarding, $0.supplier) }
+        return SupplyRule.isBusy(forwarding: forwarding, for: run, hasOwnBacklog: supplier?.hasBacklog() == true)
     }
 
     // MARK: Support

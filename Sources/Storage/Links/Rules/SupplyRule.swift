@@ -21,6 +21,12 @@ package enum SupplyRule {
         package init() {}
     }
 
+    /// Whether a holder's line is too busy to lead the chains of one more run.
+    /// - Parameter forwarding: chunks that wait for its line, by run. A backlog of one run may be the receiver's fault.
+    static func isBusy(forwarding: [MailboxID: Int], for run: MailboxID, hasOwnBacklog: Bool) -> Bool {
+        hasOwnBacklog || forwarding.values.reduce(0, +) >= 3 && forwarding.keys.contains { $0 != run }
+    }
+
     /// How long a busy holder waits for the others to go ahead. They may never ask, so the wait has to end.
     static func patience(hasSource: Bool) -> Duration { .seconds(hasSource ? 3 : 10) }
 
