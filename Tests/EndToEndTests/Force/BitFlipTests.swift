@@ -125,8 +125,11 @@ extension ForceOnData {
         }
 
         @Test(.timeLimit(.minutes(10))) func filesOfTheBroker() async throws {
+            // If the server misreads its store, the backup waits this long for its holders to return.
+            let owner = ["QULOUD_FABRIC_PATIENCE": "90s"]
             try await Trial.run { trial in
-                try await Fleet.with(holders: 2, quorum: 2, hub: ["QULOUD_BROKER_DATA_IN": "file"]) { fleet in
+                try await Fleet.with(holders: 2, quorum: 2, owner: owner, hub: ["QULOUD_BROKER_DATA_IN": "file"]) {
+                    fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 1)
                     try await ledger.backUp(fleet.owner)
                     let folder = fleet.hub.data + "/broker"
