@@ -137,10 +137,6 @@ package protocol HolderFabric: Sendable {
     func fetch<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws(FabricError) -> Value?
-    /// The same, and tells `body` whether the bytes have the chunk's id. A fabric that has checked saves a second hash.
-    func fetchChecked<Value: Sendable>(
-        _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
-    ) async throws(FabricError) -> Value?
     /// Returns when the broker has confirmed the sealed receipts.
     func send(_ receipts: [UInt8], to postbox: Postbox) async throws(FabricError)
     /// Asks everybody who serves as `node`, this process among them, for its presence, and returns the first answer that was
@@ -156,13 +152,15 @@ package protocol HolderFabric: Sendable {
     ) async throws(FabricError)
 }
 
-extension HolderFabric {
-    package func fetchChecked<Value: Sendable>(
+/// A holder's fabric that hashes chunks to choose among their sources, which saves the holder a second hash.
+package protocol CheckingFabric: HolderFabric {
+    /// As `fetch`, and tells `body` whether the bytes have the chunk's id.
+    func fetchChecked<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
-    ) async throws(FabricError) -> Value? {
-        try await fetch(chunk, from: postbox) { body($0, SealedChunk.id(of: $0) == chunk) }
-    }
+    ) async throws(FabricError) -> Value?
+}
 
+extension HolderFabric {
     /// A copy of the sealed chunk.
     package func fetch(_ chunk: ChunkID, from postbox: Postbox) async throws(FabricError) -> [UInt8]? {
         try await fetch(chunk, from: postbox) { Array($0) }

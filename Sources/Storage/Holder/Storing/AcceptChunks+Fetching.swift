@@ -51,7 +51,7 @@ extension AcceptChunks {
             passage = try await pace.gate.enter(request.size)
         } catch { return .failed }
         do {
-            wrapped = try await context.fabric.fetchChecked(request.chunk, from: candidate.postbox) {
+            wrapped = try await fetchChecked(request.chunk, from: candidate.postbox) {
                 sealed, isGenuine -> Result<Wrapped, any Error>? in
                 guard sealed.count == request.size, isGenuine else {
                     context.counters.drop(.foreign)
@@ -70,6 +70,15 @@ extension AcceptChunks {
             try await blobs.add(wrapped.blob)
             return .written(wrapped.holding, wrapped.receipt)
         } catch { return .unwritten(error) }
+    }
+
+    private func fetchChecked<Value: Sendable>(
+        _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
+    ) async throws(FabricError) -> Value? {
+        if let fabric = context.fabric as? any CheckingFabric {
+            return try await fabric.fetchChecked(chunk, from: postbox, body)
+        }
+        return try await context.fabric.fetch(chunk, from: postbox) { body($0, SealedChunk.id(of: $0) == chunk) }
     }
 
     private struct Wrapped: Sendable {

@@ -3,7 +3,7 @@ import Synchronization
 
 /// A holder's fabric that answers on links as on the relay, and fetches chunks from their owner or from other holders
 /// before it tries the relay.
-package final class LinkedHolderFabric: HolderFabric {
+package final class LinkedHolderFabric: CheckingFabric {
     struct HeldTicket: Sendable {
         let owner: NodeID
         let request: StoreRequest
