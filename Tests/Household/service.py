@@ -44,14 +44,19 @@ def story(internet):
 
     def a_node_that_starts_does_not_wait_for_the_private_address_of_the_host():
         # The list of members names that address, and from another household nothing answers there.
-        # Links do try it, on their own port, but nothing waits for them.
-        garden.home.router.shell(
-            f"nft insert rule inet router ports ip daddr {hub.address} tcp dport {BROKER_PORT} counter")
+        # A busy machine may try it as well after a moment, but never before the address that works.
+        router, dials = garden.home.router, f"tcp dport {BROKER_PORT} ct state new"
+        rule = "nft insert rule inet router ports ip daddr"
+        router.shell("nft add set inet router served '{ type ipv4_addr; flags dynamic; }';"
+                     f"{rule} {hub.home.public} {dials} add @served '{{ ip saddr }}';"
+                     f"{rule} {hub.address} {dials} ip saddr != @served counter")
         for _ in range(4):
             garden.sudo("systemctl stop quloud")
+            router.shell("nft flush set inet router served")
             garden.sudo("systemctl start quloud")
             garden.sudo("quloud snapshots").says("probe")
-        expect("counter packets 0 " in garden.home.router.shell("nft list ruleset"), "it was never tried")
+            expect(garden.address in router.shell("nft list set inet router served"), "the public address was tried")
+        expect("counter packets 0 " in router.shell("nft list ruleset"), "the private address was never tried first")
 
     def a_busy_database_in_a_private_home_is_copied_consistently():
         path, done = garden.path("~/bank/bank.db"), threading.Event()
