@@ -26,6 +26,7 @@ final class TestNode: Sendable {
     let isLimited: (up: Latest<Bool>, down: Latest<Bool>)
     /// The requests that reached the holder, and that it did not answer.
     let ignored = Gathered<QuestionKind>()
+    let linkedSide = Latest<LinkedHolderFabric?>(nil)
     private let index = InMemoryChunkIndex()
     private let tasks = Gathered<Task<Void, Never>>()
 
@@ -77,7 +78,9 @@ final class TestNode: Sendable {
         settings.reserveFreeBytes = 0
         var side: any HolderFabric = connection
         if kind == .holder {
-            side = LinkedHolderFabric(connection, links: links, limits: limits)
+            let linked = LinkedHolderFabric(connection, links: links, limits: limits)
+            linkedSide.set(linked)
+            side = linked
             settings.desks = HolderSettings.desksWithLinks
         }
         let context = HolderContext(

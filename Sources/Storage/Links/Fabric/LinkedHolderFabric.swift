@@ -82,7 +82,10 @@ package final class LinkedHolderFabric: CheckingFabric {
             if question.kind == .chain, let bytes = await forward(question) { return bytes }
             return await answer(question)
         }
-        links.state.withLock { $0.answer = overLinks }
+        links.state.withLock { [cache] state in
+            state.answer = overLinks
+            state.arrival = { _ = try? await cache.bytes(for: $0)?.value() }
+        }
         var failure: FabricError?
         do throws(FabricError) {
             try await relay.serve(as: node) { [links] question in

@@ -49,6 +49,8 @@ package final class PeerLinks: Sendable {
         var peers: [NodeID: Peer] = [:]
         var exchange: AddressExchange?
         var answer: (@Sendable (Question) async -> [UInt8]?)?
+        /// Returns when the chunk of a ticket is no longer on its way to this holder.
+        var arrival: (@Sendable (StoreRequest) async -> Void)?
         var supplier: Supplier?
         /// Chunks that wait for the internet line on their way to other holders, by run.
         var forwarding: [MailboxID: Int] = [:]
@@ -267,6 +269,9 @@ package final class PeerLinks: Sendable {
             }
             await supplier.supply(session, request, id)
         case .question(let kind, let request) where rights.allows(kind):
+            let ticket = kind == .chain ? try? StoreRequest.unverified(request) : nil
+            // Outside the gate, or holders that wait for each other's chunks could fill each other's gates.
+            if let ticket { await state.withLock(\.arrival)?(ticket) }
             let gate = kind == .retrieve ? session.retrievals : kind == .chain ? session.forwards : nil
             do { try await gate?.enter(1) } catch { return }
             defer { gate?.leave(1) }
@@ -276,7 +281,7 @@ package final class PeerLinks: Sendable {
             guard let answer = await state.withLock(\.answer)?(question), answer.count <= LinkFrame.bodyMax,
                 !Task.isCancelled
             else { return }
-            let run = kind == .chain && !session.isLocal ? (try? StoreRequest.unverified(request))?.mailbox : nil
+            let run = session.isLocal ? nil : ticket?.mailbox
             countForwarding(1, of: run)
             await session.respond(.answer(answer), to: id)
             countForwarding(-1, of: run)

@@ -1,0 +1,39 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+import QuloudTestKit
+import Testing
+
+@testable import QuloudLinks
+
+extension LinkSystemTests {
+    @Suite struct ChainTests {
+        @Test func requestsForChunksInTransitDoNotHoldUpOneForAStoredChunk() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                let owner = try TestOwner(on: node, quorum: 2)
+                try await owner.backup()
+                let (source, next) = (holders[0], holders[1])
+                let chunk = try await owner.chunk(at: source)
+                let claim = try await owner.context.vaults.ownership(of: chunk.epoch).keys(of: chunk.id)
+                let late = Fixture.ticket(.numbered(9), for: next.id, by: claim)
+                let arrival = try #require(source.linkedSide.value).cache.expect(late)
+                defer { arrival.fulfil(.success([])) }
+
+                let (count, sent) = (16, Gathered<Int>())
+                world.network.intercept { crossing in
+                    if crossing.from == next.id { sent.add(1) }
+                    return LinkFate.pass
+                }
+                let request = try late.signed(with: claim, entropy: next.entropy)
+                let waiting = (0..<count).map { _ in Task { try await next.ask(source, .chain, request) } }
+                defer { for task in waiting { task.cancel() } }
+                try await eventually { sent.all.count >= count }
+
+                let ticket = Fixture.ticket(chunk.id, for: next.id, by: claim)
+                let served = try await next.ask(source, .chain, ticket.signed(with: claim, entropy: next.entropy))
+                #expect(served.map { SealedChunk.id(of: $0) } == chunk.id)
+            }
+        }
+    }
+}
