@@ -30,8 +30,8 @@ final class LinkSession: Sendable {
 
     /// Of one peer at a time; more are dropped, as on the relay.
     private static let requestsMax = 64
-    /// Fewer bytes than this are only pings and requests.
-    private static let busy: UInt64 = 8 << 10
+    /// Fewer bytes than this are only pings and requests. Several links may share a line of 64 kbit/s.
+    private static let busy: UInt64 = 2 << 10
     private static let greeting: Duration = .seconds(15)
     /// More is likely to follow for so long, and should find out at once if the link has died.
     private static let watchedFor: Duration = .seconds(30)
@@ -97,8 +97,9 @@ final class LinkSession: Sendable {
             if response.current == nil { link.post(LinkMessage.cancel.frame(id: id)) }
         }
         try await send(message.frame(id: id))
-        if let response = try await wait(for: response, within: timeout) { return response }
+        // From here, since a slow line moves too little during one round trip.
         var progress = link.progress
+        if let response = try await wait(for: response, within: timeout) { return response }
         try await roundTrip()
         // The pong overtakes chunks, so the response may be among those that are still arriving.
         let end = time.uptime + LinkPace.longest
