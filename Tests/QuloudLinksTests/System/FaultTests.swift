@@ -107,6 +107,34 @@ extension LinkSystemTests {
             }
         }
 
+        @Test func aStaleCloneGivesWayToAHolderThatStillAnswers() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder])
+                let (holder, network, isPinged) = (holders[0].id, world.network, Latest(false))
+                let original = try #require(node.links.paths[holder])
+                // Holds the pong back, because one that comes in the instant of the new link proves nothing.
+                network.intercept { crossing in
+                    guard crossing.frame == LinkMessage.ping.frame(id: 0) else { return LinkFate.pass }
+                    network.stall(between: crossing.from, and: crossing.to)
+                    isPinged.set(true)
+                    return LinkFate.pass
+                }
+                let carrier = network.carrier(for: holder, at: try ip("203.0.113.9"))
+                let clone = LinkRecorder(try await carrier.dial(node.endpoint, expecting: node.id))
+                clone.link.post(LinkMessage.hello(LinkHello(incarnation: 1, serves: true, addresses: [])).frame(id: 0))
+                try await eventually { isPinged.value }
+                // So far it looks like a holder that has restarted.
+                #expect(node.links.paths[holder] != original)
+
+                network.intercept { _ in LinkFate.pass }
+                let linkedAt = world.time.uptime
+                try await world.time.flow(until: { world.time.uptime > linkedAt })
+                network.mend(between: node.id, and: holder)
+                try await eventually { node.links.paths[holder] == original }
+                #expect(clone.record.endings.isEmpty)
+            }
+        }
+
         @Test func aMalformedFrameEndsTheLinkAndAnUnknownOneDoesNot() async throws {
             try await World.with { world in
                 let (node, holders) = try await world.members(holders: [.holder])
