@@ -86,6 +86,47 @@ extension LinkSystemTests {
             }
         }
 
+        @Test func aLinkedHolderThatHasLostTheBrokerIsHeard() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                let owner = try TestOwner(on: node, quorum: 2)
+                let all = Set<NodeID>(holders.map(\.id))
+                holders[1].connection.setCut(true)
+                let found = try await Discovery(owner.context.withoutWaiting).holders(expecting: all)
+                let heard = Set<NodeID>(found.map(\.node))
+                #expect(heard == all)
+            }
+        }
+
+        @Test func withoutTheBrokerAFetchWaitsForItsLastLinkToReturn() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder])
+                let holder = holders[0]
+                let owner = try TestOwner(on: node, quorum: 1) { settings in
+                    settings.brokerPatience = .zero
+                    settings.linkPatience = .seconds(86_400)
+                }
+                try await owner.backup()
+                let chunk = try await owner.chunk(at: holder)
+                world.broker.setReachable(false)
+                holder.carrier.stopListening()
+                world.network.breakLinks(between: node.id, and: holder.id)
+                try await eventually { !node.isLinked(to: holder) && !holder.isLinked(to: node) }
+
+                let isFetched = Latest<Bool?>(nil)
+                let fetching = Task<Void, Never> {
+                    let sealed = try? await ChunkFetcher(owner.context).fromHolders(chunk)
+                    isFetched.set(sealed != nil)
+                }
+                defer { fetching.cancel() }
+                try await world.time.flow(until: { owner.context.broker.problem != nil || isFetched.value != nil })
+                try #require(isFetched.value == nil)
+                try await world.link(holder, to: node)
+                try await world.time.flow(until: { isFetched.value != nil })
+                #expect(isFetched.value == true)
+            }
+        }
+
         @Test func aRestartedNodeFindsItsHoldersWithoutTheBroker() async throws {
             try await World.with { world in
                 let (node, holders) = try await world.linked(holders: [.holder])
