@@ -52,6 +52,20 @@ import Testing
         #expect(!status.diagnosis.text.contains("forward"))
     }
 
+    @Test func aTemporaryPortIsANoteUnlessTheRouterMapsIt() throws {
+        var status = try links(dialledFrom: "192.168.1.7", isLocal: true)
+        status.port = 40_000
+        status.advice.isPortTemporary = true
+        // Without addresses of its own, the node has its broker on loopback.
+        #expect(status.diagnosis.first?.severity == .good)
+        status.advice.ownAddresses = ["192.168.1.5"]
+        let finding = try #require(status.diagnosis.first)
+        #expect(finding.severity == .note)
+        #expect(finding.text.contains("port 40000, which changes at each start"))
+        status.advice.mappings = [ReachAdvice.Mapping(.links, port: 40_000, externalPort: 40_000)]
+        #expect(status.diagnosis.first?.severity == .good)
+    }
+
     @Test func troubleWithTheRouterIsANote() throws {
         var status = try links(dialledFrom: "192.168.1.7", isLocal: true)
         status.advice.routerAddress = "100.64.0.9"

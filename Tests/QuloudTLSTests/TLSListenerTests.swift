@@ -5,6 +5,29 @@ import Testing
 @testable import QuloudTLS
 
 @Suite(.timeLimit(.minutes(10))) struct TLSListenerTests {
+    /// Reserved for documentation. It is only bound, never dialled.
+    static let missingAddress = "192.0.2.213"
+    static var isAddressMissing: Bool {
+        do {
+            _ = try TLSListener.bind(host: missingAddress, port: 0, TLSSettings())
+            return false
+        } catch {
+            return true
+        }
+    }
+
+    @Test(.enabled(if: TLSListenerTests.isAddressMissing, "needs an address that this machine cannot bind"))
+    func missingAddressIsBoundOnlyOnRequest() throws {
+        let carrier = try LoopbackNode().tls
+        let host = TLSListenerTests.missingAddress
+        let refusal = #expect(throws: ListenError.self) { _ = try TLSListener(carrier, host: host, port: 0) }
+        #expect(refusal?.lacksAddress == true)
+        let listener = try TLSListener(carrier, host: host, port: 0, awaitsAddress: true)
+        #expect(listener.endpoint.ip.description == host)
+        #expect(listener.port != 0)
+        #expect(!ListenError.portInUse(listener.endpoint).lacksAddress)
+    }
+
     @Test func portIsInUseUntilClose() throws {
         let carrier = try LoopbackNode().tls
         let first = try TLSListener(carrier, host: "127.0.0.1", port: 0)
