@@ -242,6 +242,34 @@ private final class Estate: Sendable {
         #expect(try await estate.access().available == 0)
     }
 
+    @Test(.timeLimit(.minutes(10))) func aRequestFindsTrusteesThatJoinedSinceTheLastRollCall() async throws {
+        let estate = try await Estate()
+        let now = estate.time.now
+        // Mia's catalog knows only the third holder, which has no deed.
+        let host = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: 3, count: 32)))
+        let known = KnownNode(id: host.id, agreementKey: host.agreementKey, label: "", lastSeen: now)
+        try await estate.heir.catalog.saw([known])
+        let mia = OwnerService(estate.heir, tree: InMemoryTree(), extensions: ExtensionList([SharingExtension()]))
+        let unused = Failure(.notFound, "this node has no such part")
+        var node = NodeServices(
+            node: .numbered(9), dataDirectory: "/d", isRunning: true, owner: .success(mia),
+            openTarget: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
+            openScratch: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
+            openStream: { _ in InMemoryTree() }, openStore: { _ in throw unused }, holderStatus: { nil },
+            machineStatus: { MachineStatus() })
+        node.host = "Mia"
+        let trustees = [
+            Member(name: "attic", node: estate.nodes[0], login: Bytes32(), joined: now),
+            Member(name: "cellar", node: estate.nodes[1], login: Bytes32(), joined: now),
+        ]
+        node.friends.learn(
+            Roster(number: 1, issued: now, host: host.id, hostName: "hub", addresses: [], members: trustees))
+        let offers = try await node.perform(AskForVaultRequest("papers")) { _ in }
+        #expect(offers.map(\.vault) == ["papers"])
+        // Holders stop with the estate.
+        withExtendedLifetime(estate) {}
+    }
+
     @Test func aPartThatIsGivenJustBeforeANewDeedIsStillReported() async throws {
         let estate = try await Estate()
         #expect(try await estate.heirOpens())
