@@ -15,6 +15,29 @@ import Testing
         }
     }
 
+    /// Waits until it is cancelled, and then blames the broker.
+    private struct Stuck: OperationRunner {
+        let hasBegun = Promise<Void>()
+
+        func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
+            hasBegun.fulfil(.success(()))
+            try? await Task.sleep(for: .seconds(3600))
+            throw Failure(.fabricUnreachable, "cancelled while waiting for the broker")
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func workThatAStopCancelsIsReportedAsInterrupted() async throws {
+        try await withTemporaryFolder { folder in
+            let (path, service) = (folder + "/control.sock", Stuck())
+            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let client = try #require(ControlClient(path: path))
+            let command = Task<Void, any Error> { _ = try await client.perform(SnapshotsRequest(), emit: { _ in }) }
+            try await service.hasBegun.value()
+            await server.drain()
+            await #expect(throws: Failure.interrupted) { try await command.value }
+        }
+    }
+
     @Test func aClientThatSaysNothingDoesNotHoldUpTheEnd() async throws {
         try await withTemporaryFolder { folder in
             let path = folder + "/control.sock"
