@@ -129,10 +129,18 @@ def nat(internet):
             with sparing(hub):
                 back_up(owner).restore()
 
+    def a_link_over_the_internet_keeps_its_packets_small():
+        # Only garden can dial, and the size that it announces binds attic too.
+        for machine, end in (garden, "dport"), (attic, "sport"):
+            sockets = machine.namespaces.shell(f"ss --tcp --info --numeric state established {end} = :{LINK_PORT}")
+            sizes = [int(size) for size in re.findall(r"\bmss:(\d+)", sockets)]
+            expect(sizes and max(sizes) <= 1220, f"{machine.name} sends segments of at most 1,220 bytes: {sockets}")
+
     yield two_closed_routers_use_the_relay
     yield doctor_explains_the_relay
     yield the_limits_of_the_host_cover_the_relay
     yield one_open_port_serves_both_directions
+    yield a_link_over_the_internet_keeps_its_packets_small
 
 
 def ipv6(internet):
