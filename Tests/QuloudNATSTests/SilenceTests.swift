@@ -77,6 +77,21 @@ struct SilenceTests {
         }
     }
 
+    /// With direct links, tickets wait in the holders' own queues for as long as a backup takes.
+    @Test func ticketsForOtherHoldersCostNoLookAtTheLanes() async throws {
+        try await withLine { proxy, broker in
+            let holder = try await JetStreamHolderFabric.connect(to: broker, as: .test(2))
+            let owner = try await JetStreamOwnerFabric.connect(to: broker, as: .test(1))
+            _ = try await holder.waiting(for: holder.member)
+            try await owner.publish([Ticket(address: .node(.numbered(7)), chunk: .numbered(1), request: [3])])
+            await owner.shutDown()
+            let before = proxy.passed.up
+            #expect(try await holder.waiting(for: holder.member).isEmpty)
+            #expect(proxy.passed.up - before < 800)
+            await holder.shutDown()
+        }
+    }
+
     @Test(arguments: NATSServers.all)
     func aLongPullSurvivesTheLossOfItsConsumer(_ binary: String) async throws {
         let bench = try await FabricBench(binary)

@@ -38,6 +38,8 @@ enum FabricSubjects {
         ["\(root).store.any.*.\(member.token).*", "\(root).store.node.*.\(member.token).*"]
     }
 
+    static let laneTickets = "\(root).store.any.>"
+
     private static func queue(_ address: TicketAddress) -> String {
         switch address {
         case .lane(let slot): "\(root).store.any.\(slot)"

@@ -18,6 +18,7 @@ private struct SubjectsRequest: Encodable {
 
 private struct SubjectsAnswer: Decodable, Sendable {
     struct State: Decodable, Sendable {
+        let messages: UInt64
         let subjects: [String: Int64]?
     }
     let state: State
@@ -40,8 +41,15 @@ extension JetStream {
 
     /// How many messages a stream has of each subject that matches; the server tells of 100,000 subjects at most.
     func subjects(in stream: String, _ filter: String) async throws(NATSError) -> [String: Int64] {
+        try await contents(of: stream, filter).matching
+    }
+
+    /// The same, and how many messages the stream has in all.
+    func contents(
+        of stream: String, _ filter: String
+    ) async throws(NATSError) -> (matching: [String: Int64], total: UInt64) {
         let body = try Self.encode(SubjectsRequest(filter: filter), "inspect stream", stream)
         let answer: SubjectsAnswer = try await call("STREAM.INFO.\(stream)", "inspect stream", stream, body: body)
-        return answer.state.subjects ?? [:]
+        return (answer.state.subjects ?? [:], answer.state.messages)
     }
 }

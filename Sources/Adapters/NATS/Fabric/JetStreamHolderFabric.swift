@@ -9,6 +9,7 @@ package final class JetStreamHolderFabric: HolderFabric {
     var member: NodeID { NodeID(identity.publicKey) }
     private let exchange: LinkRequester
     private let mayInspectStream = Atomic(true)
+    private let wereLanesBusy = Atomic(false)
 
     private init(_ link: FabricLink, _ identity: Ed25519.KeyPair) {
         self.link = link
@@ -46,15 +47,19 @@ package final class JetStreamHolderFabric: HolderFabric {
 
     // MARK: - Tickets
 
-    /// One question if the stream is empty, as it usually is. Otherwise one for each queue, all at once: a list of all
-    /// consumers grows with the number of nodes.
+    /// One question for each queue that may have tickets, all at once: a list of all consumers grows with the number of
+    /// nodes.
     package func waiting(for node: NodeID) async throws(FabricError) -> [TicketAddress: Int] {
-        let addresses = (0..<Limits.lanes).map { TicketAddress.lane($0) } + [.node(node)]
+        var addresses = (0..<Limits.lanes).map { TicketAddress.lane($0) } + [.node(node)]
         // Asking each queue also creates the consumers that are missing.
         let areKnown = addresses.allSatisfy {
             link.provisioning.isKnown(FabricConsumers.tickets($0, wait: link.settings.ticketWait))
         }
-        if areKnown, try await isStreamEmpty() { return [:] }
+        // Not while the lanes are busy, since the server would then list every ticket in them.
+        if areKnown, !wereLanesBusy.load(ordering: .relaxed), let stream = try await inspectStream() {
+            if stream.isEmpty { return [:] }
+            if stream.areLanesEmpty { addresses = [.node(node)] }
+        }
         let answers = await withTaskGroup(of: Waiting.self) { group in
             for address in addresses {
                 group.addTask { await Waiting(address: address, tickets: self.pending(at: address)) }
@@ -66,6 +71,7 @@ package final class JetStreamHolderFabric: HolderFabric {
             let tickets = try answer.tickets.get()
             if tickets > 0 { counts[answer.address] = tickets }
         }
+        wereLanesBusy.store(counts.keys.contains { $0 != .node(node) }, ordering: .relaxed)
         return counts
     }
 
@@ -74,18 +80,18 @@ package final class JetStreamHolderFabric: HolderFabric {
         let tickets: Result<Int, FabricError>
     }
 
-    /// False also if this login may not find out.
-    private func isStreamEmpty() async throws(FabricError) -> Bool {
-        guard mayInspectStream.load(ordering: .relaxed) else { return false }
+    /// nil if this login may not find out.
+    private func inspectStream() async throws(FabricError) -> (isEmpty: Bool, areLanesEmpty: Bool)? {
+        guard mayInspectStream.load(ordering: .relaxed) else { return nil }
         do throws(FabricError) {
-            let info = try await link.repairing { [link] () throws(NATSError) in
-                try await link.jetStream.streamInfo(FabricSubjects.ticketStream)
+            let contents = try await link.repairing { [link] () throws(NATSError) in
+                try await link.jetStream.contents(of: FabricSubjects.ticketStream, FabricSubjects.laneTickets)
             }
-            return info.state.messages == 0
+            return (contents.total == 0, contents.matching.isEmpty)
         } catch {
             guard error.kind == .denied, link.connection.state.link == .connected else { throw error }
             mayInspectStream.store(false, ordering: .relaxed)
-            return false
+            return nil
         }
     }
 
