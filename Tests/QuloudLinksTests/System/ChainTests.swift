@@ -2,12 +2,32 @@ import QuloudCore
 import QuloudCrypto
 import QuloudOwner
 import QuloudTestKit
+import Synchronization
 import Testing
 
 @testable import QuloudLinks
 
 extension LinkSystemTests {
     @Suite struct ChainTests {
+        @Test func aHolderThatAvoidsAChainAsksTheOwnerAndNotTheRelay() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder, .holder])
+                for holder in holders {
+                    try #require(holder.linkedSide.value).state.withLock { state in
+                        for other in holders { state.paces.noteFailure(of: other.id, now: world.time.uptime) }
+                    }
+                }
+                let sources = Gathered<ChunkRequest.Source>()
+                world.network.intercept { crossing in
+                    if case .get(let request)? = try? LinkMessage.parse(crossing.frame) { sources.add(request.source) }
+                    return LinkFate.pass
+                }
+                #expect(try await TestOwner(on: node, quorum: 3).backup().chunksBelowQuorum == 0)
+                #expect(sources.all.contains(.owner) && !sources.all.contains(.ownerOrRelay))
+                #expect(world.relayed.all.isEmpty)
+            }
+        }
+
         @Test func requestsForChunksInTransitDoNotHoldUpOneForAStoredChunk() async throws {
             try await World.with { world in
                 let (node, holders) = try await world.linked(holders: [.holder, .holder])

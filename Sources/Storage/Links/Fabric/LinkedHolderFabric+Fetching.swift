@@ -81,7 +81,7 @@ extension LinkedHolderFabric {
                     guard let bytes = await fetch(ticket, fromHolder: holder) else { continue }
                     return .bytes(Fetched(bytes: bytes, isChecked: true))
                 }
-                source = .ownerOrRelay
+                source = SupplyRule.source(linkedToChain: holders.contains { links.holderSession($0) != nil })
             default: return .nothing
             }
         }

@@ -4,7 +4,7 @@ import QuloudCore
 package struct ChunkRequest: Sendable, Equatable {
     package enum Source: UInt8, Sendable {
         case any
-        /// The other holders that the owner named were of no use.
+        /// The other holders that the owner named cannot be reached.
         case ownerOrRelay
         case owner
         /// As `any`, from a holder whose line is busy with another backup: it would rather not pass the chunk on.

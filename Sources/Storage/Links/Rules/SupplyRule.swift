@@ -30,6 +30,10 @@ package enum SupplyRule {
     /// How long a busy holder waits for the others to go ahead. They may never ask, so the wait has to end.
     static func patience(hasSource: Bool) -> Duration { .seconds(hasSource ? 3 : 10) }
 
+    /// What a holder asks for when the other holders did not supply a chunk. If it can reach them, the chain was only
+    /// slow. The relay would then cost the host's line for good, since it hides that the owner's line is no faster.
+    static func source(linkedToChain: Bool) -> ChunkRequest.Source { linkedToChain ? .owner : .ownerOrRelay }
+
     package static func way(for request: ChunkRequest, _ facts: Facts) -> Way {
         if request.source == .owner { return .bytes }
         if request.source.allowsHolders, !facts.sources.isEmpty { return .holders(facts.sources) }
