@@ -348,6 +348,9 @@ final class Story: Sendable {
 final class Notes: Sendable {
     private let all = Mutex<[Note]>([])
     func add(_ note: Note) { all.withLock { $0.append(note) } }
+    func count(of event: NodeEvent, about subject: String) -> Int {
+        all.withLock { $0.count { $0.event == event && $0.subject == subject } }
+    }
     /// True when something is said of the path, or of a folder above it.
     func name(_ path: String) -> Bool {
         all.withLock {
