@@ -208,7 +208,8 @@ let package = Package(
                 "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(
-            name: "QuloudPresentationTests", dependencies: ["QuloudCore", "QuloudPresentation", "QuloudServices"]),
+            name: "QuloudPresentationTests",
+            dependencies: ["QuloudCore", "QuloudOwner", "QuloudPresentation", "QuloudServices"]),
         .testTarget(
             name: "QuloudPageTests",
             dependencies: [

@@ -156,6 +156,21 @@ def host_off(internet):
         expect(report["valid"] > 0 and unasked == ["shed"] and not report["silent"] and not report["lost"],
                f"the linked holders are audited, and shed counts as not asked: {report}")
 
+    def status_counts_only_the_holders_within_reach():
+        def outlook():
+            item = peers.status(garden)["owner"]["recoverability"]["items"][0]
+            return item["isRestorable"], item["spareHolders"]
+
+        def without_attic():
+            report, = (one for one in garden.json("quloud status --if-lost attic", (0, 3, 4)) if "backups" in one)
+            return sorted(report["offlineHolders"]), any(backup["lostFiles"] for backup in report["backups"])
+        eventually("two holders count", lambda: outlook() == (True, 1))
+        expect(without_attic() == (["shed"], False), "cellar would make up for the loss of attic")
+        with garden.home.dropping(LINK_TRAFFIC):
+            eventually("no holder counts", lambda: outlook() == (False, -1))
+            expect(without_attic() == (["cellar", "shed"], True), "without its link, cellar would not")
+        eventually("both count again", lambda: outlook() == (True, 1))
+
     def a_restore_needs_neither_host_nor_daemon():
         garden.sudo("systemctl stop quloud")
         films.restore()
@@ -190,6 +205,7 @@ def host_off(internet):
         yield audit_and_mount_need_no_host
         yield restarted_nodes_find_each_other_without_the_host
         yield a_holder_that_cannot_be_asked_is_not_blamed
+        yield status_counts_only_the_holders_within_reach
         yield a_restore_needs_neither_host_nor_daemon
         yield a_lost_machine_is_recovered_from_one_friend
     yield a_guest_that_joins_is_a_guest_no_more

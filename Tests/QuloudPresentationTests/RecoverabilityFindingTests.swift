@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import Testing
 
 @testable import QuloudPresentation
@@ -28,6 +29,18 @@ import Testing
         let key = KeyAccess(vault: "papers", person: "Mia", needed: 2, available: 1, problem: "1 of 2 trustees")
         let report = status { $0.recoverability = Recoverability([], keys: [key], keptUntil: nil, site: "") }
         #expect(report.findings.map(\.name) == [.keyUnobtainable] && report.findings.worst == .attention)
+    }
+
+    @Test func olderDataOutOfReachNeedsAttention() throws {
+        var (offline, lost) = (CopyCount(), CopyCount())
+        (offline.stored, lost.stored) = (2, 0)
+        let recoverability = Recoverability([], all: [offline: 2048, lost: 1], keys: [], keptUntil: nil, site: "")
+        #expect(recoverability.unavailableBytes == 2048)
+        var report = status { $0.recoverability = recoverability }
+        let finding = try #require(report.findings.first)
+        #expect(finding.name == .notRestorable && finding.severity == .attention && finding.text.contains("older data"))
+        report.machine.isBrokerAway = true
+        #expect(report.examined(time).findings.map(\.name) == [.brokerAway])
     }
 
     @Test func unsavedSettingsNeedAttentionOnceTheyAreOverdue() {

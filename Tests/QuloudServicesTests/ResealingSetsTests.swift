@@ -65,11 +65,34 @@ import Testing
         }
         let new = try machine(10)
         _ = try await new.recover(observer: { _ in })
-        _ = try await new.heal(observer: { _ in })
         let ids = try await new.context.catalog.replicas(after: nil, on: nil, limit: 1000).map(\.chunk)
         let data = try await new.context.catalog.chunks(ids).values.filter { $0.purpose == .data }
         #expect(data.count >= 2 && data.allSatisfy { $0.quorum == 3 })
         #expect(try await new.recoverability().item(ofSet: "photos")?.isProtected == true)
+    }
+
+    @Test func anOlderSnapshotInWeakerPiecesIsReportedWhileItIsOutOfReach() async throws {
+        var holders: [Task<Void, Never>] = []
+        for number: UInt8 in 1...3 { holders.append(try await holder(number)) }
+        defer { for holder in holders { holder.cancel() } }
+        let tree = InMemoryTree()
+        let context = OwnerContext(
+            keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
+            catalog: InMemoryOwnerCatalog(), fabric: fabric.owner(), time: time, entropy: SeededEntropy(seed: 9),
+            settings: OwnerSettings(), ownNode: nil)
+        let copied = BackupSet(name: "photos", paths: ["/home"])
+        var coded = copied
+        coded.pieces = PieceCounts("2 of 3")
+        let owner = OwnerService(context, tree: tree, sets: BackupSets([copied]))
+        for (version, set) in [coded, copied].enumerated() {
+            tree.write("/home/one", SeededEntropy(seed: UInt64(version)).bytes(200_000))
+            _ = try await owner.backUp(set, forcesReading: true, label: "", emit: { _ in })
+        }
+        let nodes = try await context.catalog.summary().byNode.map(\.node.id)
+        #expect(try await owner.recoverability(without: Set(nodes.prefix(1))).unavailableBytes == nil)
+        let outlook = try await owner.recoverability(without: Set(nodes.prefix(2)))
+        #expect(outlook.item(ofSet: "photos")?.survivesMachineLoss == true)
+        #expect((200_000..<300_000).contains(outlook.unavailableBytes ?? 0))
     }
 
     @Test func aRecoveredMachineKnowsThatAResealIsOver() async throws {

@@ -52,6 +52,12 @@ import Testing
         #expect(run.exit == .code(0), "\(run.output)")
     }
 
+    /// A set with more copies than the node's default, recovered while one of its holders is off.
+    @Test func statusKnowsTheRedundancyOfASetAfterARecovery() async throws {
+        let run = try await simulate("--green", "--seed", "105205")
+        #expect(run.exit == .code(0) && run.output.contains("machine destroyed and replaced"), "\(run.output)")
+    }
+
     @Test func aSeedOfGreenIsTrueReplaysAfterOthers() async throws {
         let alone = try await simulate("--green", "--seed", "3")
         let digest = alone.output.split(separator: "\n").first { $0.hasPrefix("digest:") }?.split(separator: " ").last

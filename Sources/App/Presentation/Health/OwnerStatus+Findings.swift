@@ -3,10 +3,11 @@ import QuloudOwner
 import QuloudServices
 
 extension OwnerStatus {
-    func findings(_ time: TimeText) -> [Finding] {
+    func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
         obstacles(time) + chunkFindings + setFindings(time) + drillFindings(time) + [backupAge(time)].compactMap(\.self)
             + holderFindings(time) + fullHolders.findings
-            + headFindings + (recoverability?.findings(offline: offlineHolders, time) ?? [])
+            + headFindings
+            + (recoverability?.findings(offline: offlineHolders, isBrokerAway: isBrokerAway, time) ?? [])
             + sets.flatMap(upkeepFindings)
             + keyFindings(time) + (keyDisclosures?.findings(time) ?? [])
     }

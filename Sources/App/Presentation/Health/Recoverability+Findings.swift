@@ -3,9 +3,16 @@ import QuloudServices
 
 extension Recoverability {
     /// - Parameter offline: the names of the holders that do not answer.
-    func findings(offline: [String], _ time: TimeText) -> [Finding] {
-        backups.flatMap { $0.shrinkFindings(time) + [$0.unrestorable(offline), $0.weakness].compactMap(\.self) }
-            + [siteFinding].compactMap(\.self) + keyFindings
+    func findings(offline: [String], isBrokerAway: Bool, _ time: TimeText) -> [Finding] {
+        let outage = Outage(offline: offline, isBrokerAway: isBrokerAway)
+        return backups.flatMap { $0.shrinkFindings(time) + [$0.unrestorable(outage), $0.weakness].compactMap(\.self) }
+            + [olderDataFinding(outage), siteFinding].compactMap(\.self) + keyFindings
+    }
+
+    private func olderDataFinding(_ outage: Outage) -> Finding? {
+        guard let unavailableBytes, backups.allSatisfy(\.survivesMachineLoss) else { return nil }
+        let bytes = HumanText.bytes(Int(unavailableBytes))
+        return outage.finding(of: "older data", "\(bytes) of older data cannot be restored right now")
     }
 
     private var keyFindings: [Finding] {
@@ -34,6 +41,27 @@ extension Recoverability {
     }
 }
 
+/// Why copies that exist cannot be fetched.
+private struct Outage {
+    let offline: [String]
+    let isBrokerAway: Bool
+
+    /// nil if only the broker is to blame, which has a finding of its own.
+    func finding(of name: String, _ effect: String) -> Finding? {
+        guard let first = offline.first else {
+            guard !isBrokerAway else { return nil }
+            return Finding(
+                .attention, .notRestorable, of: name, "\(effect): holders have failed to prove their copies",
+                hint: "run `quloud audit` to check them again")
+        }
+        let (holder, all) = (SafeText.line(first), offline.count == 1 ? "it" : "them")
+        return Finding(
+            .attention, .notRestorable, of: name, "\(effect): \(HumanText.offline(offline))",
+            hint: "bring \(all) back online; if \(holder) is gone for good, "
+                + "run `quloud friends lost \(Wording.argument(holder))`")
+    }
+}
+
 extension Recoverability.Item {
     var title: String { SafeText.line(kind == .set || kind == .folders ? name : "\(kind.rawValue) \(name)") }
 
@@ -49,7 +77,7 @@ extension Recoverability.Item {
         }
     }
 
-    fileprivate func unrestorable(_ offline: [String]) -> Finding? {
+    fileprivate func unrestorable(_ outage: Outage) -> Finding? {
         guard !survivesMachineLoss else { return nil }
         let list = "`quloud status --if-lost this-machine` lists the affected files"
         guard lostBytes == 0 else {
@@ -62,17 +90,7 @@ extension Recoverability.Item {
         guard storedSpareHolders >= 0 else {
             return Finding(.attention, .notRestorable, of: name, "\(title) \(what)", hint: "run `quloud heal`; \(list)")
         }
-        guard let first = offline.first else {
-            return Finding(
-                .attention, .notRestorable, of: name, "\(title) \(what): holders have failed to prove their copies",
-                hint: "run `quloud audit` to check them again")
-        }
-        let (holder, all) = (SafeText.line(first), offline.count == 1 ? "it" : "them")
-        return Finding(
-            .attention, .notRestorable, of: name, "\(title) \(what): \(HumanText.offline(offline))",
-            hint:
-                "bring \(all) back online; if \(holder) is gone for good, run `quloud friends lost \(Wording.argument(holder))`"
-        )
+        return outage.finding(of: name, "\(title) \(what)")
     }
 
     fileprivate var weakness: Finding? {

@@ -6,9 +6,8 @@ extension StatusReport {
     /// shows them.
     package func examined(_ time: TimeText) -> StatusReport {
         var report = self
-        let found =
-            running + messages(time) + (owner?.findings(time) ?? []) + (holder?.findings(time) ?? [])
-            + machine.findings(time)
+        let ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true) ?? []
+        let found = running + messages(time) + ofOwner + (holder?.findings(time) ?? []) + machine.findings(time)
         // In the order of their importance where they are equally bad. That the broker is away is one thing, whoever waits for it.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in
             found.filter { $0.severity == severity && !(machine.isBrokerAway == true && $0.name == .brokerStuck) }

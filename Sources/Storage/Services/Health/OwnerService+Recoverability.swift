@@ -3,9 +3,10 @@ import QuloudOwner
 
 extension OwnerService {
     /// Gathers the facts from the catalog, without the network.
-    package func recoverability() async throws -> Recoverability {
+    /// - Parameter unreachable: holders that cannot be asked now, whatever they answered last.
+    package func recoverability(without unreachable: Set<NodeID> = []) async throws -> Recoverability {
         let isUploading = board.work.contains { $0.kind == .backup || $0.kind == .healing }
-        let survey = try await RestoreSurvey(context, ignoresUploads: isUploading)
+        let survey = try await RestoreSurvey(context, without: unreachable, ignoresUploads: isUploading)
         let snapshots = try await context.catalog.snapshots()
         let ring = snapshots.isEmpty ? nil : try await context.vaults.all()
         let references = try await custodyCensus(survey)
@@ -29,8 +30,16 @@ extension OwnerService {
         facts += logFacts(references.logs, waiting: added.unsentLogs, survey)
         facts += vaults.values.sorted { $0.name < $1.name }
         return Recoverability(
-            facts, keys: added.keys, keptUntil: try await context.firstLeaseEnd(),
-            site: context.settings.site)
+            facts, all: try await survey.censusDuringOutage(), keys: added.keys,
+            keptUntil: try await context.firstLeaseEnd(), site: context.settings.site)
+    }
+
+    /// Without the broker, only a link leads to a holder. With links, this node's own holder is always within reach.
+    func unreachableHolders(from machine: MachineStatus, of node: NodeID) async throws -> Set<NodeID> {
+        guard machine.isBrokerAway == true else { return [] }
+        let holders = try await context.catalog.summary().byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
+        guard let links = machine.links else { return Set(holders) }
+        return Set(holders.filter { $0 != node && links.peer($0.description)?.path != .direct })
     }
 
     /// The settings that the chunks of a snapshot are stored by.

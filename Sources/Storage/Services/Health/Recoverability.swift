@@ -47,6 +47,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
     }
 
     package var items: [Item]
+    /// Stored bytes, of snapshots of any age, that cannot be fetched until more holders are back; nil if there are none.
+    package var unavailableBytes: Int64?
     /// Whether each person who is entitled to a vault's key could obtain it.
     package var keys: [KeyAccess]
     /// Holders store everything until then, even if this node never renews a lease.
@@ -76,8 +78,13 @@ package struct RecoverabilityFacts: Sendable {
 
 extension Recoverability {
     /// A pure function of its facts.
-    package init(_ facts: [RecoverabilityFacts], keys: [KeyAccess], keptUntil: Timestamp?, site: String) {
+    /// - Parameter all: the chunks of all snapshots, not only of the newest.
+    package init(
+        _ facts: [RecoverabilityFacts], all: CopyCensus = [:], keys: [KeyAccess], keptUntil: Timestamp?, site: String
+    ) {
         (self.keys, self.keptUntil, self.site) = (keys, keptUntil?.milliseconds, site)
+        let unavailable = all.filter { !$0.key.isRestorable && $0.key.stored >= $0.key.needed }
+        unavailableBytes = unavailable.isEmpty ? nil : unavailable.values.reduce(0, +)
         items = facts.map { facts in
             let outlook = RestoreOutlook(facts.copies, wanting: facts.settings)
             return Item(

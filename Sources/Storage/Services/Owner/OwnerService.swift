@@ -154,7 +154,9 @@ package struct OwnerService: Sendable {
     /// Returns how many of its chunks are gone for good.
     package func bringBack(_ snapshot: Snapshot, observer: @escaping Observer) async throws -> Int {
         try await taking(.history, observer) { _ in
-            try await history.watching { try await BringBack(context.forNewWork()).run(snapshot) }
+            let missing = try await history.watching { try await BringBack(context.forNewWork()).run(snapshot) }
+            try await raiseRedundancy(afterLearning: [snapshot])
+            return missing
         }
     }
 
@@ -213,9 +215,11 @@ package struct OwnerService: Sendable {
         early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
     ) async throws -> RecoverResult {
         try await taking(.alone, observer) { observer in
-            try await Recover(
+            let result = try await Recover(
                 context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, early: early
             ).run()
+            try await raiseRedundancy(afterLearning: context.catalog.snapshots())
+            return result
         }
     }
 
@@ -331,38 +335,6 @@ package struct OwnerService: Sendable {
             if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
             try await announce(.headPublished)
         }
-    }
-
-    package func status() async throws -> OwnerStatus {
-        var status = OwnerStatus(
-            summary: try await context.catalog.summary(), snapshots: try await context.catalog.snapshots(),
-            unlearnt: try await context.catalog.unlearnt().count,
-            endedLeases: try await RenewLeases(context).ended(atMost: 1000),
-            headCopies: try await context.catalog.headKeepers().count, audit: try await context.catalog.lastAudit(),
-            next: try await context.catalog.nextAuditDue(),
-            quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
-            broker: context.broker, grace: context.settings.grace, leaving: context.attendance.leaving,
-            sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
-            drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
-            hold: background.hold)
-        status.chunksInPieces = try await context.catalog.summary().chunksInPieces
-        status.recoverability = try await recoverability()
-        status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()
-        status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
-        status.add(try await context.records())
-        status.work = board.work
-        status.witnessing = try await witnessing()
-        status.fullHolders = try await fullHolders()
-        status.logProblem = try await custodyProblem()
-        for one in extensions.all { try await one.add(to: &status, of: self) }
-        status.add(try await Audit.progress(in: context))
-        if plan.audits {
-            let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }
-            status.coverage = OwnerStatus.Coverage(
-                withinSeconds: context.settings.coverWithin.inSeconds, sampledPerDay: plan.samplePerDay,
-                detection: AuditSchedule.detection(sample: plan.samplePerDay, lostFraction: 0.01, holders: holders))
-        }
-        return status
     }
 
     // MARK: For operations

@@ -25,6 +25,13 @@ extension OwnerService {
         try await RaiseRedundancy(context).runForHistory()
     }
 
+    /// Chunks that are learnt from manifests get the node's redundancy at first, which status would take for enough.
+    func raiseRedundancy(afterLearning snapshots: [Snapshot]) async throws {
+        guard !context.settings.readsOnly else { return }
+        redundancy.raised.withLock { $0.subtract(snapshots.map(\.manifest.id)) }
+        try await raiseRedundancy()
+    }
+
     /// Whether a repair could copy data off this site.
     func needsOffSiteCopies() async throws -> Bool {
         guard !context.settings.site.isEmpty else { return false }

@@ -20,18 +20,19 @@ final class CensusCache: Sendable {
         }
     }
 
-    private let entries = Mutex<[ChunkID: (stamp: Stamp, census: SnapshotCensus)]>([:])
+    /// By manifest; nil stands for the whole catalog.
+    private let entries = Mutex<[ChunkID?: (stamp: Stamp, census: SnapshotCensus)]>([:])
     private static let capacity = 256
 
     /// - Parameter ignoresUploads: accepts a census that lacks the latest copies.
-    func census(of manifest: ChunkID, at stamp: Stamp, ignoresUploads: Bool) -> SnapshotCensus? {
+    func census(of manifest: ChunkID?, at stamp: Stamp, ignoresUploads: Bool) -> SnapshotCensus? {
         guard let known = entries.withLock({ $0[manifest] }), known.stamp.holders == stamp.holders,
             known.stamp.losses == stamp.losses, ignoresUploads || known.stamp.totals == stamp.totals
         else { return nil }
         return known.census
     }
 
-    func keep(_ census: SnapshotCensus, of manifest: ChunkID, at stamp: Stamp) {
+    func keep(_ census: SnapshotCensus, of manifest: ChunkID?, at stamp: Stamp) {
         entries.withLock { entries in
             if entries.count >= Self.capacity { entries = [:] }
             entries[manifest] = (stamp, census)

@@ -6,6 +6,7 @@ package struct RestoreSurvey: Sendable {
     package let counter: CopyCounter
     private let stamp: CensusCache.Stamp
     private let ignoresUploads: Bool
+    private let hasCopiesOutOfReach: Bool
     private var shared = RestoreOutlook.Facts()
 
     /// - Parameters:
@@ -18,6 +19,9 @@ package struct RestoreSurvey: Sendable {
         (self.context, self.ignoresUploads) = (context.local, ignoresUploads)
         counter = CopyCounter(self.context, holders: holders)
         stamp = CensusCache.Stamp(summary, holders)
+        hasCopiesOutOfReach = summary.byNode.contains {
+            $0.replicas.suspect > 0 || $0.replicas.counting > 0 && holders.offline.contains($0.node.id)
+        }
         shared.index = try await counter.historyCensus()
         shared.hasOffSiteHolder = holders.hasOffSiteHolder
         shared.hasExpiredLeases = try await RenewLeases(context).ended(atMost: 1) > 0
@@ -29,6 +33,18 @@ package struct RestoreSurvey: Sendable {
         let census = try await SnapshotCensus(snapshot, in: context, counter)
         context.censuses.keep(census, of: manifest, at: stamp)
         return census
+    }
+
+    /// The chunks of all snapshots, however old. Empty while every stored copy is within reach, which saves the count.
+    package func censusDuringOutage() async throws -> CopyCensus {
+        guard hasCopiesOutOfReach else { return [:] }
+        if let known = context.censuses.census(of: nil, at: stamp, ignoresUploads: ignoresUploads) {
+            return known.content
+        }
+        var census = SnapshotCensus()
+        census.content = try await counter.catalogCensus()
+        context.censuses.keep(census, of: nil, at: stamp)
+        return census.content
     }
 
     /// - Parameter index: what leads from the history to the content.

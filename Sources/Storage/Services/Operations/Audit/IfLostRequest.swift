@@ -22,11 +22,8 @@ package struct IfLostRequest: Operation {
         let holders = HolderStates(summary, in: owner.context)
         let (gone, losesMachine) = try await gone(holders, node)
         let holding = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
-        // Without the broker, only a link shows that a holder is there. Without links, the last observation has to do.
-        var unlinked: Set<NodeID> = []
-        if machine.isBrokerAway == true, let links = machine.links {
-            unlinked = Set(holding.filter { $0 != node.node && links.peer($0.description)?.path != .direct })
-        }
+        // Without broker and links no holder can be asked, so the forecast rests on the last observation.
+        let unlinked = machine.links == nil ? [] : try await owner.unreachableHolders(from: machine, of: node.node)
         let offline = holding.filter { holders.offline.contains($0) || unlinked.contains($0) }
         var report = IfLostReport(
             lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,

@@ -12,11 +12,14 @@ package struct StatusRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StatusReport {
         if surveysLinks == true { await node.surveyLinks?() }
-        var owner = try await (try? node.owner())?.status()
+        var machine = await node.machineStatus()
+        var owner: OwnerStatus?
+        if let service = try? node.owner() {
+            owner = try await service.status(without: service.unreachableHolders(from: machine, of: node.node))
+        }
         owner?.name { node.friends.name(of: $0) }
         var holder = try await node.holderStatus()
         holder?.name(by: node.friends)
-        var machine = await node.machineStatus()
         machine.links?.name(by: node.friends)
         machine.rival = await node.hub?.rival.map { .init(name: $0.hostName, address: $0.addresses.first ?? "") }
         let runs = RunReport.last(in: node.journal)
