@@ -125,6 +125,13 @@ extension SystemTests {
             }
         }
 
+        @Test func aRepairFindsHoldersThatMissTheUsualWait() async throws {
+            try await withSlowHolders { _, owner in
+                let takers = try await Discovery(owner.context, patience: .seconds(18)).takers()
+                #expect(takers.count == 3)
+            }
+        }
+
         @Test func theHistoryIsComparedOnceTheKnownHoldersAnswered() async throws {
             try await withKnownHolders { world, owner in
                 var settings = owner.context.settings

@@ -56,7 +56,7 @@ package struct Heal: Sendable {
             try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node)
         }
         guard try await stranded() > 0 else { return 0 }
-        if try await Discovery(context).holders().contains(where: { $0.takesChunks && $0.node != node }) {
+        if try await Discovery(context).takers().contains(where: { $0 != node }) {
             let offline = HolderStates(try await context.catalog.summary(), in: context).offline
             _ = try await pass(.leaving(node, bytes: .max), besides: offline.union([node]))
             try await spreadHead()
@@ -74,9 +74,7 @@ package struct Heal: Sendable {
         guard !context.settings.site.isEmpty else { return 0 }
         let site = HolderStates(try await context.catalog.summary(), in: context).atThisSite
         let holding = site.intersection(try await context.holdingNodes())
-        guard !holding.isEmpty,
-            try await Discovery(context).holders().contains(where: { $0.takesChunks && !site.contains($0.node) })
-        else { return 0 }
+        guard !holding.isEmpty, try await !Discovery(context).takers().isSubset(of: site) else { return 0 }
         var placed = 0
         for node in holding.sorted() { placed += try await pass(.offSite(node), besides: site).replicasPlaced }
         return placed
@@ -104,9 +102,7 @@ package struct Heal: Sendable {
                 result.healed = max(0, result.chunks - result.stillBelow - result.unrecoverable.count)
             }
         }
-        guard result.unmoved > 0, try await Discovery(context).holders().contains(where: \.takesChunks) else {
-            return result
-        }
+        guard result.unmoved > 0, try await !Discovery(context).takers().isEmpty else { return result }
         for (node, notice) in leaving.sorted(by: { $0.key < $1.key }) {
             let need = Need.leaving(node, bytes: notice.bytes)
             let moved = try await pass(need, besides: going.union([node]))
@@ -170,10 +166,10 @@ package struct Heal: Sendable {
         }
         let here = try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await HistoryGuard(context).check() }
-            let here = try await Discovery(context).holders().filter(\.takesChunks).map(\.node)
+            let here = try await Discovery(context).takers()
             try await group.waitForAll()
             // Whose clock is off takes nothing.
-            return Set(here).subtracting(context.clock.off.keys).filter(context.mayUpload)
+            return here.subtracting(context.clock.off.keys).filter(context.mayUpload)
         }
         let (summary, found) = try await withThrowingTaskGroup(of: Part.self) { group in
             group.addTask { .placed(try await context.releaseLock.uploading(placer.run)) }

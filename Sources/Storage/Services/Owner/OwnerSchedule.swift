@@ -278,7 +278,7 @@ package actor OwnerSchedule {
         let isSiteOnly = try await owner.needsOffSiteCopies()
         let moves = try await owner.hasCopiesToMove() || isSiteOnly
         guard isBelow || !isWhole || moves else { return }
-        let holders = Set(try await Discovery(context).holders().filter(\.takesChunks).map(\.node))
+        let holders = try await Discovery(context).takers()
         let now = context.time.uptime
         guard !holders.isEmpty || moves, holders != holdersAtLastHeal || now >= nextHeal else { return }
         holdersAtLastHeal = holders

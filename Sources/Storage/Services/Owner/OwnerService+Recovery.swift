@@ -31,7 +31,7 @@ extension OwnerService {
             if case .memberAdmitted(let member) = entry.fact { return expelled.contains(member.node) }
             return entry.kind == .memberExpelled || entry.kind == .settingsSaved
         }
-        guard isUrgent, try await Discovery(context).holders().contains(where: \.takesChunks) else { return }
+        guard isUrgent, try await !Discovery(context).takers().isEmpty else { return }
         try await writeCustody()
     }
 }

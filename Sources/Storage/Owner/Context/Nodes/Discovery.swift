@@ -50,6 +50,19 @@ package struct Discovery: Sendable {
         return Self.sorted(found.all)
     }
 
+    /// The holders that have room. One on a slow line can miss the usual wait every time, so those that were here
+    /// lately get a longer one, unless they are known to be offline.
+    package func takers() async throws -> Set<NodeID> {
+        var found = try await holders()
+        let offline = try await context.catalog.silences().filter { $0.value.missedAt != nil }.keys
+        let late = try await seenLately().subtracting(offline).subtracting(context.attendance.retired)
+            .subtracting(found.map(\.node))
+        if !late.isEmpty {
+            found += try await Discovery(context, patience: patience * 4).holders(expecting: late, isForThem: true)
+        }
+        return Set(found.filter(\.takesChunks).map(\.node))
+    }
+
     /// The words of those count that proved to hold chunks of this owner: other ids cost nothing, and receipts little. Where there are
     /// none yet, the broker has to agree before this machine's clock is held to be wrong.
     private func compare(_ leads: [NodeID: Duration]) async throws {
@@ -71,9 +84,14 @@ package struct Discovery: Sendable {
     /// The nodes that were here lately, if there are enough of them: when all of them have answered, waiting for others would
     /// only cost time. Who is new and slow is met by the daemon, which looks around every hour.
     func expected() async throws -> Set<NodeID> {
+        let nodes = try await seenLately()
+        return nodes.count >= context.settings.places ? nodes : []
+    }
+
+    private func seenLately() async throws -> Set<NodeID> {
         let lately = context.time.now.advanced(by: .zero - .seconds(3 * 86_400))
-        let nodes = try await context.catalog.nodes().filter { $0.lastSeen > lately && $0.id != context.ownNode }
-        return nodes.count >= context.settings.places ? Set(nodes.map(\.id)) : []
+        return Set(
+            try await context.catalog.nodes().filter { $0.lastSeen > lately && $0.id != context.ownNode }.map(\.id))
     }
 
     private static func sorted(_ found: [Announcement]) -> [Announcement] {
