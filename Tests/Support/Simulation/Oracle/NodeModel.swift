@@ -15,6 +15,8 @@ struct NodeModel: Sendable {
         var promisedUntil: Timestamp?
         /// The owner asked it to let go.
         var isReleased = false
+        /// By the holder's clock.
+        var storedAt: Timestamp?
         /// Until when the holder is to let go of it for nobody.
         var guardedUntil: Timestamp?
         /// A run said that others hold it: then a guard is none.

@@ -48,9 +48,10 @@ extension Oracle {
             guard let clock = state.nodes[receipt.node]?.clock else { return }
             state.nodes[receipt.node]?.change(receipt.chunk, now: now) { kept in
                 kept.promise(until: receipt.leaseUntil)
-                // It may have been stored some time before, and answers to a locate ask for no guard.
+                // Days may pass between storing and the receipt, and answers to a locate ask for no guard.
                 if guardFor > .zero, kept.guardedUntil == nil {
-                    kept.guardedUntil = min(receipt.leaseUntil, clock.now.advanced(by: guardFor - .seconds(3600)))
+                    let start = min(kept.storedAt ?? clock.now, clock.now)
+                    kept.guardedUntil = min(receipt.leaseUntil, start.advanced(by: guardFor - .seconds(3600)))
                 }
             }
         }

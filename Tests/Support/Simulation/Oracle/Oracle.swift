@@ -136,6 +136,7 @@ final class Oracle: Sendable {
             change(node, holding.chunk) { kept in
                 kept.key = holding.key
                 kept.hasRow = holding.state.isWhole
+                kept.storedAt = holding.storedAt
                 if isThere, !kept.hasBlob, kept.hasRow {
                     kept.hasBlob = true
                     kept.isHarmed = false
