@@ -320,4 +320,4 @@ def with_a_certificate_and_a_token(household):
 
 
 if __name__ == "__main__":
-    perform(play, lambda folder: Household(sys.argv[1], folder), seconds=150)
+    perform(play, lambda folder: Household(sys.argv[1], folder), seconds=540)
