@@ -69,7 +69,9 @@ def debian(cache, packages, files):
         shutil.copy(file, root / "root")
     inside = ["chroot", root, "env", "-i", f"PATH={PATH}", "DEBIAN_FRONTEND=noninteractive"]
     run(*inside, "apt-get", "update")
-    run(*inside, "apt-get", "install", "--yes", "--download-only", *packages, *(f"/root/{Path(file).name}" for file in files))
+    # One at a time: given two versions of a package, apt fetches the dependencies of only one.
+    for file in files:
+        run(*inside, "apt-get", "install", "--yes", "--download-only", *packages, f"/root/{Path(file).name}")
     return root
 
 
