@@ -55,7 +55,8 @@ def begins(hub, garden):
           "the node may read every file, and nothing else that root may")
     hub.does("quloud invite garden --ticket >/root/invitation")
     code = re.search(r"quloud join (\S+) (\S+)", hub.does("cat /root/invitation"))[2]
-    garden.does(f"quloud join {ADDRESS} {code} --quorum 1")
+    # The previous release prints the invitation before its host is ready for the guest.
+    garden.does_at_last(f"quloud join {ADDRESS} {code} --quorum 1")
     garden.does("systemctl start quloud")
     garden.does_at_last("quloud status >/dev/null || [ $? = 3 ]")
     return words_in(made)
