@@ -221,8 +221,6 @@ import Testing
             try await eventually("nobody is there") {
                 try await hub.run("friends").text.contains("no members have joined")
             }
-            // Commands wait only a few seconds for a node that is starting its own broker.
-            try await eventually("the node has reloaded") { try await garden.run("status").exit != .code(11) }
             let again = try await garden.run("leave")
             #expect(again.exit == .code(10), "\(again)")
             await garden.stop()

@@ -15,14 +15,15 @@ import Testing
         }
     }
 
-    /// Waits until it is cancelled, and then blames the broker.
+    /// Waits until it is cancelled, and then fails.
     private struct Stuck: OperationRunner {
+        var error = Failure(.fabricUnreachable, "cancelled while waiting for the broker")
         let hasBegun = Promise<Void>()
 
         func perform<Wanted: Operation>(_ operation: Wanted, emit: @escaping Emit) async throws -> Wanted.Report {
             hasBegun.fulfil(.success(()))
             try? await Task.sleep(for: .seconds(3600))
-            throw Failure(.fabricUnreachable, "cancelled while waiting for the broker")
+            throw error
         }
     }
 
@@ -35,6 +36,40 @@ import Testing
             try await service.hasBegun.value()
             await server.drain()
             await #expect(throws: Failure.interrupted) { try await command.value }
+        }
+    }
+
+    /// A reload closes the socket while the command that follows it is being turned away.
+    @Test(.timeLimit(.minutes(10))) func aCommandThatNeverBeganIsToldToAskAgain() async throws {
+        try await withTemporaryFolder { folder in
+            let (path, service) = (folder + "/control.sock", Stuck(error: DaemonStage.starting))
+            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let client = try #require(ControlClient(path: path))
+            let command = Task<Void, any Error> { _ = try await client.perform(SnapshotsRequest(), emit: { _ in }) }
+            try await service.hasBegun.value()
+            await server.drain()
+            await #expect(throws: DaemonStage.starting) { try await command.value }
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10)), arguments: [false, true])
+    func aRequestThatWasNeverReadCountsAsUnheard(isSent: Bool) async throws {
+        try await withTemporaryFolder { folder in
+            let (path, listener) = (folder + "/control.sock", try ControlSocket.make())
+            #expect(try ControlSocket.withAddress(path) { bind(listener, $0, $1) } == 0 && listen(listener, 1) == 0)
+            let client = try #require(ControlClient(path: path))
+            let connection = accept(listener, nil, nil)
+            close(listener)
+            if !isSent { close(connection) }
+            let command = Task<Void, any Error> { _ = try await client.perform(SnapshotsRequest(), emit: { _ in }) }
+            if isSent {
+                var byte: UInt8 = 0
+                while recv(connection, &byte, 1, Int32(MSG_PEEK | MSG_DONTWAIT)) < 1 {
+                    try await Task.sleep(for: .milliseconds(10))
+                }
+                close(connection)
+            }
+            await #expect(throws: ControlClient.unheard) { try await command.value }
         }
     }
 

@@ -38,7 +38,8 @@ extension Session {
 
     /// Waits until the daemon runs with the file's settings.
     /// - Returns: false if there is no daemon.
-    private func reload() async throws -> Bool {
+    @discardableResult
+    func reload() async throws -> Bool {
         guard QuloudNode.isRunning(try existingNode().configuration) else { return false }
         do {
             _ = try await onceRestarted(ReloadRequest())

@@ -259,7 +259,7 @@ package enum QuloudNode {
         guard let failure = error as? Failure else { return false }
         // A node that stops breaks off what it is doing.
         if failure.kind == .interrupted { return !Task.isCancelled }
-        return [DaemonStage.starting, ControlClient.lost, RunningNode.nobody].contains(failure)
+        return [DaemonStage.starting, ControlClient.unheard, ControlClient.lost, RunningNode.nobody].contains(failure)
     }
 
     /// Brings an owner back from the recovery words. Writes keys and catalog into a data directory without an owner, and
@@ -302,11 +302,14 @@ package enum QuloudNode {
 
     /// A node that begins anew, after a reload perhaps, answers in a moment: whoever comes meanwhile waits for it.
     private static func explainedOnceReady<Value>(_ work: () async throws -> Value) async throws -> Value {
-        let end = ContinuousClock.now + .seconds(5)
+        let start = ContinuousClock.now
+        // The lock alone may be another command's, which can keep it for hours.
+        var patience = Duration.seconds(5)
         while true {
             do { return try await work() } catch {
-                let isStarting = error as? Failure == DaemonStage.starting || error is DirectoryLockError
-                guard isStarting, ContinuousClock.now < end else {
+                let isStarting = [DaemonStage.starting, ControlClient.unheard].contains(error as? Failure)
+                if isStarting { patience = .seconds(30) }
+                guard isStarting || error is DirectoryLockError, ContinuousClock.now < start + patience else {
                     throw RescuedNode.explaining(Failure(explaining: error))
                 }
                 try await Task.sleep(for: .milliseconds(100))

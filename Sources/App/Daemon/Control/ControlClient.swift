@@ -44,10 +44,13 @@ struct ControlClient: OperationRunner {
         .failed, "the daemon stopped before it responded",
         hint: "check the daemon log, start the daemon if it is not running, then run the command again")
 
+    /// The daemon has not read the request, so it is safe to send again.
+    static let unheard = Failure(.failed, "the daemon did not accept the command", hint: lost.hint)
+
     private static func converse<Report: Codable & Sendable & Equatable>(
         _ request: [UInt8], over socket: Int32, emit: Emit
     ) throws -> Report {
-        guard ControlSocket.write(request, to: socket) else { throw lost }
+        guard ControlSocket.write(request, to: socket) else { throw unheard }
         var reader = LineReader(socket, sizeMax: 64 << 20)
         while let line = reader.next() {
             if let count = ControlSocket.blockSize(in: line) {
@@ -65,6 +68,6 @@ struct ControlClient: OperationRunner {
             case .failed(let failure): throw failure
             }
         }
-        throw lost
+        throw reader.wasReset ? unheard : lost
     }
 }

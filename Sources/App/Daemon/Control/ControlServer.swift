@@ -113,8 +113,10 @@ final class ControlServer: Sendable {
                 if let block = report as? ByteBlock { return connection.send(block: block.bytes) }
                 connection.send(Answer.done(report))
             } catch {
-                // Cancelled work fails with the error of whatever it was waiting for.
-                connection.send(Answer.failed(Task.isCancelled ? Failure.interrupted : Failure(explaining: error)))
+                // Cancelled work fails with the error of whatever it was waiting for. Work that was turned away never began.
+                let failure = Failure(explaining: error)
+                let isInterrupted = Task.isCancelled && failure != DaemonStage.starting
+                connection.send(Answer.failed(isInterrupted ? Failure.interrupted : failure))
             }
         } onCancel: {
             work.cancel()

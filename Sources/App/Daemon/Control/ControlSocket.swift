@@ -67,6 +67,8 @@ struct LineReader {
     private var pending: [UInt8] = []
     /// How much of it has no end of a line.
     private var searched = 0
+    /// The other side closed without reading all that was sent to it. Only then does Linux reset a Unix socket.
+    private(set) var wasReset = false
 
     init(_ socket: Int32, sizeMax: Int) {
         self.socket = socket
@@ -86,6 +88,7 @@ struct LineReader {
             var buffer = [UInt8](repeating: 0, count: 64 << 10)
             let count = recv(socket, &buffer, buffer.count, 0)
             if count < 0, errno == EINTR { continue }
+            wasReset = count < 0 && errno == ECONNRESET
             guard count > 0 else { return nil }
             pending += buffer[..<count]
         }

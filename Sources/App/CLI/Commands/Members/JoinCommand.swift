@@ -109,9 +109,7 @@ struct JoinCommand: Command {
                 : made.text(
                     flag: session.flag(for: found.file), start: session.startCommand(for: found.file), recovery: steps))
         // A node that runs goes over to the new broker.
-        do {
-            _ = try await session.perform(ReloadRequest())
-        } catch let failure as Failure where failure.kind == .notFound {}
+        try await session.reload()
         await PhraseCheck.run(joined.words, session)
     }
 

@@ -37,9 +37,7 @@ struct LeaveCommand: Command {
         }
         try await QuloudNode.forgetFabric(node.configuration, configurationFile: try session.existingFile())
         // A node that runs goes over to its own broker.
-        do {
-            _ = try await session.perform(ReloadRequest())
-        } catch let failure as Failure where failure.kind == .notFound {}
+        try await session.reload()
         session.output.result(LeaveReport(), text: "left the network; this node now uses its own embedded broker")
     }
 }
