@@ -39,7 +39,8 @@ import Testing
             let folder = fleet.folder.path
             let server = try await space.bindfs("nas", at: "home/nas")
             try await space.run("echo -n 1 >nas/a; echo -n 2 >other")
-            let node = try await space.startOwner(["QULOUD_OWNER_READ_TIMEOUT": "1h"])
+            // The leak checker of a sanitized build would wait at exit for the threads that hang.
+            let node = try await space.startOwner(["QULOUD_OWNER_READ_TIMEOUT": "1h", "LSAN_OPTIONS": "detect_leaks=0"])
             func waitingBackup(stuck: Int) async throws -> Running {
                 let backup = try await fleet.owner.begin("backup", "\(folder)/home")
                 try await eventually("the backup waits") { Self.stuckThreads(of: node) >= stuck }

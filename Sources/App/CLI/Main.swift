@@ -11,6 +11,11 @@ struct Main {
         Signals.ignoreBrokenPipes()
         ProcessPriority.silenceDispatch()
         if let status = DatabaseChild.run() { exit(status) }
+        exit(await run())
+    }
+
+    /// Returns before the process exits, so that a leak checker finds only real leaks.
+    private static func run() async -> Int32 {
         // Not those of Swift, which mends what is not UTF-8.
         let words = ProcessArguments.all().dropFirst().map { RawText(bytes: $0) }
         switch CommandLineParser.parse(words) {
@@ -20,18 +25,18 @@ struct Main {
                 if invocation.command.worksAsNode { try session.becomeUserOfNode() }
                 try await invocation.command.run(session)
                 try ResultStream.requireWhole()
-                exit(0)
+                return 0
             } catch {
-                end(error, invocation.options)
+                return end(error, invocation.options)
             }
         case .failure(let error):
             // The command line could not be read, but how to answer mostly can.
-            end(error, GlobalOptions(json: words.prefix { $0 != "--" }.contains("--json")))
+            return end(error, GlobalOptions(json: words.prefix { $0 != "--" }.contains("--json")))
         }
     }
 
-    private static func end(_ error: any Error, _ options: GlobalOptions) -> Never {
+    private static func end(_ error: any Error, _ options: GlobalOptions) -> Int32 {
         Output(options).failure(error)
-        exit(Failure(explaining: error).kind.rawValue)
+        return Failure(explaining: error).kind.rawValue
     }
 }

@@ -13,9 +13,7 @@ const char *__lsan_default_suppressions(void) {
     // FoundationEssentials loses its buffer whenever it reads an empty file. Only tests read files through it.
     return "leak:readBytesFromFile\n"
            // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
-           "leak:formWeakReference\n"
-           // `main` ends in exit(), so the optimizer keeps no pointer to the arguments and releases nothing.
-           "leak:6quloud4MainV4main\n";
+           "leak:formWeakReference\n";
 }
 
 /// Tests compare what commands print.
