@@ -30,6 +30,35 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(10))) func aDatabaseWithoutItsHeaderKeepsItsLastGoodVersion() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let outcome = try await Program.shell(
+                """
+                cd '\(fleet.folder.path)'; mkdir app
+                q() { '\(Program.path)' --config '\(fleet.owner.configuration)' "$@" >&2; echo "$1: $?"; }
+                for name in zeroed emptied; do
+                    python3 -c "import sqlite3; sqlite3.connect('app/$name').executescript('create table t(d); insert into t values (7)')"
+                done
+                q backup app
+                dd if=/dev/zero of=app/zeroed bs=100 count=1 conv=notrunc status=none; : >app/emptied
+                q backup app; q backup app
+                q restore latest app --to out
+                for file in $(find out -type f); do
+                    python3 -c "import sqlite3; print('row:', *sqlite3.connect('$file').execute('select d from t').fetchone())"
+                done
+                q backup app --force-read; q backup app
+                """, home: fleet.owner.folder, fleet.owner.settings)
+            let lines = outcome.text.split(separator: "\n").filter {
+                $0.wholeMatch(of: /(backup|restore|row): \d+/) != nil
+            }
+            #expect(
+                lines == [
+                    "backup: 0", "backup: 3", "backup: 3", "restore: 0", "row: 7", "row: 7", "backup: 0", "backup: 0",
+                ],
+                "\(outcome)")
+        }
+    }
+
     /// As the packaged service: an unprivileged user who may read everything.
     @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
     func aBusyDatabaseBelowAPrivateHomeIsCopied() async throws {

@@ -98,13 +98,10 @@ extension TreeWalk {
                 return (try await intake.database(entry, at: system, by: copier, earlier: earlier), true)
             } catch let error as DatabaseCopyError {
                 if let segments, !pages.isEmpty {
-                    report(
-                        system,
+                    keep(
+                        segments, of: file,
                         "cannot make a consistent copy of this database, so the snapshot has the last good one: "
                             + "\(error)")
-                    let size = segments.map(\.range.upperBound).max() ?? 0
-                    add(file, size, segments)
-                    progress.update { $0.countedBytes += size - entry.stamp.size }
                     return (nil, true)
                 }
                 report(
@@ -112,9 +109,34 @@ extension TreeWalk {
                     "cannot make a consistent copy of this database, so it was saved as a plain file and may not "
                         + "open: \(error)")
             }
+        } else if let segments = try await formerDatabase(file, content) {
+            keep(
+                segments, of: file,
+                "this database is now empty or has lost its header, so the snapshot has the last good version; "
+                    + "to save the file as it is, back up once with --force-read")
+            return (nil, true)
         }
         guard let content else { return (try await intake.large(entry, at: system), false) }
         return (try await intake.small(entry, content, at: system), false)
+    }
+
+    /// The last good version of a file that was a database at the last backup, and is none now.
+    private func formerDatabase(_ file: File, _ content: Result<[UInt8], TreeError>?) async throws -> [Segment]? {
+        guard exceptions.copiesDatabases, context.databases != nil, !exceptions.forcesReading,
+            let cached = file.cached, cached.database != nil
+        else { return nil }
+        // A file that cannot be read is reported as that.
+        if case .failure? = content { return nil }
+        if content == nil, (try? await intake.tree.open(file.system)) == nil { return nil }
+        return try await storedSegments(of: cached)
+    }
+
+    /// Puts the last good version of a database into the snapshot, and says why.
+    private func keep(_ segments: [Segment], of file: File, _ reason: String) {
+        report(file.system, reason)
+        let size = segments.map(\.range.upperBound).max() ?? 0
+        add(file, size, segments)
+        progress.update { $0.countedBytes += size - file.entry.stamp.size }
     }
 
     private func isDatabase(_ path: SystemPath, _ content: Result<[UInt8], TreeError>?) async -> Bool {
