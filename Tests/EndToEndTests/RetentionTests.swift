@@ -34,6 +34,9 @@ import Testing
             #expect(try await fleet.owner.run("drill").exit == .code(3))
             let restored = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
             #expect(restored.exit == .code(3) && restored.text.contains(whole.prefix(12)), "\(restored)")
+            let dumped = try await fleet.owner.run("dump", "latest", fleet.folder.path)
+            #expect(dumped.exit == .code(3) && dumped.text.contains(whole.prefix(12)), "\(dumped.exit)")
+            #expect(try await fleet.owner.run("dump", "latest", home).exit == .code(0))
             #expect(try await fleet.status().recoverability?.item(ofSet: "all")?.isWhole == false)
             guard leavesMountPoint else {
                 // The disk is back.
@@ -41,6 +44,8 @@ import Testing
                 #expect(try await fleet.owner.run("backup", "all").exit == .code(0))
                 return #expect(try await fleet.snapshots().count == 1)
             }
+            #expect(try await fleet.owner.run("sets", "edit", "all", "--remove-path", disk).exit == .code(0))
+            #expect(try await fleet.owner.run("backup", "all").exit == .code(3))
             #expect(try await fleet.owner.run("accept", "other").exit == .code(10))
             let accepted = try await fleet.owner.run("accept", "all")
             #expect(accepted.exit == .code(0) && accepted.text.contains(whole.prefix(12)), "\(accepted)")
@@ -69,6 +74,39 @@ import Testing
             #expect(forecast.text.contains("media/disk/films/"), "\(forecast)")
             try fill(root + "/media/disk/films", files: 30)
             #expect(try await fleet.owner.run("backup", root).exit == .code(0))
+        }
+    }
+
+    /// Both snapshots have one problem, so their counts do not tell which one to keep.
+    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
+    func aFolderThatCanNoLongerBeReadKeepsItsLastSnapshot() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let (root, owner) = (fleet.folder.path + "/home", fleet.owner)
+            try fill(root, files: 30)
+            try fill(root + "/tax", files: 2)
+            try await fleet.configure(
+                "[[backup]]\nname = \"all\"\npaths = [\"\(root)\"]\nkeep = { last = 1 }")
+            await owner.stop()
+            let outcome = try await Program.shell(
+                """
+                cd '\(root)'
+                limited() {
+                    setpriv --bounding-set -dac_override,-dac_read_search '\(Program.path)' \\
+                        --config '\(owner.configuration)' "$@" >&2
+                    echo "$1: $?"
+                }
+                chmod 0 0; limited backup all
+                rm 0; chmod 0 tax; limited backup all; limited backup all
+                limited restore all --to ../out
+                limited restore all tax/1 --to ../older
+                """, home: owner.folder, owner.settings)
+            for wanted in ["restore: 3", "restore: 0", "that snapshot is kept"] {
+                #expect(outcome.text.contains(wanted), "\(outcome)")
+            }
+            let kept = try await fleet.snapshots().map(\.id)
+            try #require(kept.count == 2)
+            let forgotten = try await owner.run("forget", kept[0])
+            #expect(forgotten.text.contains("the last snapshot with the files of a folder"), "\(forgotten)")
         }
     }
 

@@ -13,6 +13,8 @@ package struct SnapshotDump: Sendable {
     private let snapshot: String
     /// The file or folder that was asked for.
     package let top: EntryReport
+    /// Folders of the archive that lack files which an earlier snapshot has.
+    package let shrunk: [Recoverability.ShrunkFolder]
 
     /// - Throws: `Failure` when it is neither a file nor a folder, or not there.
     package init(_ request: LookRequest, of node: any OperationRunner) async throws {
@@ -24,6 +26,7 @@ package struct SnapshotDump: Sendable {
                     ?? "use `quloud restore` to restore it")
         }
         (self.node, snapshot, top) = (node, found.snapshot, found.entry)
+        shrunk = found.entry.kind == .directory ? found.shrunk ?? [] : []
     }
 
     package var isArchive: Bool { top.kind == .directory }

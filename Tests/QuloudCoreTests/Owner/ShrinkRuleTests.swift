@@ -6,7 +6,9 @@ import Testing
 @Suite struct ShrinkRuleTests {
     private func root(_ files: Int, _ bytes: Int64, _ subfolders: [String: Int] = [:]) -> ShrinkRule.Contents {
         var contents = ShrinkRule.Contents(size: .init(files: files, bytes: bytes))
-        for (name, files) in subfolders { contents.subfolders[Array(name.utf8)] = .init(files: files, bytes: 1) }
+        for (name, files) in subfolders {
+            contents.subfolders[Array(name.utf8)] = .init(files: files, bytes: Int64(files))
+        }
         return contents
     }
 
@@ -23,6 +25,32 @@ import Testing
         let before = root(100, 1000, ["disk": 40])
         #expect(ShrinkRule.loss(from: before, to: root(60, 600, ["disk": 0]))?.subfolder == Array("disk".utf8))
         #expect(ShrinkRule.loss(from: before, to: root(60, 600)) == nil)
+    }
+
+    @Test func aFileCutToNothingIsALoss() {
+        #expect(ShrinkRule.loss(from: root(1, 900_000), to: root(1, 0)) != nil)
+        #expect(ShrinkRule.loss(from: root(1, 0), to: root(1, 0)) == nil)
+    }
+
+    @Test func aMountPointNeedsNeitherManyFilesNorToBeQuiteEmpty() {
+        func contents(_ files: Int, _ bytes: Int64) -> ShrinkRule.Contents {
+            .init(
+                size: .init(files: 100 + files, bytes: 50 << 20 + bytes),
+                subfolders: [[1]: .init(files: files, bytes: bytes)])
+        }
+        #expect(ShrinkRule.loss(from: contents(60, 1 << 20), to: contents(1, 20))?.subfolder == [1])
+        #expect(ShrinkRule.loss(from: contents(2, 90 << 20), to: contents(1, 0))?.subfolder == [1])
+        // Sixty files packed into one archive, and an ordinary clean-up.
+        #expect(ShrinkRule.loss(from: contents(60, 1 << 20), to: contents(1, 1 << 19)) == nil)
+        #expect(ShrinkRule.loss(from: contents(60, 1 << 20), to: contents(4, 20)) == nil)
+    }
+
+    @Test func anUnreadableSubfolderIsALossWhateverItsSize() {
+        let (before, after) = (root(100, 1000, ["tax": 1]), root(99, 999, ["tax": 0]))
+        let unreadable: Set = [Array("tax".utf8)]
+        #expect(ShrinkRule.loss(from: before, to: after) == nil)
+        #expect(ShrinkRule.loss(since: [before, after], to: after, unreadable: unreadable)?.baseline == 0)
+        #expect(ShrinkRule.loss(from: after, to: after, unreadable: unreadable) == nil)
     }
 
     @Test func theBaselineIsTheLastWholeSnapshot() {

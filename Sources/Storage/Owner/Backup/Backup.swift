@@ -104,7 +104,7 @@ package struct Backup: Sendable {
                 try await SourceComparison(context, tree: tree).run(snapshot)
                 return try await writer.draft(.add(snapshot), through: stage)
             }
-            try await markShrunkFolders(of: &snapshot, after: previous, survey, progress)
+            try await markShrunkFolders(of: &snapshot, after: previous, survey, await walk.unlisted, progress)
             let pointers = pointers(of: task, to: root, await manifest.digest, await walk.newVersions)
             return try await writer.draft(.add(snapshot, moving: pointers), through: stage)
         }
@@ -131,13 +131,13 @@ package struct Backup: Sendable {
     /// A disk that is not mounted looks like an empty folder.
     private func markShrunkFolders(
         of snapshot: inout Snapshot, after previous: [Snapshot], _ survey: BackupSurvey.Result,
-        _ progress: ProgressMeter<BackupProgress>
+        _ unlisted: Set<TreePath>, _ progress: ProgressMeter<BackupProgress>
     ) async throws {
         let found = try await SourceCheck(context).run(
-            snapshot, after: previous, lacksRoots: !survey.unreadable.isEmpty)
+            snapshot, after: previous, lacksRoots: !survey.unreadable.isEmpty, unlisted: unlisted)
         for note in found.notes { observer(.note(note)) }
         // The snapshot does not count them: its marks go when the owner accepts the change, and its counts stay.
-        progress.update { $0.problems += found.marks.count }
+        progress.update { $0.problems += found.problems }
         snapshot.notes.tags += found.marks.map(\.tag)
         guard snapshot.notes.tags.count <= SnapshotNotes.tagsMax else { throw BackupError.tooManyTags }
     }

@@ -1,11 +1,15 @@
 import QuloudCore
 
 /// Adds up what a manifest has below one root. Records come in the order of the walk, so only the folders on the way to
-/// the current one are open. Of the others it keeps those that `ShrinkRule` needs: the empty and the large.
+/// the current one are open. Of the others it keeps those that `ShrinkRule` needs: the large and the watched.
 struct FolderTally: Sendable {
     private var contents = ShrinkRule.Contents()
     /// Each with the totals of the root at the moment that it began.
     private var open: [(path: [UInt8], before: ShrinkRule.Size)] = []
+    private let watched: Set<[UInt8]>
+
+    /// - Parameter watched: subfolders to keep whatever their size.
+    init(watching watched: Set<[UInt8]>) { self.watched = watched }
 
     /// - Parameter path: relative to the root.
     mutating func count(_ record: ManifestRecord, at path: ArraySlice<UInt8>) {
@@ -38,6 +42,6 @@ struct FolderTally: Sendable {
         let total = contents.size
         let size = ShrinkRule.Size(files: total.files - before.files, bytes: total.bytes - before.bytes)
         // The totals only grow, so what is small now stays small.
-        if ShrinkRule.isNotable(size, in: total) { contents.subfolders[path] = size }
+        if ShrinkRule.isLarge(size, in: total) || watched.contains(path) { contents.subfolders[path] = size }
     }
 }

@@ -5,6 +5,8 @@ struct SourceCheck: Sendable {
     struct Result: Sendable {
         var marks: [ShrinkMark] = []
         var notes: [Note] = []
+        /// Those of the marks that the walk has not counted as a problem already.
+        var problems = 0
     }
 
     private let context: OwnerContext
@@ -13,22 +15,33 @@ struct SourceCheck: Sendable {
 
     /// - Parameter lacksRoots: some folder that was named could not be read, so a root that is gone was not dropped on
     ///   purpose.
-    func run(_ new: Snapshot, after all: [Snapshot], lacksRoots: Bool) async throws -> Result {
+    /// - Parameter unlisted: folders whose entries could not be read.
+    func run(_ new: Snapshot, after all: [Snapshot], lacksRoots: Bool, unlisted: Set<TreePath>) async throws -> Result {
         let set = new.notes.set
         guard let last = all.last(where: { $0.notes.set == set && (!set.isEmpty || $0.roots == new.roots) }) else {
             return Result()
         }
         let earlier = last.baselines(among: all) + [last]
         if earlier.count == 1, last.manifest == new.manifest { return Result() }
-        let missing = lacksRoots ? Set(earlier.flatMap(\.roots)).subtracting(new.roots).sorted() : []
+        // Taking a shrunken folder out of the set must not cost its last whole snapshot: only `accept` lets that go.
+        let marked = earlier.flatMap { baseline in last.notes.shrinkMarks.compactMap { $0.root(in: baseline) } }
+        let renamed = earlier.flatMap { Self.counterparts(of: new.roots, in: $0) }
+        let dropped = marked.filter { root in !(new.roots + renamed).contains { $0.contains(root) || root.contains($0) }
+        }
+        let missing = Set(lacksRoots ? earlier.flatMap(\.roots) : dropped).subtracting(new.roots).sorted()
         let roots = new.roots + missing
         let former = earlier.map { Self.counterparts(of: roots, in: $0) }
         var result = Result()
         var before: [[ShrinkRule.Contents]] = []
-        for (snapshot, roots) in zip(earlier, former) {
-            before.append(try await contents(of: roots, in: snapshot, &result))
+        let unreadable = roots.map { root in Set(unlisted.filter(root.contains).map { Array(Self.path($0, in: root)) })
         }
-        let after = try await contents(of: roots, in: new, &result)
+        var watched = unreadable
+        for (snapshot, roots) in zip(earlier, former) {
+            let found = try await contents(of: roots, watching: watched, in: snapshot, &result)
+            watched = zip(watched, found).map { $0.union($1.subfolders.keys) }
+            before.append(found)
+        }
+        let after = try await contents(of: roots, watching: watched, in: new, &result)
         for (index, root) in roots.enumerated() {
             let marks = earlier.indices.map { number in
                 let (baseline, root) = (earlier[number], former[number][index])
@@ -38,14 +51,16 @@ struct SourceCheck: Sendable {
             guard
                 let (number, loss) = ShrinkRule.loss(
                     since: before.map { $0[index] }, to: after[index],
-                    isMarked: marks.contains(where: last.notes.shrinkMarks.contains))
+                    isMarked: marks.contains(where: last.notes.shrinkMarks.contains), unreadable: unreadable[index])
             else { continue }
-            result.notes.append(Self.note(loss, in: root, earlier[number]))
+            let isUnreadable = !loss.subfolder.isEmpty && unreadable[index].contains(loss.subfolder)
+            result.notes.append(Self.note(loss, in: root, earlier[number], isUnreadable: isUnreadable))
             let isProtected = result.marks.contains { $0.names(earlier[number]) }
             guard !result.marks.contains(marks[number]), !isProtected || result.marks.count < Self.marksMax else {
                 continue
             }
             result.marks.append(marks[number])
+            if !isUnreadable { result.problems += 1 }
         }
         return result
     }
@@ -67,9 +82,9 @@ struct SourceCheck: Sendable {
     }
 
     private func contents(
-        of roots: [TreePath], in snapshot: Snapshot, _ result: inout Result
+        of roots: [TreePath], watching watched: [Set<[UInt8]>], in snapshot: Snapshot, _ result: inout Result
     ) async throws -> [ShrinkRule.Contents] {
-        var tallies = roots.map { _ in FolderTally() }
+        var tallies = watched.map(FolderTally.init)
         do {
             var current = 0
             try await ManifestReader(context).records(of: snapshot) { records in
@@ -79,7 +94,7 @@ struct SourceCheck: Sendable {
                         guard let index = roots.firstIndex(where: { $0.contains(path) }) else { continue }
                         current = index
                     }
-                    tallies[current].count(record, at: path.bytes.dropFirst(roots[current].bytes.count + 1))
+                    tallies[current].count(record, at: Self.path(path, in: roots[current]))
                 }
             }
             return tallies.map { $0.finished() }
@@ -95,7 +110,13 @@ struct SourceCheck: Sendable {
         }
     }
 
-    private static func note(_ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot) -> Note {
+    private static func path(_ path: TreePath, in root: TreePath) -> ArraySlice<UInt8> {
+        path.bytes.dropFirst(root.bytes.count + 1)
+    }
+
+    private static func note(
+        _ loss: ShrinkRule.Loss, in root: TreePath, _ baseline: Snapshot, isUnreadable: Bool
+    ) -> Note {
         let folder = PathText.text(SystemPath.normalised(SystemPath().appending(root) + "/".utf8 + loss.subfolder))
         func text(_ size: ShrinkRule.Size) -> String {
             size.files == 0 ? "no files" : "\(Wording.count(size.files, "file")) (\(Wording.bytes(size.bytes)))"
@@ -103,7 +124,7 @@ struct SourceCheck: Sendable {
         return Note(
             .backupDoubtful, subject: folder,
             "the folder has \(text(loss.after)), but had \(text(loss.before)) in snapshot \(baseline.id.short); "
-                + "is the disk mounted?"
+                + (isUnreadable ? "that snapshot is kept" : "is the disk mounted?")
         )
     }
 }

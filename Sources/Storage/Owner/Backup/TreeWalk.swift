@@ -49,6 +49,8 @@ actor TreeWalk {
     var databases: [SavedDatabase] = []
     /// Those of them that are not what the last backup had.
     var newVersions: [SavedDatabase] = []
+    /// Folders of which some or all entries could not be looked at.
+    private(set) var unlisted: Set<TreePath> = []
     /// What was named was looked at just before.
     private let beganAt: Timestamp
     /// Directories above what was named that have been recorded.
@@ -192,13 +194,13 @@ actor TreeWalk {
         do throws(TreeError) {
             let found = try await tree.names(in: folder.system)
             // What could be listed is saved all the same.
-            if let failure = found.failure { report(folder.system, failure.description) }
+            if let failure = found.failure { report(folder.system, failure, in: folder) }
             let names = await kept(found.names, in: folder)
             guard !names.isEmpty else { return Listing(names: []) }
             let looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system)
             return Listing(entries: entries(names, looked, in: folder), names: Set(names.map(\.bytes)))
         } catch {
-            report(folder.system, error.description)
+            report(folder.system, error, in: folder)
             return Listing()
         }
     }
@@ -244,7 +246,7 @@ actor TreeWalk {
                 }
             // What was removed meanwhile is nobody's loss.
             case .failure(let error) where error.kind == .vanished: break
-            case .failure(let error): report(system, error.description)
+            case .failure(let error): report(system, error, in: folder)
             }
         }
         return entries
@@ -328,6 +330,11 @@ actor TreeWalk {
         guard !Task.isCancelled else { return }
         progress.update { $0.problems += 1 }
         note(Note(.fileUnread, subject: Self.text(path), text))
+    }
+
+    private func report(_ path: SystemPath, _ error: TreeError, in folder: Folder) {
+        unlisted.insert(folder.path)
+        report(path, error.description)
     }
 
     private static func text(_ path: SystemPath) -> String {

@@ -49,6 +49,7 @@ extension DumpCommand {
                 }
             }
             if sockets > 0 { output.note("skipped \(HumanText.count(sockets, "socket")): tar cannot store sockets") }
+            if let shortfall = dump.shrunk.shortfall { throw shortfall }
             if dump.isArchive { output.detail("the archive is complete") }
         }
     }

@@ -18,7 +18,14 @@ package struct ForgetRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetReport {
         let owner = try node.owner()
-        let chosen = try chosen(among: await owner.context.catalog.snapshots(), now: owner.context.time.now)
+        let all = try await owner.context.catalog.snapshots()
+        let chosen = try chosen(among: all, now: owner.context.time.now)
+        for last in all.newestOfEach.flatMap({ $0.baselines(among: all) }) where chosen.contains(last) {
+            let text =
+                "this is the last snapshot with the files of a folder that has shrunk; "
+                + "to get it back, run `quloud undelete \(last.id.short)`"
+            emit(.note(NoteReport(isWarning: true, subject: "snapshot \(last.id.short)", text: text)))
+        }
         let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
         return ForgetReport(
             forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,

@@ -6,4 +6,6 @@ package struct LookReport: Codable, Sendable, Equatable {
     /// Its whole id.
     package var snapshot: String
     package var entry: EntryReport
+    /// Folders at, above or below the entry that were empty or much smaller than before when the snapshot was made.
+    package var shrunk: [Recoverability.ShrunkFolder]?
 }

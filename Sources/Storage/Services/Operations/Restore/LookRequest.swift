@@ -29,16 +29,20 @@ package struct LookRequest: Operation {
             snapshot = try await owner.snapshot(named: self.snapshot)
             found = path.inside(snapshot)
         }
+        var shrunk: [Recoverability.ShrunkFolder]?
+        if let found, !snapshot.notes.shrinkMarks.isEmpty {
+            shrunk = snapshot.shrunkFolders(among: try await owner.context.catalog.snapshots(), in: [found])
+        }
         if found == .base {
             let top = RawText(bytes: snapshot.base.isEmpty ? [UInt8(ascii: "/")] : snapshot.base)
             let entry = EntryReport(kind: .directory, path: top, mode: 0o755, user: 0, group: 0, size: 0, modified: 0)
-            return LookReport(snapshot: snapshot.id.description, entry: entry)
+            return LookReport(snapshot: snapshot.id.description, entry: entry, shrunk: shrunk)
         }
         guard let place = found, let entry = try await owner.browser.entry(at: place, in: snapshot) else {
             throw Failure(.notFound, "\(path) is not in snapshot \(snapshot.id.short)")
         }
         var shown = EntryReport(entry, base: snapshot.base)
         if shown.kind == .hardLink { (shown.kind, shown.target) = (.file, nil) }
-        return LookReport(snapshot: snapshot.id.description, entry: shown)
+        return LookReport(snapshot: snapshot.id.description, entry: shown, shrunk: shrunk)
     }
 }
