@@ -215,7 +215,7 @@ package enum QuloudNode {
             return try await perform(operation, configuration: configuration, logger: logger, emit: emit)
         }
         return try await explained {
-            try await OwnerBeside(configuration: configuration).with(logger: logger) {
+            try await OwnerBeside(configuration: configuration).with(logger: logger, emit: emit) {
                 try await $0.perform(operation, emit: emit)
             }
         }

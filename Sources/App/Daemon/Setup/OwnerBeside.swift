@@ -1,12 +1,13 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudOwner
 import QuloudSQLite
 import QuloudServices
 import QuloudSystem
 
 /// An owner's node beside the one that runs, for as long as a command takes. Root restores with it: the daemon may write nowhere, and give
-/// files to nobody. It works with a copy of the catalog, so nothing that it finds out gets in the daemon's way.
+/// files to nobody. It works with a copy of the catalog, and tells the daemon afterwards which copies holders did not deliver.
 struct OwnerBeside: Sendable {
     let configuration: Configuration
     private var running: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
@@ -19,7 +20,7 @@ struct OwnerBeside: Sendable {
     private static let prefix = Array(".beside-".utf8)
 
     func with<Value: Sendable>(
-        logger: Logger, _ body: @escaping @Sendable (NodeServices) async throws -> Value
+        logger: Logger, emit: @escaping Emit, _ body: @escaping @Sendable (NodeServices) async throws -> Value
     ) async throws -> Value {
         let name = Self.prefix + Array("\(getpid())".utf8)
         let parent = try FileDescriptor.open(Array(running.path.utf8), O_RDONLY | O_DIRECTORY)
@@ -40,7 +41,32 @@ struct OwnerBeside: Sendable {
         return try await NodeAssembly.with(
             try configuration(in: directory), for: .command(needsFabric: true), logger: logger
         ) {
-            try await body($0.services(isDaemon: false))
+            let services = $0.services(isDaemon: false)
+            guard let faults = (try? services.owner())?.context.attendance.faults else {
+                return try await body(services)
+            }
+            faults.startKeeping()
+            do {
+                let value = try await body(services)
+                await passOn(faults, emit: emit)
+                return value
+            } catch {
+                await passOn(faults, emit: emit)
+                throw error
+            }
+        }
+    }
+
+    private func passOn(_ faults: RetrievalFaults, emit: @escaping Emit) async {
+        do {
+            for request in RetrievalFaultsRequest.requests(for: faults) {
+                _ = try await RunningNode(socket: running.controlSocket).perform(request, emit: emit)
+            }
+        } catch {
+            let text =
+                "could not tell the daemon about the copies that were not delivered "
+                + "(\(Failure(explaining: error).message)); run `quloud audit --all`"
+            emit(.note(NoteReport(isWarning: true, text: text)))
         }
     }
 

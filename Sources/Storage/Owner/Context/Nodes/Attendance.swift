@@ -16,6 +16,7 @@ package final class Attendance: Sendable {
     private let state = Mutex(State())
 
     package let space = HolderSpace()
+    package let faults = RetrievalFaults()
     let greetings = GreetingLog()
 
     package init() {}

@@ -125,6 +125,7 @@ package struct ChunkFetcher: Sendable {
         {
             return try await ChunkFetcher(exactly: patient).copy(of: chunk, size: size, effort, body)
         }
+        context.attendance.faults.noteFailure()
         throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts)
     }
 
@@ -225,18 +226,11 @@ package struct ChunkFetcher: Sendable {
         return replica.state.counts ? context.silence.patience(with: replica.node) : nil
     }
 
-    /// What a node says of its copy counts, whatever it was asked for; one that failed otherwise is challenged next.
     private func judge(_ replica: Replica, _ error: any Error) async {
-        let now = context.time.now
-        let verb: ReplicaChange.Verb
-        switch error {
-        case RetrievalError.notHeld: verb = LossRule.verb(for: replica, .denial, context.terms)
-        case RetrievalError.damaged: verb = LossRule.verb(for: replica, .damage, context.terms)
-        case RetrievalError.wrongBytes, RetrievalError.busy: verb = .hasten(to: now)
-        default: return
-        }
+        guard let fault = RetrievalFault(replica, error) else { return }
+        context.attendance.faults.note(fault)
         // A restore goes on without its own notes.
-        _ = try? await context.catalog.apply([ReplicaChange(replica, verb)])
+        _ = try? await context.catalog.apply([fault.change(to: replica, context.terms)])
     }
 
     /// True when nothing came of the node, and the broker was not the reason.

@@ -20,11 +20,13 @@ package struct DrillRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [DrillReport] {
         let owner = try node.owner()
-        var reports: [DrillReport] = []
-        for snapshot in try await chosen(owner) {
-            reports.append(try await owner.drill(snapshot, files: files, observer: OperationEvent.observer(emit)))
+        return try await node.learningFromFailures {
+            var reports: [DrillReport] = []
+            for snapshot in try await chosen(owner) {
+                reports.append(try await owner.drill(snapshot, files: files, observer: OperationEvent.observer(emit)))
+            }
+            return reports
         }
-        return reports
     }
 
     private func chosen(_ owner: OwnerService) async throws -> [Snapshot] {

@@ -132,9 +132,11 @@ package struct RestoreRequest: Operation {
         let (owner, tree) = (try node.owner(), try Self.openTarget(target, overwrite: overwrite, in: node))
         let (done, took) = try await owner.timed {
             do {
-                return try await owner.restore(
-                    chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit),
-                    without: superseded, filter: filter)
+                return try await node.learningFromFailures {
+                    try await owner.restore(
+                        chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit),
+                        without: superseded, filter: filter)
+                }
             } catch let stopped as RestoreStopped {
                 throw Failure(
                     .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",

@@ -1,0 +1,46 @@
+import Foundation
+import Glibc
+import QuloudServices
+import QuloudSystem
+import QuloudTestKit
+import Testing
+
+/// What a restore finds out reaches status. As root, the restore runs beside the daemon.
+@Suite struct FailedRestoreTests {
+    private func afterBackup(_ body: (Fleet, _ isRestorable: () async throws -> Bool?) async throws -> Void)
+        async throws
+    {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
+            try #require(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            // Neither a repair from the source nor a scheduled audit is to get there first.
+            try FileManager.default.removeItem(atPath: documents.path)
+            try #require(try await fleet.owner.run("pause", "1h").exit == .code(0))
+            try await body(fleet) { try await fleet.status().recoverability?.items.first?.isRestorable }
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aCopyThatItsHolderDeniesStopsCounting() async throws {
+        try await afterBackup { fleet, isRestorable in
+            for blob in fleet.holders[0].blobs { unlink(blob) }
+            #expect(try await isRestorable() == true)
+            let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
+            #expect(restore.exit != .code(0), "\(restore)")
+            #expect(try await isRestorable() == false)
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10)), arguments: ["restore", "drill"])
+    func aHolderThatIsOffStopsCounting(command: String) async throws {
+        try await afterBackup { fleet, isRestorable in
+            await fleet.holders[0].stop()
+            #expect(try await isRestorable() == true)
+            let outcome =
+                command == "drill"
+                ? try await fleet.owner.run("drill")
+                : try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
+            #expect(outcome.exit != .code(0), "\(outcome)")
+            #expect(try await isRestorable() == false)
+        }
+    }
+}
