@@ -160,6 +160,8 @@ private final class Estate: Sendable {
             try await TrustService(service).keyAccess() == [
                 KeyAccess(vault: "papers", person: "Mia", needed: 2, available: 2, problem: nil)
             ])
+        let forecast = try await service.extensionFacts(without: [estate.trustees()[0]])
+        #expect(forecast.keys.map(\.available) == [1] && !forecast.keys[0].isObtainable)
         // A recovered machine has the same custody log, and has heard from no trustee.
         let recovered = OwnerService(
             service.context, tree: service.tree, extensions: ExtensionList([SharingExtension()]))

@@ -57,7 +57,7 @@ package struct SharingExtension: NodeExtension {
     }
 
     package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {
-        facts.keys = try await TrustService(owner).keyAccess()
+        facts.keys = try await TrustService(owner).keyAccess(without: facts.lost)
     }
 
     package func handle(_ event: OwnerEvent, of owner: OwnerService) async throws {

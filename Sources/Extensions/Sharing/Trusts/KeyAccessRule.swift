@@ -14,6 +14,8 @@ enum KeyAccessRule {
         var isOutdated: Bool
         /// The online holders of the list of snapshots that the deed's key opens; `nil` until one is published.
         var listHolders: Set<NodeID>?
+        /// Trustees that a forecast assumes to be gone.
+        var lost: Set<NodeID> = []
     }
 
     static func access(_ facts: Facts, now: Timestamp) -> [KeyAccess] {
@@ -29,6 +31,7 @@ enum KeyAccessRule {
     private static func available(_ facts: Facts) -> Int {
         guard let confirmation = facts.confirmation, confirmation.deed == facts.deed else { return 0 }
         return facts.state.record.trustees.count { node in
+            if facts.lost.contains(node) { return false }
             let missedAt = facts.silences[node].flatMap { $0.owesProof ? nil : $0.missedAt }
             return confirmation.trustees.contains(node) && (missedAt.map { $0 < confirmation.at } ?? true)
         }
@@ -51,17 +54,18 @@ enum KeyAccessRule {
 
 extension TrustService {
     /// One entry for each person with a current or future right to a vault. Uses no network.
-    package func keyAccess() async throws -> [KeyAccess] {
+    package func keyAccess(without lost: Set<NodeID> = []) async throws -> [KeyAccess] {
         // A read-only machine never talks to trustees, so it has nothing to judge by.
         guard !context.settings.readsOnly else { return [] }
         let deeds = GiveDeeds(context)
         var access: [KeyAccess] = []
         for vault in try await context.catalog.trustedVaults().sorted() {
             guard let state = try await context.catalog.trust(of: vault) else { continue }
-            let facts = KeyAccessRule.Facts(
+            var facts = KeyAccessRule.Facts(
                 state: state, deed: try await deeds.hash(of: state), confirmation: trusts.confirmation(of: vault),
                 silences: try await context.catalog.silences(), isOutdated: try await deeds.isOutdated(state.record),
-                listHolders: try await ListVault(context).holders(state.record))
+                listHolders: try await ListVault(context).holders(state.record)?.subtracting(lost))
+            facts.lost = lost
             access += KeyAccessRule.access(facts, now: context.time.now)
         }
         return access

@@ -25,8 +25,8 @@ extension OwnerService {
         for one in extensions.all { try await one.handle(event, of: self) }
     }
 
-    func extensionFacts() async throws -> ExtensionFacts {
-        var facts = ExtensionFacts()
+    func extensionFacts(without lost: Set<NodeID> = []) async throws -> ExtensionFacts {
+        var facts = ExtensionFacts(lost: lost)
         for one in extensions.all { try await one.add(to: &facts, of: self) }
         return facts
     }

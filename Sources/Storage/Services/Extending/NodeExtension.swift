@@ -33,6 +33,8 @@ package enum OwnerEvent: Sendable {
 
 /// What only extensions know about whether data could be recovered.
 package struct ExtensionFacts: Sendable {
+    /// Nodes to leave out of the facts, for a forecast.
+    package var lost: Set<NodeID> = []
     package var keys: [KeyAccess] = []
     /// Logs with events that only this machine has.
     package var unsentLogs: Set<String> = []

@@ -21,12 +21,12 @@ extension Recoverability {
 
 extension [Recoverability.ShrunkFolder] {
     /// For a command that has read a snapshot in which these folders lack files.
-    var shortfall: Failure? {
-        guard let first else { return nil }
+    package var shortfall: Failure? {
+        guard !isEmpty else { return nil }
+        let commands = Set(map(\.snapshot)).sorted().map { "`quloud restore \(shortID($0)) --to FOLDER`" }
         return Failure(
             .partly, map { "\(SafeText.line($0.path.text)) was empty or much smaller when this snapshot was made" },
-            hint: "run `quloud restore \(shortID(first.snapshot)) --to FOLDER` to get the missing files from the last "
-                + "complete snapshot")
+            hint: "run \(commands.joined(separator: " and ")) to get the missing files from the last complete snapshot")
     }
 }
 
@@ -49,13 +49,17 @@ extension IfLostReport {
             if more > 0 { lines.append("  and \(HumanText.count(more, "more file")), not listed") }
         }
         lines += logs.map { "log \(SafeText.line($0)): events would be lost" }
+        lines += keys.map {
+            SafeText.line("vault \($0.vault): \($0.person) could not obtain the key: \($0.problem ?? "")")
+        }
         if backups.isEmpty, logs.isEmpty { lines.append("there are no snapshots") }
         if losesMachine { lines.append("changes made since these snapshots would also be lost") }
         return lines.joined(separator: "\n")
     }
 
     package var shortfall: Failure? {
-        logs.isEmpty && !backups.contains { $0.lostFiles > 0 || $0.isIndexLost } ? nil : Failure(.partly, [])
+        logs.isEmpty && keys.isEmpty && !backups.contains { $0.lostFiles > 0 || $0.isIndexLost }
+            ? nil : Failure(.partly, [])
     }
 }
 

@@ -17,7 +17,7 @@ package struct IfLostRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> IfLostReport {
         let owner = try node.owner()
         let machine = await node.machineStatus()
-        if node.isRunning, machine.isBrokerAway != true { _ = try? await owner.lookAround() }
+        if node.isRunning { await node.checkHolders() }
         let summary = try await owner.context.catalog.summary()
         let holders = HolderStates(summary, in: owner.context)
         let (gone, losesMachine) = try await gone(holders, node)
@@ -52,7 +52,9 @@ package struct IfLostRequest: Operation {
         let logs = try await owner.custodyCensus(survey).logs.filter {
             isHistoryLost || !$0.value.copies.keys.allSatisfy(\.isRestorable)
         }
-        report.logs = Set(logs.keys).union(losesMachine ? try await owner.extensionFacts().unsentLogs : []).sorted()
+        let facts = try await owner.extensionFacts(without: gone.union(unlinked))
+        report.logs = Set(logs.keys).union(losesMachine ? facts.unsentLogs : []).sorted()
+        report.keys = facts.keys.filter { !$0.isObtainable }
         return report
     }
 
@@ -97,4 +99,6 @@ package struct IfLostReport: Codable, Sendable, Equatable {
     package var backups: [Backup] = []
     /// Event logs that would lose events.
     package var logs: [String] = []
+    /// Entitled people who could no longer obtain the key to a vault.
+    package var keys: [KeyAccess] = []
 }
