@@ -308,6 +308,8 @@ extension OwnerStatus {
     private func holderFindings(_ time: TimeText) -> [Finding] {
         let keeping = holders.filter { $0.valid + $0.unproved + $0.suspect > 0 }
         let isTooMany = keeping.count { $0.silentSeconds != nil } > min(spare ?? .max, keeping.count - 1)
+        let isCutOff =
+            recoverability.map { $0.unavailableBytes != nil || $0.items.contains { !$0.isRestorable } } ?? true
         return keeping.flatMap { holder in
             let label = holder.label.isEmpty ? "node \(shortID(holder.node))" : holder.label
             let name = SafeText.line(holder.name ?? label)
@@ -349,7 +351,7 @@ extension OwnerStatus {
                     Finding(
                         !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
                         "\(name) is offline (last seen \(time.words(holder.lastSeen)))"
-                            + (isTooMany ? "; too many holders are offline for a complete restore" : ""),
+                            + (isTooMany && isCutOff ? "; too many holders are offline for a complete restore" : ""),
                         hint: "check that it is switched on; its copies will be replaced after "
                             + "\(HumanText.duration(Duration(reported: graceSeconds))) offline"))
             }

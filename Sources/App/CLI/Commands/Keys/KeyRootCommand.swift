@@ -61,6 +61,7 @@ struct KeyRootCommand: Command {
             start the node and run:
             \(commands)quloud prune
             The old phrase becomes useless once peers have deleted the old chunks, two to five weeks later.
+            Your contact card has changed too. Send the new one to everyone who shares with you or has entitled you.
 
             """
     }

@@ -18,6 +18,7 @@ extension [DrillReport] {
         guard !failed.isEmpty else { return flatMap { $0.shrunk ?? [] }.shortfall }
         return Failure(
             .loss, failed.prefix(20).map { "test restore failed: \(SafeText.line($0.text))" },
-            hint: "see the warnings for the cause; bring all peers online, then run `quloud audit` and `quloud heal`")
+            hint: "see the warnings for the cause; bring all peers online, then run `quloud audit` and `quloud heal`; "
+                + "if a file differs from its backup, run `quloud backup --force-read`")
     }
 }

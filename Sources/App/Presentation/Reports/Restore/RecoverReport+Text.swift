@@ -7,6 +7,10 @@ extension RecoverReport {
             + "recovered catalog head \(headSequence): \(HumanText.count(snapshots, "snapshot")), "
             + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "copy", "copies")) in "
             + HumanText.duration(Duration(reported: seconds))
+            + (newestSnapshotAt.map {
+                "\nthe newest snapshot is from \(time.date($0)); if you made a later one, start the holders that are "
+                    + "off and run `quloud recover` before you back up"
+            } ?? "")
             + (keptUntil.map {
                 "\npeers will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")

@@ -153,6 +153,8 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var firstProblem: String?
     /// When the first lease expires, unless the node renews it.
     package var keptUntil: Int64?
+    /// When the newest recovered snapshot was made. A holder that did not answer may know a later one.
+    package var newestSnapshotAt: Int64?
     /// The recovered settings; nil if none were found, or the configuration already has them.
     package var settings: RestoredSettings?
 }
@@ -188,6 +190,7 @@ extension RecoverReport {
             chunks: result.chunks, missingChunks: result.missingChunks, replicas: result.replicas,
             seconds: took.inSeconds, unlearntSnapshots: result.unlearnt, listLost: result.isListLost,
             first: try? first?.get())
+        newestSnapshotAt = result.snapshots.last?.createdAt.milliseconds
         if case .failure(let failure) = first { firstProblem = failure.message }
     }
 }
