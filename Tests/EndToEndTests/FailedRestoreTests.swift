@@ -5,7 +5,7 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
-/// What a restore finds out reaches status. As root, the restore runs beside the daemon.
+/// What a restore finds out reaches status.
 @Suite struct FailedRestoreTests {
     private func afterBackup(_ body: (Fleet, _ isRestorable: () async throws -> Bool?) async throws -> Void)
         async throws
@@ -20,9 +20,19 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aCopyThatItsHolderDeniesStopsCounting() async throws {
+    /// If the node belongs to another user, root restores beside the daemon, with a copy of the catalog.
+    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
+    func aCopyThatItsHolderDeniesStopsCounting() async throws {
         try await afterBackup { fleet, isRestorable in
-            for blob in fleet.holders[0].blobs { unlink(blob) }
+            await fleet.owner.stop()
+            let handed = try await Program.shell(
+                "chmod 711 '\(fleet.folder.path)'; chown -R 65534:65534 '\(fleet.owner.folder)' '\(fleet.folder.path)/password'",
+                home: fleet.owner.folder, [:])
+            try #require(handed.exit == .code(0), "\(handed)")
+            try await fleet.owner.start()
+            try #require(try await fleet.owner.run("pause", "1h").exit == .code(0))
+            let sizes = try fleet.holders[0].blobs.map { ($0, try Data(contentsOf: URL(filePath: $0)).count) }
+            unlink(try #require(sizes.max { $0.1 < $1.1 }).0)
             #expect(try await isRestorable() == true)
             let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
             #expect(restore.exit != .code(0), "\(restore)")
