@@ -295,29 +295,31 @@ struct FabricBrokerTests {
             let tickets = try await bench.holders[0].tickets(from: .lane(0), limit: 1, wait: .seconds(20))
             try await bench.holders[0].settle(tickets, .done)
         }
-        // In order, so that the server has written its state.
+        let (file, state) = try await consumerState(below: bench.server.folder.path + "/store", after: 4)
         await bench.server.stop()
-        let store = bench.server.folder.path + "/store"
-        let damaged = try damage(below: store)
+        var damaged = state
+        damaged[5] ^= 0x40
+        try damaged.write(to: file)
         try await bench.server.start()
         for connection in [bench.owner.connection, bench.holders[0].connection] {
             try await connection.waitUntilConnected(timeout: .seconds(20))
         }
         try await bench.owner.publish([Ticket(address: .lane(0), chunk: .numbered(5), request: [5])])
         let tickets = try await bench.holders[0].tickets(from: .lane(0), limit: 1, wait: .seconds(20))
-        #expect(tickets.map(\.payload) == [[5]], "\(damaged)")
+        #expect(tickets.map(\.payload) == [[5]], "\(Array(damaged))")
         await bench.close()
     }
 
-    /// After magic number and version come four numbers of one byte each; the last is the sequence that was delivered.
-    private func damage(below store: String) throws -> String {
-        let name = try #require(
-            try FileManager.default.subpathsOfDirectory(atPath: store).first { $0.hasSuffix("obs/lane-0/o.dat") })
-        let url = URL(filePath: store + "/" + name)
-        var state = try Data(contentsOf: url)
-        try #require(state.count >= 6)
-        state[5] ^= 0x40
-        try state.write(to: url)
-        return state.map { String($0) }.joined(separator: " ")
+    /// After magic number and version come four numbers of one byte each: the first counts acknowledgements, and the last
+    /// is the sequence that was delivered. Read while the server runs, because one that stops may leave the file empty.
+    private func consumerState(below store: String, after acknowledged: UInt8) async throws -> (URL, Data) {
+        while true {
+            let names = (try? FileManager.default.subpathsOfDirectory(atPath: store)) ?? []
+            let file = names.first { $0.hasSuffix("obs/lane-0/o.dat") }.map { URL(filePath: store + "/" + $0) }
+            if let file, let state = try? Data(contentsOf: file), state.count >= 6, state[2] >= acknowledged {
+                return (file, state)
+            }
+            try await Task.sleep(for: .milliseconds(20))
+        }
     }
 }
