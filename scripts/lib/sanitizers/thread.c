@@ -1,4 +1,4 @@
-// Tells the thread sanitizer about the part of Swift's Mutex that it cannot see. Linked into every program that is built
+// Tells the thread sanitizer about the parts of Swift's runtime that it cannot see. Linked into every program that is built
 // with it.
 //
 // A Mutex that nobody waits for is locked and unlocked by instructions in our own code, which the sanitizer watches. When
@@ -31,6 +31,39 @@ SWIFT void lock(uint32_t thread, SELF void *mutex) {
 SWIFT void unlock(SELF void *mutex) {
     __tsan_release(mutex);
     ((unlocking)dlsym(RTLD_NEXT, UNLOCK))(mutex);
+}
+
+// Resuming a continuation releases its task, and running the task again acquires it. If the continuation is resumed before
+// it is awaited, the runtime goes straight on and acquires nothing, so the value would be reported as a race.
+#define ASYNC __attribute__((swiftasynccall))
+#define CONTEXT __attribute__((swift_async_context))
+
+struct continuation;
+typedef ASYNC void (*step)(CONTEXT struct continuation *);
+
+/// The start of the runtime's ContinuationAsyncContext.
+struct continuation {
+    void *parent;
+    step resume;
+};
+
+SWIFT void *swift_task_getCurrent(void);
+
+static _Thread_local step interrupted;
+
+static ASYNC void go_on(CONTEXT struct continuation *continuation) {
+    __tsan_acquire(swift_task_getCurrent());
+    return interrupted(continuation);
+}
+
+/// A task that has to wait resumes through a pointer that was copied earlier, so `go_on` only runs within this call.
+ASYNC void swift_continuation_await(struct continuation *continuation) {
+    typedef ASYNC void (*awaiting)(struct continuation *);
+    static _Thread_local awaiting original;
+    if (!original) original = (awaiting)dlsym(RTLD_NEXT, "swift_continuation_await");
+    interrupted = continuation->resume;
+    continuation->resume = go_on;
+    return original(continuation);
 }
 
 const char *__tsan_default_suppressions(void) {
