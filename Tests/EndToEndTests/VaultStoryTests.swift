@@ -107,7 +107,9 @@ import Testing
     }
 
     /// Trustees and the broker carry what opens the vault, and never have it.
-    @Test(.timeLimit(.minutes(10)), .enabled(if: getuid() == 0, "reading the memory of other processes needs root"))
+    @Test(
+        .timeLimit(.minutes(10)), .enabled(if: getuid() == 0, "reading the memory of other processes needs root"),
+        .enabled(if: ProcessMemory.isSearchable, "a sanitizer's memory is too large to search"))
     func neitherTrusteesNorTheBrokerHaveTheKey() async throws {
         try await Fleet.with(holders: 3) { fleet in
             let (owner, folder) = (fleet.owner, fleet.folder.path)

@@ -7,6 +7,9 @@ struct ProcessMemory {
     private let regions: [Range<UInt>]
     private let file: FileHandle
 
+    /// A sanitizer maps terabytes of shadow memory, which would take days to search.
+    static var isSearchable: Bool { dlsym(nil, "__sanitizer_print_stack_trace") == nil }
+
     init(_ process: pid_t) throws {
         // Page by page: such a file does not say how long it is.
         let maps = FileHandle(forReadingAtPath: "/proc/\(process)/maps")?.readDataToEndOfFile() ?? Data()
