@@ -31,9 +31,9 @@ import Testing
             try #require(handed.exit == .code(0), "\(handed)")
             try await fleet.owner.start()
             try #require(try await fleet.owner.run("pause", "1h").exit == .code(0))
+            #expect(try await isRestorable() == true)
             let sizes = try fleet.holders[0].blobs.map { ($0, try Data(contentsOf: URL(filePath: $0)).count) }
             unlink(try #require(sizes.max { $0.1 < $1.1 }).0)
-            #expect(try await isRestorable() == true)
             let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
             #expect(restore.exit != .code(0), "\(restore)")
             #expect(try await isRestorable() == false)
@@ -43,8 +43,8 @@ import Testing
     @Test(.timeLimit(.minutes(10)), arguments: ["restore", "drill"])
     func aHolderThatIsOffStopsCounting(command: String) async throws {
         try await afterBackup { fleet, isRestorable in
-            await fleet.holders[0].stop()
             #expect(try await isRestorable() == true)
+            await fleet.holders[0].stop()
             let outcome =
                 command == "drill"
                 ? try await fleet.owner.run("drill")
