@@ -50,7 +50,8 @@ final class SilenceWatch: Sendable {
     private func tick(_ rules: [[UInt8]: SilenceRule]) {
         let entries: [Entry] = state.withLock { state in
             state.isRunning = !state.entries.isEmpty
-            return state.entries
+            // A real copy: the thread sanitizer cannot see when a shared buffer becomes unique again.
+            return state.entries.map { $0 }
         }
         guard !entries.isEmpty else { return }
         var next: [[UInt8]: SilenceRule] = [:]
