@@ -39,7 +39,14 @@ package final class LinkRecorder: Sendable {
             })
     }
 
-    package var record: Record { log.record.withLock { $0 } }
+    /// Shares no storage with the log: the thread sanitizer takes a later append to shared storage for a race.
+    package var record: Record {
+        log.record.withLock { log in
+            Record(
+                frames: log.frames.map { $0 }, durations: log.durations.map { $0 }, endings: log.endings.map { $0 },
+                hasLateFrame: log.hasLateFrame)
+        }
+    }
 
     /// Waits for at least `count` frames, and returns all so far. Throws why the link ended, if it ends before.
     package func frames(_ count: Int) async throws -> [LinkFrame] {
