@@ -11,7 +11,7 @@ package final class WebClient: Sendable {
 
     /// Posts, and follows no redirect: what was signed for one server is not for another. Ends within a second when the task is cancelled.
     package func post(_ request: WebRequest) async throws(WebError) -> WebAnswer {
-        let exchange = Exchange()
+        let exchange = Exchange(keptMax: request.answerMax)
         let result = await withTaskCancellationHandler {
             await pool.run { Result { () throws(WebError) in try Self.perform(request, exchange) } }
         } onCancel: {
@@ -29,6 +29,7 @@ package final class WebClient: Sendable {
         defer { curl_slist_free_all(headers) }
         quloud_curl_text(handle, CURLOPT_URL, request.address)
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+        if request.isDirect { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
         quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))
         quloud_curl_number(handle, CURLOPT_POST, 1)
@@ -69,15 +70,17 @@ package final class WebClient: Sendable {
 private final class Exchange: Sendable {
     let isCancelled = Atomic(false)
     private let answer = Mutex<[UInt8]>([])
-    private static let keptMax = 500
+    private let keptMax: Int
     private static let readMax = 1 << 20
     private let count = Atomic(0)
+
+    init(keptMax: Int) { self.keptMax = keptMax }
 
     var text: String { String(decoding: answer.withLock { $0 }, as: UTF8.self) }
 
     /// False when that is enough.
     func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
-        answer.withLock { $0 += bytes.prefix(Self.keptMax - $0.count) }
-        return count.add(bytes.count, ordering: .relaxed).newValue <= Self.readMax
+        answer.withLock { $0 += bytes.prefix(keptMax - $0.count) }
+        return count.add(bytes.count, ordering: .relaxed).newValue <= max(keptMax, Self.readMax)
     }
 }

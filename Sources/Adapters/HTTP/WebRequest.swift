@@ -6,6 +6,10 @@ package struct WebRequest: Sendable {
     package var body: [UInt8]
     /// For all of it, from the look-up of the name to the answer.
     package var timeout: Duration = .seconds(20)
+    /// How much of the answer is kept.
+    package var answerMax = 500
+    /// Ignores the proxy that the environment names.
+    package var isDirect = false
 
     package init(to address: String, headers: [String] = [], body: [UInt8] = []) {
         (self.address, self.headers, self.body) = (address, headers, body)

@@ -51,6 +51,19 @@ extension Database {
         return database
     }
 
+    /// A new database that never touches a disk.
+    package static func inMemory(schema: Schema) throws(DatabaseError) -> Database {
+        var pointer: OpaquePointer?
+        let code = sqlite3_open_v2(":memory:", &pointer, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nil)
+        let database = pointer.map { Database(handle: $0, path: ":memory:") }
+        guard let database, code == SQLITE_OK else {
+            throw DatabaseError(.failed, "cannot create a \(schema.name) in memory")
+        }
+        try database.configure(Options())
+        for step in schema.steps { try database.script(step.sql, operation: "create") }
+        return database
+    }
+
     /// SQLite gives its log and index files the mode of the database, so it is enough to make that one private. A file that
     /// is already there is left alone: closing a descriptor of it would drop SQLite's own locks on it.
     static func createPrivately(_ path: String) throws(DatabaseError) {

@@ -19,6 +19,7 @@ package struct Row {
     package func integer(_ column: Int32) -> Int64 { sqlite3_column_int64(handle, column) }
     /// The same as `Int`.
     package func int(_ column: Int32) -> Int { Int(sqlite3_column_int64(handle, column)) }
+    package func double(_ column: Int32) -> Double { sqlite3_column_double(handle, column) }
 
     /// A blob; empty for NULL.
     package func bytes(_ column: Int32) -> [UInt8] {

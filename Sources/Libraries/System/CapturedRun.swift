@@ -42,25 +42,6 @@ package enum CapturedRun {
         return (exit, String(decoding: await tail.finish(), as: UTF8.self), isTimedOut)
     }
 
-    /// For commands that talk to the user: their output goes where this program's own goes. The command is in a network of its own, in which nobody
-    /// else is.
-    package static func withoutNetwork(
-        _ command: String, input: [UInt8]
-    ) async throws(ChildProcess.SpawnError) -> ChildProcess.Exit {
-        let program = "/usr/bin/unshare"
-        let source = try file(of: input, for: program)
-        let child = try await ChildProcess.spawn(
-            program, ["--user", "--map-current-user", "--net", "--", "/bin/sh", "-c", command],
-            environment: Environment.all().map { "\($0.key)=\($0.value)" }, input: source.number,
-            output: STDOUT_FILENO)
-        withExtendedLifetime(source) {}
-        return await withTaskCancellationHandler {
-            await child.wait()
-        } onCancel: {
-            child.end()
-        }
-    }
-
     private static func file(of input: [UInt8], for program: String) throws(ChildProcess.SpawnError) -> FileDescriptor {
         let number = quloud_memory_file()
         guard number >= 0 else { throw ChildProcess.SpawnError(program: program, code: -number) }
@@ -71,7 +52,7 @@ package enum CapturedRun {
     }
 
     /// Returns true when it had to be ended since its time was over.
-    private static func wait(for child: ChildProcess, _ timeout: Duration?) async -> Bool {
+    static func wait(for child: ChildProcess, _ timeout: Duration?) async -> Bool {
         await withTaskCancellationHandler {
             guard let timeout else { return false }
             return await withTaskGroup(of: Bool.self) { group in

@@ -32,6 +32,15 @@ package final class ChildProcess: Sendable {
         }
     }
 
+    /// See `quloud_confinement`.
+    struct Confinement: Sendable {
+        let descriptors: [Int32]
+        let errors: Int32
+        let deniesSockets: Bool
+        let memoryMax: Int
+        let fileMax: Int
+    }
+
     private struct State {
         var exit: Exit?
         var waiters: [CheckedContinuation<Exit, Never>] = []
@@ -50,9 +59,16 @@ package final class ChildProcess: Sendable {
     package static func spawn(
         _ program: String, _ arguments: [String], environment: [String] = [], input: Int32? = nil, output: Int32
     ) async throws(SpawnError) -> ChildProcess {
+        try await spawn(program, arguments, environment: environment, input: input, output: output, nil)
+    }
+
+    static func spawn(
+        _ program: String, _ arguments: [String], environment: [String], input: Int32?, output: Int32,
+        _ confinement: Confinement?
+    ) async throws(SpawnError) -> ChildProcess {
         let id = await withCheckedContinuation { continuation in
             SpawnThread.shared.run {
-                continuation.resume(returning: start(program, arguments, environment, input ?? -1, output))
+                continuation.resume(returning: start(program, arguments, environment, input ?? -1, output, confinement))
             }
         }
         guard id > 0 else { throw SpawnError(program: program, code: -id) }
@@ -102,14 +118,22 @@ package final class ChildProcess: Sendable {
     }
 
     private static func start(
-        _ program: String, _ arguments: [String], _ environment: [String], _ input: Int32, _ output: Int32
+        _ program: String, _ arguments: [String], _ environment: [String], _ input: Int32, _ output: Int32,
+        _ confinement: Confinement?
     ) -> pid_t {
         var argv: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) }
         var envp: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) }
         defer { for text in argv + envp { free(text) } }
         argv.append(nil)
         envp.append(nil)
-        return quloud_spawn(program, argv, envp, input, output)
+        guard let confinement else { return quloud_spawn(program, argv, envp, input, output, nil) }
+        return confinement.descriptors.withUnsafeBufferPointer { descriptors in
+            var plain = quloud_confinement(
+                descriptors: descriptors.baseAddress, descriptor_count: Int32(clamping: descriptors.count),
+                error_fd: confinement.errors, denies_sockets: confinement.deniesSockets ? 1 : 0,
+                memory_max: Int64(confinement.memoryMax), file_max: Int64(confinement.fileMax))
+            return quloud_spawn(program, argv, envp, input, output, &plain)
+        }
     }
 }
 

@@ -24,9 +24,19 @@ package actor SQLiteOwnerCatalog {
         return catalog
     }
 
-    private func start(_ path: String, _ options: Database.Options) throws(CatalogError) {
+    /// For a reader whose keys must never touch a disk.
+    package static func inMemory() async throws(CatalogError) -> SQLiteOwnerCatalog {
+        let catalog = SQLiteOwnerCatalog(SerialQueueExecutor(label: "quloud.owner-catalog"))
+        try await catalog.start(nil, .init())
+        return catalog
+    }
+
+    private func start(_ path: String?, _ options: Database.Options) throws(CatalogError) {
         do throws(DatabaseError) {
-            database = try Database.open(at: path, schema: .ownerCatalog, options: options)
+            database =
+                if let path { try Database.open(at: path, schema: .ownerCatalog, options: options) } else {
+                    try Database.inMemory(schema: .ownerCatalog)
+                }
         } catch {
             throw CatalogError(error)
         }

@@ -1,6 +1,7 @@
 #pragma once
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
+#include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/params.h>
@@ -109,4 +110,70 @@ static inline int quloud_write_certificate(BIO *out, const unsigned char *seed, 
     EVP_PKEY_free(signer);
     X509_free(certificate);
     return done;
+}
+
+// Whether `signature` (r and s) is that of the 32 bytes of `digest` under the P-256 point `point` (x and y). 1 if so.
+static inline int quloud_p256_verify(const unsigned char *signature, const unsigned char *digest,
+                                     const unsigned char *point) {
+    unsigned char encoded[65] = {4}, *der = NULL;
+    for (int index = 0; index < 64; index++) encoded[index + 1] = point[index];
+    char group[] = "P-256";
+    OSSL_PARAM parameters[] = {
+        OSSL_PARAM_construct_utf8_string(OSSL_PKEY_PARAM_GROUP_NAME, group, 0),
+        OSSL_PARAM_construct_octet_string(OSSL_PKEY_PARAM_PUB_KEY, encoded, sizeof encoded),
+        OSSL_PARAM_construct_end(),
+    };
+    EVP_PKEY *key = NULL;
+    EVP_PKEY_CTX *making = EVP_PKEY_CTX_new_from_name(NULL, "EC", NULL), *checking = NULL;
+    ECDSA_SIG *pair = ECDSA_SIG_new();
+    BIGNUM *r = BN_bin2bn(signature, 32, NULL), *s = BN_bin2bn(signature + 32, 32, NULL);
+    int size = 0, is_taken = pair != NULL && r != NULL && s != NULL && ECDSA_SIG_set0(pair, r, s) == 1;
+    int holds = is_taken && (size = i2d_ECDSA_SIG(pair, &der)) > 0 && making != NULL &&
+                EVP_PKEY_fromdata_init(making) == 1 &&
+                EVP_PKEY_fromdata(making, &key, EVP_PKEY_PUBLIC_KEY, parameters) == 1 &&
+                (checking = EVP_PKEY_CTX_new(key, NULL)) != NULL && EVP_PKEY_verify_init(checking) == 1 &&
+                EVP_PKEY_verify(checking, der, (size_t)size, digest, 32) == 1;
+    if (!is_taken) {
+        BN_free(r);
+        BN_free(s);
+    }
+    OPENSSL_free(der);
+    ECDSA_SIG_free(pair);
+    EVP_PKEY_CTX_free(checking);
+    EVP_PKEY_CTX_free(making);
+    EVP_PKEY_free(key);
+    ERR_clear_error();
+    return holds;
+}
+
+// Writes the RSA modulus of the certificate `der` if one of the authorities in `pem` vouches for it and its exponent
+// is 65537. Returns its length, or 0.
+static inline int quloud_certified_modulus(const unsigned char *der, long der_size, const unsigned char *pem, int pem_size,
+                                           unsigned char *modulus, int room) {
+    X509 *certificate = der_size > 0 ? d2i_X509(NULL, &der, der_size) : NULL, *authority;
+    X509_STORE *store = X509_STORE_new();
+    X509_STORE_CTX *context = X509_STORE_CTX_new();
+    BIO *source = pem_size > 0 ? BIO_new_mem_buf(pem, pem_size) : NULL;
+    BIGNUM *n = NULL, *e = NULL;
+    int size = 0;
+    if (certificate != NULL && store != NULL && context != NULL && source != NULL) {
+        while ((authority = PEM_read_bio_X509(source, NULL, NULL, NULL)) != NULL) {
+            X509_STORE_add_cert(store, authority);
+            X509_free(authority);
+        }
+        X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+        const EVP_PKEY *key = X509_get0_pubkey(certificate);
+        if (key != NULL && X509_STORE_CTX_init(context, store, certificate, NULL) == 1 && X509_verify_cert(context) == 1 &&
+            EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_N, &n) == 1 &&
+            EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_E, &e) == 1 && BN_is_word(e, 65537) && BN_num_bytes(n) <= room)
+            size = BN_bn2bin(n, modulus);
+    }
+    BN_free(n);
+    BN_free(e);
+    BIO_free(source);
+    X509_STORE_CTX_free(context);
+    X509_STORE_free(store);
+    X509_free(certificate);
+    ERR_clear_error();
+    return size;
 }

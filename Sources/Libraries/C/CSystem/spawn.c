@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "CSystem.h"
+#include "confine.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,7 +14,7 @@
 
 // Only async-signal-safe calls: the parent has other threads.
 static _Noreturn void become(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd,
-                             int report_fd, pid_t parent) {
+                             const struct quloud_confinement *confinement, int report_fd, pid_t parent) {
     struct sigaction normal = {.sa_handler = SIG_DFL};
     for (int number = 1; number < NSIG; number++) sigaction(number, &normal, NULL);
     sigset_t none;
@@ -26,9 +27,11 @@ static _Noreturn void become(const char *path, char *const argv[], char *const e
     if (getppid() != parent) _exit(127);
     int input = input_fd >= 0 ? input_fd : open("/dev/null", O_RDONLY);
     if (input < 0 || dup2(input, 0) < 0 || dup2(output_fd, 1) < 0 || dup2(output_fd, 2) < 0) goto failed;
+    if (confinement != NULL && quloud_confine(confinement, &report_fd) != 0) goto failed;
+    unsigned int first = 3 + (confinement != NULL ? confinement->descriptor_count : 0);
     // Everything else closes at exec; the report descriptor too, which tells the parent that exec worked.
-    if (syscall(SYS_close_range, 3U, ~0U, 4U /* CLOSE_RANGE_CLOEXEC */) != 0) {
-        for (int descriptor = 3; descriptor < 4096; descriptor++) fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+    if (syscall(SYS_close_range, first, ~0U, 4U /* CLOSE_RANGE_CLOEXEC */) != 0) {
+        for (int descriptor = first; descriptor < 4096; descriptor++) fcntl(descriptor, F_SETFD, FD_CLOEXEC);
     }
     execve(path, argv, envp);
 failed:;
@@ -38,7 +41,8 @@ failed:;
     _exit(127);
 }
 
-int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd) {
+int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd,
+                 const struct quloud_confinement *confinement) {
     int report[2];
     if (pipe2(report, O_CLOEXEC) != 0) return -errno;
     // No handler of ours may run in the child before it has reset them.
@@ -47,7 +51,7 @@ int quloud_spawn(const char *path, char *const argv[], char *const envp[], int i
     pthread_sigmask(SIG_SETMASK, &all, &before);
     pid_t parent = getpid();
     pid_t child = fork();
-    if (child == 0) become(path, argv, envp, input_fd, output_fd, report[1], parent);
+    if (child == 0) become(path, argv, envp, input_fd, output_fd, confinement, report[1], parent);
     int failure = child < 0 ? errno : 0;
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     close(report[1]);
@@ -66,6 +70,10 @@ int quloud_spawn(const char *path, char *const argv[], char *const envp[], int i
 }
 
 int quloud_memory_file(void) {
-    int descriptor = memfd_create("quloud", MFD_CLOEXEC);
+    int descriptor = memfd_create("quloud", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     return descriptor < 0 ? -errno : descriptor;
+}
+
+int quloud_seal(int descriptor) {
+    return fcntl(descriptor, F_ADD_SEALS, F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE);
 }

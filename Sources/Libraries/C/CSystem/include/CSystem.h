@@ -2,20 +2,37 @@
 #pragma once
 #include "CSystemFiles.h"
 
+/// What a child gets and loses, besides its ambient capabilities and the means to gain privileges.
+struct quloud_confinement {
+    /// They become its descriptors 3, 4 and so on.
+    const int *descriptors;
+    int descriptor_count;
+    int error_fd;
+    int denies_sockets;
+    /// Its address space and the size of the files that it writes, in bytes; 0 for no limit.
+    long long memory_max, file_max;
+};
+
 /// Starts `path` as a child that dies with its parent.
 ///
 /// The child gets SIGKILL when the *thread* that called this ends, so call it from a thread that lives as long as the
 /// child should. It leads its own process group, starts with an empty signal mask and default signal handlers, reads
 /// from `input_fd`, or from /dev/null where that is negative, and writes standard output and error to `output_fd`. No other descriptor is passed on.
 ///
+/// `confinement` may be NULL.
+///
 /// Returns the process id, or a negative errno (also when the program could not be executed).
-int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd);
+int quloud_spawn(const char *path, char *const argv[], char *const envp[], int input_fd, int output_fd,
+                 const struct quloud_confinement *confinement);
 
 /// Lets others go first at the processor, as setpriority(2) has it, and at the disk, as ioprio_set(2) has it; 0 leaves either as it is.
 void quloud_yield(int thread, int nice, int disk);
 
 /// An anonymous file in memory, closed at exec. Returns its descriptor, or a negative errno.
 int quloud_memory_file(void);
+
+/// Makes such a file unchangeable. Returns 0, or -1 with errno.
+int quloud_seal(int descriptor);
 
 /// Starts this program again in this process, as the user `name`, with root's rights to read and restore everybody's files.
 /// Returns only when it fails: an errno, and the process is to end then.
