@@ -153,6 +153,11 @@ extension NodeEvent {
             .init(
                 .warning, "A reader requested the key to a vault. Both the owner's node and the trustees report this.",
                 [.vault, .person, .subject])
+        case .keyTransferred:
+            .init(.info, "A reader transferred the access to a vault to another person.", [.vault, .person])
+        case .jobEnded:
+            .init(
+                .info, "This worker finished an attested job, or the job failed.", [.subject, .vault, .person, .error])
         case .leasesRenewed: .init(.info, "Holders renewed leases.", [.replicas], isKept: false)
         case .copiesReleased:
             .init(.info, "Holders released copies that are no longer needed.", [.replicas], isKept: false)

@@ -86,6 +86,8 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case shareMade = "share.made"
     case shareEnded = "share.ended"
     case keyAsked = "key.asked"
+    case keyTransferred = "key.transferred"
+    case jobEnded = "job.ended"
     case leasesRenewed = "leases.renewed"
     case copiesReleased = "copies.released"
     case logsKept = "logs.kept"

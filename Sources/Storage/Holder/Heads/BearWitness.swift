@@ -78,3 +78,12 @@ struct BearWitness: Sendable {
         } catch { throw MessageError(error) }
     }
 }
+
+extension HolderContext {
+    /// The key that this node cosigns with; nil if it is no witness.
+    package func witnessKey() async throws -> NoteKey? {
+        guard let name = try await witnessing?.witnessName(drawing: entropy.bytes32()) else { return nil }
+        return NoteKey(
+            name: Cosignature.name(of: keys.id), kind: .cosignature, publicKey: try keys.witness(named: name).publicKey)
+    }
+}

@@ -58,6 +58,8 @@ extension Finding {
         case ownerMissing = "owner_missing"
         case versionIncompatible = "version_incompatible"
         case portUnmapped = "port_unmapped"
+        case workerRevoked = "worker_revoked"
+        case keysOld = "keys_old"
     }
 }
 
@@ -130,6 +132,9 @@ extension Finding.Name {
         case .keepAmbiguous: ("backups", "A retention policy is ambiguous, so it forgets nothing.")
         case .ownerMissing: ("keys", "The owner role is enabled, but its key is missing or a recovery did not finish.")
         case .versionIncompatible: ("version", "A peer has no protocol version in common with this node.")
+        case .workerRevoked:
+            ("vaults", "A worker was revoked. It needs attention until the trustees have confirmed that.")
+        case .keysOld: ("keys", "The keys of a vault are older than `[owner] rotate_after`.")
         case .portUnmapped: ("network", "`[links] map_ports` is on, but the router does not forward a port.")
         }
     }

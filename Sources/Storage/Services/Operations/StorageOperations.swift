@@ -8,7 +8,7 @@ package enum StorageOperations {
         RestoreRequest.self, FilteredRestoreRequest.self, RestorePreviewRequest.self, ListRequest.self,
         FindRequest.self, CompareRequest.self, LookRequest.self,
         FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
-        RetrievalFaultsRequest.self,
+        RetrievalFaultsRequest.self, NoteRestoresRequest.self,
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self,

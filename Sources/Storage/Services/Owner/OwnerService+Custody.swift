@@ -12,7 +12,7 @@ extension OwnerService {
     }
 
     /// The same for what is done, and no worse for being missing from the log.
-    func note(_ fact: CustodyFact) async {
+    package func note(_ fact: CustodyFact) async {
         do { try await propose([fact]) } catch {
             logger.tell(
                 .workFailed, "could not add an entry to the custody log",

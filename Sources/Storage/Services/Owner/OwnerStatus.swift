@@ -120,6 +120,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var keyRequests: [KeyRequestReport] = []
     /// Keys that trustees have disclosed.
     package var keyDisclosures: [KeyDisclosure]?
+    /// Workers whose approval was withdrawn; nil if there are none.
+    package var revokedWorkers: [RevokedWorker]?
+    /// Vaults whose keys are due for rotation; nil if there are none.
+    package var oldKeys: [OldKey]?
     /// Why events or custody log entries are not safely stored on holders.
     package var logProblem: String?
     /// The work in progress, oldest first.

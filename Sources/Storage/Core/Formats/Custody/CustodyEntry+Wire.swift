@@ -74,6 +74,7 @@ extension WireWriter {
         case .entitled(let vault, let entitlement):
             put(name: vault)
             entitlement.write(to: &self)
+            if entitlement.isJobsOnly { put(UInt8(1)) }
         case .entitlementEnded(let id), .keyVetoed(let id): put(id.value)
         case .deedSigned(let name, let hash), .strayAdopted(let name, let hash):
             put(name: name)
@@ -185,7 +186,7 @@ extension WireReader {
         case .shareMade: .shareMade(try share())
         case .shareEnded: .shareEnded(EpochID(try integer()))
         case .trustMade: .trustMade(try trust())
-        case .entitled: .entitled(vault: try name(), try Entitlement(from: &self))
+        case .entitled: .entitled(vault: try name(), try entitlement())
         case .entitlementEnded: .entitlementEnded(EntitlementID(try integer()))
         case .keyVetoed: .keyVetoed(EntitlementID(try integer()))
         case .deedSigned: .deedSigned(vault: try name(), try bytes32())
@@ -196,6 +197,12 @@ extension WireReader {
                 SettingsPart(index: try integer(), count: try integer(), bytes: try long(limit: SettingsPart.sizeMax)))
         case .extended: .extended(name: try name(), content: try long(limit: CustodyEntry.sizeMax))
         }
+    }
+
+    private mutating func entitlement() throws(WireError) -> Entitlement {
+        var entitlement = try Entitlement(from: &self)
+        if remaining > 0 { entitlement.isJobsOnly = try integer(UInt8.self) == 1 }
+        return entitlement
     }
 
     private mutating func trust() throws(WireError) -> TrustRecord {

@@ -63,7 +63,7 @@ package enum CustodyFact: Hashable, Sendable {
     case keyVetoed(EntitlementID)
     /// A part of the settings that a recovery brings back.
     case settingsSaved(SettingsPart)
-    /// A record of a later version that a restore can do without. It is kept as it is, and nothing is pruned meanwhile.
+    /// A record that a restore can do without. Nothing is pruned while there is one that `ExtensionRecord` does not know.
     case extended(name: String, content: [UInt8])
 }
 

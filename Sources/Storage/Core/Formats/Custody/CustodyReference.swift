@@ -40,7 +40,7 @@ extension CustodyFact {
             .auditCardGiven, .logTrimmed, .strayAdopted, .shareEnded, .trustMade, .entitled, .entitlementEnded,
             .deedSigned, .keyGiven, .keyVetoed, .settingsSaved:
             nil
-        // Nobody here knows what it refers to, so `Prune` refuses to run.
+        // The known ones refer to nothing, and `Prune` refuses to run beside others.
         case .extended: nil
         }
     }

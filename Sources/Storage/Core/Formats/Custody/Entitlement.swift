@@ -16,6 +16,9 @@ package struct Entitlement: Hashable, Sendable {
     package var changes: UInt32 = 0
     /// The person may hand it on.
     package var isTransferable: Bool
+    /// The person may only have workers answer questions, and never gets the key. `write(to:)` leaves it out, because
+    /// release 0.2 would overlook it: formats that carry it do so in a way that this release refuses.
+    package var isJobsOnly = false
 
     /// Bytes.
     static let nameMax = 64

@@ -41,6 +41,8 @@ package enum MessageKind: UInt8, Sendable {
     case hello = 39
     case linkRequest = 40
     case linkResponse = 41
+    case jobRequest = 42
+    case jobResponse = 43
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

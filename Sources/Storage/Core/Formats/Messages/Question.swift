@@ -29,12 +29,15 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     case link
     /// A chunk, for a holder that has the owner's ticket for it.
     case chain
+    /// A step of an attested job, at a trustee or a worker.
+    case job
 
     /// Asked of every node at once.
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
-        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello, .link, .chain:
+        case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello, .link, .chain,
+            .job:
             false
         }
     }

@@ -69,8 +69,11 @@ package struct Prune: Sendable {
     }
 
     private func unknownRecord() async throws(CatalogError) -> String? {
-        if let name = try await context.catalog.subjects(of: .extended).first { return name }
-        return try await context.catalog.proposals(limit: .max).first { $0.entry.kind == .extended }?.entry.subject
+        if let name = try await context.catalog.subjects(of: .extended).first(where: { !ExtensionRecord.isKnown($0) }) {
+            return name
+        }
+        return try await context.catalog.proposals(limit: .max).map(\.entry)
+            .first { $0.kind == .extended && !ExtensionRecord.isKnown($0.subject) }?.subject
     }
 
     /// An older head leads to chunks that go now.

@@ -6,6 +6,11 @@ package struct ChunkUnavailable: Error, Sendable, Equatable {
     package let chunk: ChunkID
     /// Nodes that were asked, and how they failed.
     package let attempts: [String]
+
+    fileprivate static let (corrupt, damaged) = ("sent corrupt data", "reports that its copy is damaged")
+
+    /// A holder had other bytes than the chunk's id stands for.
+    package var metDamage: Bool { attempts.contains { $0.hasSuffix(Self.corrupt) || $0.hasSuffix(Self.damaged) } }
 }
 
 /// Gets sealed chunks back from holders. What comes is checked against its id before anything looks at it; what is
@@ -241,9 +246,9 @@ package struct ChunkFetcher: Sendable {
 
     private static func describe(_ error: any Error) -> String {
         switch error {
-        case RetrievalError.wrongBytes: "sent corrupt data"
+        case RetrievalError.wrongBytes: ChunkUnavailable.corrupt
         case RetrievalError.notHeld: "does not have it"
-        case RetrievalError.damaged: "reports that its copy is damaged"
+        case RetrievalError.damaged: ChunkUnavailable.damaged
         case RetrievalError.busy: "could not read it"
         case let error as FabricError: error.description
         default: "failed"

@@ -64,6 +64,19 @@ package struct BackupRequest: Operation {
         }
     }
 
+    /// Backs up the one file at `path` of a tree that is not this machine's, in place of `paths`.
+    package func run(
+        onFileAt path: SystemPath, of tree: any SourceTree, in node: NodeServices, emit: @escaping Emit
+    ) async throws -> BackupReport {
+        let owner = try node.owner()
+        var (task, settings) = try await work(of: owner)
+        (task.paths, task.excludes) = ([path], [])
+        task.accept = { try BackupStream.requireComplete($0) }
+        return try await owner.tellingOfBackup("") { [task, settings] in
+            try await owner.backUp(task, from: tree, with: settings, emit: emit)
+        }
+    }
+
     /// What is to be done, and how, whoever does it.
     func work(of owner: OwnerService) async throws -> (BackupTask, OwnerSettings) {
         if let set {

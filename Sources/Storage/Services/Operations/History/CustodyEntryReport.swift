@@ -26,6 +26,8 @@ package struct CustodyEntryReport: Codable, Sendable, Equatable {
     package var recipient: String?
     /// The vault that an entitlement is for.
     package var vault: String?
+    /// True for an entitlement that never gives the key.
+    package var isJobsOnly: Bool?
 
     init(_ entry: CustodyEntry, _ leaf: CustodyLeaf?) {
         (number, at, kind, about) = (leaf?.index, entry.at.milliseconds, entry.kind.name, entry.subject)
@@ -56,7 +58,9 @@ package struct CustodyEntryReport: Codable, Sendable, Equatable {
             .extended:
             break
         case .trustMade(let trust): version = UInt64(trust.needed)
-        case .entitled(let vault, let entitlement): (self.vault, recipient) = (vault, entitlement.name)
+        case .entitled(let vault, let entitlement):
+            (self.vault, recipient) = (vault, entitlement.name)
+            isJobsOnly = entitlement.isJobsOnly ? true : nil
         case .keyGiven(_, let trustee, _): node = trustee.description
         }
     }

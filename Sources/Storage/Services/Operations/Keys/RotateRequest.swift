@@ -22,8 +22,10 @@ package struct RotateRequest: Operation {
         let (moved, took) = try await owner.timed {
             reseals ? try await owner.reseal(vault, observer: observer) : ResealResult()
         }
+        // A batch's chunks are part of its custody entry, which cannot change.
+        let logs = reseals && vault == KeyRing.usual ? try await owner.context.catalog.subjects(of: .logBatch) : []
         return RotateReport(
             vault: vault, reseals: reseals, snapshots: moved.snapshots, chunks: moved.chunks,
-            missingChunks: moved.missing, seconds: took.inSeconds)
+            missingChunks: moved.missing, seconds: took.inSeconds, logsLeft: logs.isEmpty ? nil : logs.sorted())
     }
 }

@@ -26,4 +26,6 @@ package struct HoldingsReport: Codable, Sendable, Equatable {
     package var capacityBytes: Int64
     package var freeBytes: Int64
     package var members: [HeldMember] = []
+    /// The key with which this node cosigns custody logs, for `quloud log check --witness`; nil if it is no witness.
+    package var witnessKey: String?
 }

@@ -23,6 +23,7 @@ package struct HoldingsRequest: Operation {
             lastLeaseEndsAt: summary.lastLeaseEnds?.milliseconds, proved: counts.proved, retrieved: counts.retrieved,
             lastProvedAt: counts.lastProved?.milliseconds, leavesAt: holder.context.departure.end?.milliseconds,
             capacityBytes: holder.context.settings.capacityBytes, freeBytes: try await holder.context.freeBytes(),
-            members: try await MemberHoldings.all(in: holder.context).map { HeldMember($0).named(by: node.friends) })
+            members: try await MemberHoldings.all(in: holder.context).map { HeldMember($0).named(by: node.friends) },
+            witnessKey: try await holder.context.witnessKey()?.text)
     }
 }
