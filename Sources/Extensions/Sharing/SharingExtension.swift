@@ -14,6 +14,8 @@ package struct SharingExtension: NodeExtension {
 
     let trusts = TrustWatch()
     private let trustee: Trustee?
+    /// The age from which status recommends new keys for a vault; zero for never.
+    package var rotateAfter = Duration.zero
 
     /// - Parameter trustee: `nil` for a node that keeps no parts of other owners' keys.
     package init(trustee: Trustee? = nil) { self.trustee = trustee }
@@ -54,6 +56,10 @@ package struct SharingExtension: NodeExtension {
     package func add(to status: inout OwnerStatus, of owner: OwnerService) async throws {
         status.keyRequests = trusts.requests.map { KeyRequestReport($0) }
         status.keyDisclosures = try await TrustService(owner).keyDisclosures()
+        guard rotateAfter > .zero, !owner.context.settings.readsOnly else { return }
+        let ring = try await owner.context.vaults.all()
+        let old = ring.names.compactMap(ring.current).filter { owner.context.time.now.since($0.begunAt) >= rotateAfter }
+        status.oldKeys = old.isEmpty ? nil : old.map { OldKey(vault: $0.name, since: $0.begunAt.milliseconds) }
     }
 
     package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {

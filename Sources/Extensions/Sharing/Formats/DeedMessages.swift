@@ -63,16 +63,16 @@ package struct DeedPut: Sendable {
 }
 
 /// That a custody log says which deed counts.
-package struct DeedProof: Sendable {
+package struct DeedProof: Sendable, Equatable {
     /// Of kind `deedSigned`, as it is hashed.
     let entry: [UInt8]
     /// Its place in the log.
-    let index: UInt64
+    package let index: UInt64
     /// The checkpoint as its owner signed it: a `SignedNote`.
-    let note: [UInt8]
+    private(set) var note: [UInt8]
     let hashes: [Bytes32]
 
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         writer.put(long: entry)
         writer.put(index)
         writer.put(long: note)
@@ -84,7 +84,7 @@ package struct DeedProof: Sendable {
         (self.entry, self.index, self.note, self.hashes) = (entry, index, note, hashes)
     }
 
-    init(from reader: inout WireReader) throws {
+    package init(from reader: inout WireReader) throws {
         self.init(
             entry: try reader.long(limit: CustodyEntry.sizeMax), index: try reader.integer(),
             note: try reader.long(limit: Limits.checkpointSizeMax),
@@ -92,7 +92,7 @@ package struct DeedProof: Sendable {
     }
 
     /// The checkpoint of a log that says it of this deed; `nil` when it does not.
-    func checkpoint(of deed: Deed, _ bytes: [UInt8]) -> Checkpoint? {
+    package func checkpoint(of deed: Deed, _ bytes: [UInt8]) -> Checkpoint? {
         guard let note = try? SignedNote(parsing: note),
             let checkpoint = try? Checkpoint.verified(note, by: deed.trust.headKey),
             let said = try? CustodyEntry(encoded: entry),
@@ -101,6 +101,26 @@ package struct DeedProof: Sendable {
                 MerkleHash.leaf(entry), at: index, size: checkpoint.size, root: checkpoint.root, proof: hashes)
         else { return nil }
         return checkpoint
+    }
+}
+
+/// A trustee vouches for the checkpoint of a deed with its node key, which everybody who has the deed knows. The key
+/// that it otherwise uses as a witness is known only to the owner.
+extension DeedProof {
+    func cosigned(by keys: NodeKeys, for owner: HeadKey, at moment: Timestamp) throws(NoteError) -> DeedProof {
+        var signed = try SignedNote(parsing: note).verified(by: Checkpoint.key(of: owner))
+        signed.add(Cosignature.sign(signed, at: moment, as: Cosignature.name(of: keys.id), with: keys.identity))
+        var proof = self
+        proof.note = signed.encoded
+        return proof
+    }
+
+    package func cosigners(among trustees: [NodeID]) -> [NodeID] {
+        guard let signed = try? SignedNote(parsing: note) else { return [] }
+        return trustees.filter { node in
+            let key = NoteKey(name: Cosignature.name(of: node), kind: .cosignature, publicKey: node.value)
+            return (try? Cosignature.time(of: signed, by: key)) != nil
+        }
     }
 }
 

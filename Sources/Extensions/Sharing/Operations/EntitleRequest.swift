@@ -14,6 +14,7 @@ package struct EntitleRequest: Operation {
     package var until: Int64?
     package var delaySeconds: Double
     package var isTransferable: Bool
+    package var isJobsOnly = false
 
     package init(
         _ card: String, to vault: String, from: Int64? = nil, until: Int64? = nil, delay: Duration = .zero,
@@ -42,9 +43,10 @@ package struct EntitleRequest: Operation {
                     + "guarantee to store it for \(Wording.count(Int(lease / 2 / 86_400), "day"))",
                 hint: "use a shorter --delay or an earlier --from, or raise `[owner] lease`")
         }
-        let entitlement = Entitlement(
+        var entitlement = Entitlement(
             id: EntitlementID(owner.context.entropy.uint64()), to: card.name, key: card.signingKey, from: start,
             until: end, delay: .seconds(Int64(delaySeconds.rounded(.up))), isTransferable: isTransferable)
+        entitlement.isJobsOnly = isJobsOnly
         var report = TrustReport(vault, try await TrustService(owner).entitle(entitlement, to: vault), node)
         report.cardWords = card.words
         return report

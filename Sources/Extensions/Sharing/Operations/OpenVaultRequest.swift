@@ -14,6 +14,8 @@ package struct OpenVaultRequest: Operation {
     /// Absolute.
     package var target: RawText
     package var overwrite: Bool
+    /// Asks with this key instead of the owner's own.
+    package var passphrase: PassphraseKey?
 
     package init(
         _ vault: String, of owner: String? = nil, via trustee: String? = nil, snapshot: String? = nil, target: RawText,
@@ -25,11 +27,9 @@ package struct OpenVaultRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> OpenedVaultReport {
         let service = try node.owner()
-        let offers = try await VaultWish(vault, owner, trustee).offers(.take, in: node)
-        guard let best = offers.first(where: \.isComplete) ?? offers.first else { throw TrustError.notEntitled }
-        guard best.isComplete else { return OpenedVaultReport(offer: VaultOfferReport(best, node), restore: nil) }
-        let (offer, reading, snapshots) = try await newest(of: offers.filter(\.isComplete), in: node)
-        let chosen = try choose(among: snapshots)
+        let (offer, opened) = try await VaultWish(vault, owner, trustee, passphrase).open(in: node)
+        guard let opened else { return OpenedVaultReport(offer: VaultOfferReport(offer, node), restore: nil) }
+        let (reading, chosen) = (opened.reading, try choose(among: opened.snapshots))
         let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
         var (sum, seconds) = (RestoreProgress(), 0.0)
         for snapshot in chosen {
@@ -51,26 +51,6 @@ package struct OpenVaultRequest: Operation {
                 files: sum.files, unchanged: sum.unchangedFiles, bytes: sum.bytes, problems: sum.problems,
                 incomplete: sum.incomplete, missed: 0, seconds: seconds),
             keptUntil: reading.keptUntil?.milliseconds)
-    }
-
-    /// A trustee that was away for long may still have the key to an older list.
-    private func newest(
-        of offers: [VaultOffer], in node: NodeServices
-    ) async throws -> (VaultOffer, ReadVault, [Snapshot]) {
-        var best: (offer: VaultOffer, reading: ReadVault, number: UInt64, snapshots: [Snapshot])?
-        var failure: (any Error)?
-        for offer in offers {
-            do {
-                let reading = try await ReadVault(node.owner().context, offer, over: try await node.openCatalog())
-                let (number, snapshots) = try await reading.find()
-                if number >= best?.number ?? 0 { best = (offer, reading, number, snapshots) }
-            } catch {
-                try Task.checkCancellation()
-                failure = error
-            }
-        }
-        guard let best else { throw failure ?? VaultReadError.nothing }
-        return (best.offer, best.reading, best.snapshots)
     }
 
     /// The newest of each set, or the one that was named. Not empty.

@@ -26,7 +26,7 @@ package struct TrustReport: Codable, Sendable, Equatable {
     /// After a veto: present if those parts were enough to open the vault.
     package var disclosure: KeyDisclosure?
 
-    init(_ vault: String, _ round: TrustRound, _ node: NodeServices) {
+    package init(_ vault: String, _ round: TrustRound, _ node: NodeServices) {
         self.vault = vault
         needed = round.record?.needed ?? 0
         let (informed, answers) = (round.informed, round.answers)

@@ -26,7 +26,7 @@ package struct VaultOfferReport: Codable, Sendable, Equatable {
     /// Trustees that sent an invalid part of the key.
     package var wrong: [String]
 
-    init(_ offer: VaultOffer, _ node: NodeServices) {
+    package init(_ offer: VaultOffer, _ node: NodeServices) {
         (vault, owner, ownerWords) = (offer.trust.vault, offer.trust.owner.name, offer.trust.owner.words)
         (needed, trustees) = (offer.trust.needed, offer.trust.trustees.count)
         ready = offer.states.values.count { $0 == .ready }

@@ -26,7 +26,7 @@ package struct ActAsTrustee: Sendable {
         guard let trustee, let member = question.sender.map(context.keys.memberTag) else {
             return respond(.unwilling, [], to: question)
         }
-        let name = HeldDeed.name(put.vault, of: put.owner)
+        let name = HeldDeed.name(put.vault, of: put.owner.signingKey)
         return try await context.changes.changing([HoldingKey(name)]) {
             guard let content = put.content else {
                 if try await trustee.all()[name] != nil { try await trustee.keep(nil, as: name) }
@@ -52,27 +52,39 @@ package struct ActAsTrustee: Sendable {
         guard deed.trust.owner == put.owner, deed.trust.vault == put.vault else { throw MessageError.foreign }
         guard let checkpoint = content.proof.checkpoint(of: deed, content.deed) else { throw MessageError.foreign }
         let (all, index) = (try await trustee.all(), content.proof.index)
-        guard try await isFresh(checkpoint, of: deed), all[name].map({ $0.index <= index }) ?? true else {
+        // Whoever shows less of a log than this node saw as a witness shows an old state of it, or another log.
+        let seen = try await witnessed(of: deed)
+        guard seen.map({ checkpoint.size > $0.size || checkpoint == $0 }) ?? true,
+            all[name].map({ $0.index <= index }) ?? true
+        else {
             return .older
         }
-        if let kept = all[name], kept.index == index, kept.bytes == content.deed { return .held }
+        var proof = deed.isForJobs ? content.proof : nil
+        if checkpoint == seen {
+            proof = try proof?.cosigned(by: context.keys, for: deed.trust.headKey, at: context.time.now)
+        }
+        if var kept = all[name], kept.index == index, kept.bytes == content.deed {
+            guard checkpoint == seen, kept.proof?.cosigners(among: [context.keys.id]) == [] else { return .held }
+            kept.proof = proof
+            try await trustee.keep(kept, as: name)
+            return .held
+        }
         guard let place = deed.trust.place(of: context.keys.id),
             let part = try? content.openPart(for: context.keys, at: place), deed.trust.key.has(part, at: place)
         else { return .wrongPart }
         let mayTakeMore = all.values.count { $0.member == member } < Limits.deedsPerMemberMax
         guard all[name] != nil || mayTakeMore else { return .full }
-        let held = HeldDeed(
+        var held = HeldDeed(
             deed: deed, bytes: content.deed, index: index, part: part, member: member,
             cases: all[name]?.cases(under: deed) ?? [])
+        held.proof = proof
         try await trustee.keep(held, as: name)
         return .held
     }
 
-    /// Whoever shows less of a log than this node saw as a witness shows an old state of it, or another log.
-    private func isFresh(_ checkpoint: Checkpoint, of deed: Deed) async throws -> Bool {
-        guard let seen = try await context.witnessing?.witnessed(deed.trust.headKey)?.latest else { return true }
-        let latest = try Checkpoint.verified(SignedNote(parsing: seen), by: deed.trust.headKey)
-        return checkpoint.size > latest.size || checkpoint == latest
+    private func witnessed(of deed: Deed) async throws -> Checkpoint? {
+        guard let seen = try await context.witnessing?.witnessed(deed.trust.headKey)?.latest else { return nil }
+        return try Checkpoint.verified(SignedNote(parsing: seen), by: deed.trust.headKey)
     }
 
     private func respond(_ outcome: DeedHeld.Outcome, _ cases: [KeyCase], to question: Question) -> [UInt8] {
@@ -89,7 +101,7 @@ package struct ActAsTrustee: Sendable {
         for (name, held) in try await trustee?.all() ?? [:] where request.means(held.deed.trust) {
             // A deed names nobody twice.
             guard offers.count < KeyOffer.countMax,
-                let one = held.deed.entitlements.first(where: { $0.key == request.person.signingKey })
+                let one = held.deed.keyEntitlement(of: request.person)
             else { continue }
             offers.append(try await offer(one.id, of: name, request, question) ?? .none(held, one))
         }
@@ -105,8 +117,7 @@ package struct ActAsTrustee: Sendable {
         return try await context.changes.changing([HoldingKey(name)]) { () -> KeyOffer? in
             // The deed may have changed since.
             guard var held = try await trustee.all()[name],
-                let entitlement = held.deed.entitlements.first(where: { $0.id == id }),
-                entitlement.key == request.person.signingKey
+                let entitlement = held.deed.keyEntitlement(of: request.person), entitlement.id == id
             else { return nil }
             let now = context.time.now
             var state = entitlement.state(held.cases, at: now)
@@ -127,24 +138,14 @@ package struct ActAsTrustee: Sendable {
             }
             var contribution: [UInt8] = []
             if request.wish == .take, state == .ready {
-                contribution = try self.contribution(held, request, question)
+                contribution = try held.contribution(
+                    of: context.keys.id, to: request.answerKey, request: SHA256.hash(question.request), context.entropy)
                 held.cases.change(id) { $0.givenAt = now }
             }
             if held.cases != before { try await trustee.keep(held, as: name) }
             return KeyOffer(
                 trust: held.deed.signedTrust, entitlement: entitlement, state: state, contribution: contribution)
         }
-    }
-
-    private func contribution(
-        _ held: HeldDeed, _ request: KeyRequest, _ question: Question
-    ) throws -> [UInt8] {
-        guard let place = held.deed.trust.place(of: context.keys.id) else { return [] }
-        let transcript = KeyRequest.transcript(
-            request: SHA256.hash(question.request), trust: held.deed.signedTrust, place: place)
-        let given = try held.deed.trust.box.contribution(
-            of: held.part, transcript: transcript, hedge: context.entropy.bytes(32))
-        return try HPKE.seal(given.encoded, to: request.answerKey, info: transcript)
     }
 
     private func admit(
@@ -167,6 +168,13 @@ extension DeedPut.Content {
     }
 }
 
+extension Deed {
+    /// To requests for the key, whoever may only run jobs is a stranger.
+    fileprivate func keyEntitlement(of person: ContactCard) -> Entitlement? {
+        entitlements.first { $0.key == person.signingKey && !$0.isJobsOnly }
+    }
+}
+
 extension KeyRequest {
     fileprivate func means(_ trust: VaultTrust) -> Bool {
         (owner ?? trust.owner.signingKey) == trust.owner.signingKey && (vault.isEmpty || vault == trust.vault)
@@ -183,7 +191,7 @@ extension KeyOffer {
 extension [KeyCase] {
     func of(_ id: EntitlementID) -> KeyCase? { first { $0.entitlement == id } }
 
-    fileprivate mutating func change(_ id: EntitlementID, _ change: (inout KeyCase) -> Void) {
+    mutating func change(_ id: EntitlementID, _ change: (inout KeyCase) -> Void) {
         let index = firstIndex { $0.entitlement == id } ?? endIndex
         if index == endIndex { append(KeyCase(entitlement: id)) }
         change(&self[index])
@@ -191,7 +199,7 @@ extension [KeyCase] {
 }
 
 extension Entitlement {
-    fileprivate func state(_ cases: [KeyCase], at now: Timestamp) -> KeyState {
+    func state(_ cases: [KeyCase], at now: Timestamp) -> KeyState {
         .of(self, since: cases.of(id).map { ($0.askedAt, $0.givenAt) }, now: now)
     }
 }

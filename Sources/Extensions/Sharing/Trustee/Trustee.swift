@@ -14,7 +14,7 @@ package final class Trustee: Sendable {
     }
 
     /// One that is damaged keeps nobody from the others: its owner gives it again.
-    func all() async throws(ChunkIndexError) -> [Bytes32: HeldDeed] {
+    package func all() async throws(ChunkIndexError) -> [Bytes32: HeldDeed] {
         if let known = held.withLock(\.self) { return known }
         var read: [Bytes32: HeldDeed] = [:]
         for (name, sealed) in try await store.all() {

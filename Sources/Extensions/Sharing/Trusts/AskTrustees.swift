@@ -32,11 +32,14 @@ package struct AskTrustees: Sendable {
 
     private let context: OwnerContext
     private let name: String
+    private let keys: ContactKeys
     private let answerKeys: X25519.KeyPair
     private static let width = 64
 
     /// - Parameter name: what this owner is called.
-    package init(_ context: OwnerContext, as name: String) throws(CryptoError) {
+    /// - Parameter keys: to ask with, instead of this owner's.
+    package init(_ context: OwnerContext, as name: String, keys: ContactKeys? = nil) throws(CryptoError) {
+        self.keys = keys ?? context.keys.contact
         (self.context, self.name, answerKeys) = (context, name, try .generate())
     }
 
@@ -94,7 +97,7 @@ package struct AskTrustees: Sendable {
 
     /// True when others need not be waited for: a key is complete, or somebody has what was only looked for.
     private func ask(_ node: NodeID, _ wish: Wish, _ found: Found) async throws -> Bool {
-        let (context, sent, answerKeys, name) = (context, Captured(), answerKeys, name)
+        let (context, sent, answerKeys, name, keys) = (context, Captured(), answerKeys, name, keys)
         let answer: KeyAnswer
         do {
             answer = try await sent.checked { () throws(FabricError) in
@@ -104,10 +107,10 @@ package struct AskTrustees: Sendable {
                         for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
                     return sent.keep {
                         KeyRequest(
-                            context: request, person: context.keys.contact.card(of: name).card, wish: wish.wish,
+                            context: request, person: keys.card(of: name).card, wish: wish.wish,
                             owner: wish.owner?.signingKey, vault: wish.vault, answerKey: answerKeys.publicKey,
                             handover: wish.handover
-                        ).signed(by: context.keys.contact)
+                        ).signed(by: keys)
                     }
                 } accept: {
                     try? KeyAnswer.verified(Array($0), from: node, request: sent.hash)
@@ -120,7 +123,7 @@ package struct AskTrustees: Sendable {
         var isEnough = false
         for offer in answer.offers {
             guard let trust = try? VaultTrust.verified(offer.trust), trust.place(of: node) != nil, wish.means(trust),
-                offer.entitlement.key == context.keys.contact.card(of: name).card.signingKey
+                offer.entitlement.key == keys.card(of: name).card.signingKey
             else { continue }
             let given = VaultOffer.Given(offer, trust, by: node, to: answerKeys, request: sent.hash)
             let isComplete = found.offers.withLock { $0.take(given, trust, offer.entitlement) }
@@ -139,14 +142,12 @@ package struct VaultOffer: Sendable {
         case wrong(by: NodeID)
 
         init(_ offer: KeyOffer, _ trust: VaultTrust, by node: NodeID, to keys: X25519.KeyPair, request: Bytes32) {
-            guard !offer.contribution.isEmpty, let place = trust.place(of: node) else {
+            guard !offer.contribution.isEmpty else {
                 self = .state(offer.state, by: node)
                 return
             }
-            let transcript = KeyRequest.transcript(request: request, trust: offer.trust, place: place)
-            guard let opened = try? HPKE.open(offer.contribution, with: keys, info: transcript),
-                let part = ThresholdBox.Contribution(encoded: opened),
-                trust.box.accepts(part, at: place, of: trust.key, transcript: transcript)
+            guard
+                let part = trust.contribution(in: offer.contribution, offer.trust, by: node, to: keys, request: request)
             else {
                 self = .wrong(by: node)
                 return

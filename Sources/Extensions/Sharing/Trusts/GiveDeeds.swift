@@ -43,8 +43,14 @@ package struct GiveDeeds: Sendable {
     private func deed(_ state: TrustState) async throws -> (deed: Deed, bytes: [UInt8], parts: [SecretBytes]) {
         let epoch = try await context.vaults.epoch(state.record.epoch)
         let (trust, parts) = try VaultTrust.make(state.record, epoch, by: context.keys)
-        let deed = Deed(trust, state.entitlements, by: context.keys.contact)
+        let policy = try await jobPolicy(of: state.record.vault)
+        let deed = Deed(trust, state.entitlements, jobPolicy: policy, by: context.keys.contact)
         return (deed, deed.signed(by: context.keys.contact), parts)
+    }
+
+    /// Empty for a vault without jobs.
+    func jobPolicy(of vault: String) async throws -> [UInt8] {
+        try await context.catalog.extensionRecords(ExtensionRecord.jobPolicy)[vault]?.content ?? []
     }
 
     package func trust(_ state: TrustState) async throws -> VaultTrust { try await deed(state).deed.trust }
@@ -153,8 +159,8 @@ extension TrustError: ExplainedError {
         case .notEntitled:
             Failure(
                 .notFound, "no online trustee has a key to that vault for you",
-                hint: "run `quloud contact`, send the card to the vault's owner, and ask them to run "
-                    + "`quloud vault entitle`")
+                hint: "if you are entitled, check with `quloud friends` that the trustees are online; otherwise send "
+                    + "the card from `quloud contact` to the vault's owner, who runs `quloud vault entitle`")
         }
     }
 }

@@ -15,10 +15,15 @@ package struct ReadVault: Sendable {
     ///   - offer: complete.
     ///   - scratch: a new catalog.
     package init(_ context: OwnerContext, _ offer: VaultOffer, over scratch: any OwnerCatalog) async throws {
-        let secret = try offer.secret()
+        try await self.init(context, offer.trust, secret: offer.secret(), over: scratch)
+    }
+
+    package init(_ context: OwnerContext, _ trust: VaultTrust, secret: SecretBytes, over scratch: any OwnerCatalog)
+        async throws
+    {
         // Keys that own nothing: what is read belongs to somebody else.
         let keys = try OwnerKeys(root: KDF.derive(from: secret, purpose: "reader"))
-        (trust, reader) = (offer.trust, context.reading(with: keys, over: scratch))
+        (self.trust, reader) = (trust, context.reading(with: keys, over: scratch))
         sealing = VaultPointer.sealing(trust.readerHead, secret)
         await reader.vaults.take(VaultKeys(trust.epoch, secret: secret))
     }
@@ -42,6 +47,8 @@ package struct ReadVault: Sendable {
     ) async throws -> RestoreProgress {
         try await Restore(reader, target: target, observer: observer).run(snapshot, select: [])
     }
+
+    package func browser() -> SnapshotBrowser { SnapshotBrowser(reader) }
 
     /// Until when holders have promised to store everything that was read so far.
     package var keptUntil: Timestamp? { reader.seenLeases.end }

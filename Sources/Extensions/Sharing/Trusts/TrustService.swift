@@ -41,6 +41,11 @@ package struct TrustService: Sendable {
                 .failed, "\(entitlement.name) already has access to vault \(vault)",
                 hint: "to change the terms, first run `quloud vault entitle \(vault) --end \(entitlement.name)`")
         }
+        if entitlement.isJobsOnly, try await GiveDeeds(context).jobPolicy(of: vault).isEmpty {
+            throw Failure(
+                .notFound, "vault \(vault) allows no jobs yet",
+                hint: "run `quloud job allow \(Wording.argument(vault))` first")
+        }
         try await service.propose([.entitled(vault: vault, entitlement)])
         return try await tend(vault)
     }
@@ -56,7 +61,7 @@ package struct TrustService: Sendable {
     }
 
     /// New keys for whoever stays. They and what is said come into the log together: after an interruption the right stands as it was, or is over.
-    private func shutOut(_ state: TrustState, saying facts: [CustodyFact]) async throws -> TrustRecord {
+    func shutOut(_ state: TrustState, saying facts: [CustodyFact]) async throws -> TrustRecord {
         let record = state.record
         try await service.rotate(record.vault) { _ in }
         let next = try await GiveDeeds(context).newTrust(
@@ -106,7 +111,7 @@ package struct TrustService: Sendable {
         }
     }
 
-    func requiredTrust(of vault: String) async throws -> TrustState {
+    package func requiredTrust(of vault: String) async throws -> TrustState {
         guard let state = try await context.catalog.trust(of: vault) else {
             throw Failure(
                 .notFound, "vault \(vault) has no trustees",
@@ -141,6 +146,8 @@ package struct TrustService: Sendable {
             let deeds = GiveDeeds(context)
             if let fact = try await deeds.unlogged(state) { try await service.propose([fact]) }
             try await service.writeCustody()
+            // Trustees cosign the checkpoint in the proofs of jobs only if they have witnessed it.
+            if try await !deeds.jobPolicy(of: vault).isEmpty { try await service.askWitnesses() }
             let asked = context.time.now
             var round = TrustRound(state, try await deeds.run(state))
             var confirmation = TrusteeConfirmation(
@@ -228,26 +235,16 @@ package struct TrustService: Sendable {
 
     /// Who asked, and to whom entitlements were handed on.
     private func learn(from round: TrustRound, _ trust: VaultTrust) async throws {
-        var handed: [Entitlement] = []
-        for answer in round.answers {
-            for one in answer.cases {
-                guard let entitlement = round.entitlements.first(where: { $0.id == one.entitlement }) else { continue }
-                let isNew = !(round.entitlements + handed).contains {
-                    $0.key == one.successor(of: entitlement, in: trust)?.signingKey
-                }
-                guard let successor = one.successor(of: entitlement, in: trust), isNew,
-                    !handed.contains(where: { $0.id == entitlement.id })
-                else { continue }
-                var next = entitlement
-                (next.name, next.key) = (successor.name, successor.signingKey)
-                next.changes &+= 1
-                handed.append(next)
-            }
-        }
-        if !handed.isEmpty, let record = round.record {
+        let transfers = TransferRule.transfers(in: round, trust)
+        if !transfers.isEmpty, let record = round.record {
             // Whoever had it before is shut out. The next round gives the others the new key.
             let state = TrustState(record: record, entitlements: round.entitlements)
-            _ = try await shutOut(state, saying: handed.map { .entitled(vault: record.vault, $0) })
+            _ = try await shutOut(state, saying: transfers.flatMap(\.facts))
+            for transfer in transfers {
+                logger.tell(
+                    .keyTransferred, transfer.text,
+                    [.vault: .string(record.vault), .person: .string(transfer.successor)])
+            }
         }
         for request in round.requests where trusts.isNews(request) {
             logger.tell(

@@ -5,14 +5,17 @@ import QuloudFiles
 import QuloudSharing
 import QuloudSystem
 
-/// Deeds of a trustee, a file each, in a folder of their own.
+/// Deeds of a trustee, or other sealed records, a file each, in a folder of their own.
 package final class FileDeedStore: DeedStore {
     private let folder: SystemPath
     private let pool: BlockingPool
+    private let subject: String
     private static let sizeMax = 1 << 20
 
     /// - Parameter runner: see `BlockingPool`.
-    package init(_ folder: String, runner: BlockingPool.Runner? = nil) {
+    /// - Parameter subject: what one record is called in messages.
+    package init(_ folder: String, of subject: String = "key-release policy", runner: BlockingPool.Runner? = nil) {
+        self.subject = subject
         self.folder = Array(folder.utf8)
         pool = BlockingPool(label: "quloud.deeds", width: 1, runner: runner)
     }
@@ -21,7 +24,7 @@ package final class FileDeedStore: DeedStore {
         do {
             return try await pool.run { [folder] in try Self.read(folder) }
         } catch {
-            throw .failed("cannot read the key-release policies stored on this node: \(error)")
+            throw .failed("cannot read a \(subject) stored on this node: \(error)")
         }
     }
 
@@ -45,7 +48,7 @@ package final class FileDeedStore: DeedStore {
         do {
             try await pool.run { [folder] in try Self.write(deed, as: name, in: folder) }
         } catch {
-            throw .failed("cannot write a key-release policy: \(error)")
+            throw .failed("cannot write a \(subject): \(error)")
         }
     }
 

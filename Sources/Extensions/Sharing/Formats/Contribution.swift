@@ -1,0 +1,41 @@
+import QuloudCore
+import QuloudCrypto
+
+extension HeldDeed {
+    /// This trustee's contribution to the vault's key, proved and sealed for one request.
+    package func contribution(of node: NodeID, to answerKey: Bytes32, request: Bytes32, _ entropy: any Entropy) throws
+        -> [UInt8]
+    {
+        guard let place = deed.trust.place(of: node) else { return [] }
+        let transcript = KeyRequest.transcript(request: request, trust: deed.signedTrust, place: place)
+        let given = try deed.trust.box.contribution(of: part, transcript: transcript, hedge: entropy.bytes(32))
+        return try HPKE.seal(given.encoded, to: answerKey, info: transcript)
+    }
+}
+
+extension VaultTrust {
+    /// nil unless it is the contribution of that trustee.
+    func contribution(
+        in sealed: [UInt8], _ signedTrust: [UInt8], by node: NodeID, to keys: X25519.KeyPair, request: Bytes32
+    ) -> ThresholdBox.Contribution? {
+        guard let place = place(of: node) else { return nil }
+        let transcript = KeyRequest.transcript(request: request, trust: signedTrust, place: place)
+        guard let opened = try? HPKE.open(sealed, with: keys, info: transcript),
+            let part = ThresholdBox.Contribution(encoded: opened),
+            box.accepts(part, at: place, of: key, transcript: transcript)
+        else { return nil }
+        return part
+    }
+}
+
+extension Deed {
+    /// The secret that leads to the vault; nil if too few of the contributions are valid.
+    package func secret(from sealed: [NodeID: [UInt8]], to keys: X25519.KeyPair, request: Bytes32) -> SecretBytes? {
+        var parts: [UInt8: ThresholdBox.Contribution] = [:]
+        for (node, bytes) in sealed {
+            guard let place = trust.place(of: node) else { continue }
+            parts[place] = trust.contribution(in: bytes, signedTrust, by: node, to: keys, request: request)
+        }
+        return try? trust.open(with: parts)
+    }
+}
