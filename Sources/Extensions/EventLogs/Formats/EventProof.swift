@@ -40,17 +40,53 @@ package struct EventProof: Sendable, Equatable {
         guard let batch = try await spool.batch(with: number, in: log) else {
             throw number > known.batched ? LogError.waits(number, in: log) : LogError.missing(number, in: log)
         }
-        let book = try await context.catalog.custody()
         guard let leaf = try await Self.leaf(of: batch.entry, in: context.catalog),
-            let place = try await CustodyProof(of: leaf.index, in: context.catalog, book),
-            let checkpoint = try? SignedNote(parsing: book.checkpoint)
+            let (checkpoint, hashes) = try await Self.place(of: leaf.index, context)
         else { throw LogError.waits(number, in: log) }
         let content = try await BatchReader(context, spool).open(batch)
         let index = number - batch.entry.events.lowerBound
         event = content.events[Int(index)]
         path = content.tree.inclusionProof(of: index) ?? []
-        (entry, entryIndex, entryPath) = (leaf.bytes, leaf.index, place.hashes)
+        (entry, entryIndex, entryPath) = (leaf.bytes, leaf.index, hashes)
         self.checkpoint = checkpoint
+    }
+
+    /// The checkpoint with the entry that most witnesses have cosigned, or else the newest, and the way to its root.
+    private static func place(of index: UInt64, _ context: OwnerContext) async throws -> (SignedNote, [Bytes32])? {
+        let (catalog, owner) = (context.catalog, context.keys.headKey)
+        var notes: [UInt64: SignedNote] = [:]
+        for bytes in try await [catalog.custody().checkpoint] + catalog.witnessWords().map(\.note) {
+            guard let note = try? SignedNote(parsing: bytes), let size = try? Checkpoint.verified(note, by: owner).size,
+                size > index
+            else { continue }
+            var merged = notes[size] ?? note
+            guard merged.text == note.text else { continue }
+            for line in note.signatures
+            where !merged.signatures.contains(line) && merged.signatures.count < SignedNote.signaturesMax {
+                merged.add(line)
+            }
+            notes[size] = merged
+        }
+        for (size, note) in notes.sorted(by: {
+            ($0.value.signatures.count, $0.key) > ($1.value.signatures.count, $1.key)
+        }) {
+            guard let plan = MerklePlan.inclusion(of: index, in: size) else { continue }
+            let known = try await catalog.hashes(of: plan.nodes)
+            let found = plan.nodes.compactMap { known[$0] }
+            // What a witness saw may belong to a branch of the history that a recovery has left.
+            guard found.count == plan.nodes.count,
+                try await CatalogLog(catalog).place(of: Checkpoint(text: note.text)) == .within
+            else { continue }
+            return (note, plan.hashes(from: found))
+        }
+        return nil
+    }
+
+    /// The nodes in whose names the checkpoint is cosigned. Only `check` with a witness's key tells that they did.
+    package var cosigners: [NodeID] {
+        checkpoint.signatures.compactMap { line in
+            NodeID(hex: String(line.name.suffix(64))).flatMap { Cosignature.name(of: $0) == line.name ? $0 : nil }
+        }
     }
 
     /// Batches are in the order of their numbers.
@@ -130,6 +166,8 @@ package enum EventProofError: Error, Sendable, Equatable {
     case signature
     /// It is the log of somebody else than was expected.
     case owner(HeadKey)
+    /// The witness of that name did not cosign the checkpoint.
+    case witness(String)
 }
 
 /// What a proof shows.
@@ -142,12 +180,17 @@ package struct ProvenEvent: Sendable, Equatable {
     package let closedAt: Timestamp
     /// How many entries the custody log had.
     package let size: UInt64
+    /// See `EventProof.cosigners`.
+    package let cosigners: [NodeID]
+    /// When each of the witnesses whose keys were given cosigned, by its own clock.
+    package let witnessed: [Timestamp]
 }
 
 extension EventProof {
     /// Needs nothing but the proof.
     /// - Parameter owner: whose log it has to be; `nil` for anybody's.
-    package func check(by owner: HeadKey? = nil) throws(EventProofError) -> ProvenEvent {
+    /// - Parameter witnesses: each of them has to have cosigned.
+    package func check(by owner: HeadKey? = nil, witnesses: [NoteKey] = []) throws(EventProofError) -> ProvenEvent {
         guard let entry = try? CustodyEntry(encoded: self.entry), case .logBatch(let batch) = entry.fact,
             batch.events.contains(event.number)
         else { throw .entry }
@@ -165,8 +208,15 @@ extension EventProof {
                 proof: entryPath)
         else { throw .log }
         if let owner, owner != signer { throw .owner(signer) }
+        var witnessed: [Timestamp] = []
+        for key in witnesses {
+            guard let moment = try? Cosignature.time(of: self.checkpoint, by: key) else { throw .witness(key.name) }
+            witnessed.append(moment)
+        }
         return ProvenEvent(
-            log: batch.name, event: event, owner: signer, closedAt: entry.at, size: checkpoint.size)
+            log: batch.name, event: event, owner: signer, closedAt: entry.at, size: checkpoint.size,
+            cosigners: cosigners,
+            witnessed: witnessed)
     }
 
     /// The checkpoint names it.
@@ -189,6 +239,7 @@ extension EventProofError: ExplainedError {
         case .entry: wrong("it does not refer to a batch that contains this event")
         case .log: wrong("the signed custody log does not contain this batch")
         case .signature: wrong("the checkpoint has no valid signature from the log's owner")
+        case .witness(let name): wrong("it has no valid cosignature from \(name)")
         case .owner(let owner): wrong("it was signed by a different owner, whose key is \(owner)")
         }
     }

@@ -17,9 +17,24 @@ package struct LogProveRequest: Operation {
         let logs = try LogService(owner).requiredLogs()
         let context = owner.context.forNewWork()
         try await LogKeeper(context, logs.spool, logs.rules).learn()
-        let proof = try await EventProof(of: number, in: name, context, logs.spool)
+        var proof = try await EventProof(of: number, in: name, context, logs.spool)
+        if proof.cosigners.isEmpty, node.isRunning {
+            try await askWitnesses(of: owner)
+            proof = try await EventProof(of: number, in: name, context, logs.spool)
+        }
         // What is handed out holds.
         _ = try proof.check()
-        return LogProofReport(text: proof.text)
+        return LogProofReport(text: proof.text, witnesses: proof.cosigners.count)
+    }
+
+    /// A proof does not wait for a broker that is away: it is valid without witnesses, and says how many it has.
+    private func askWitnesses(of owner: OwnerService) async throws {
+        let done = Promise<Void>()
+        let asking = Task {
+            try? await owner.askWitnesses()
+            done.fulfil(.success(()))
+        }
+        defer { asking.cancel() }
+        try await done.wait(atMost: .seconds(5), owner.context.time)
     }
 }
