@@ -1,13 +1,11 @@
-import QuloudCore
-import QuloudOwner
-import QuloudServices
-
 package struct PassagesReport: Codable, Sendable, Equatable {
-    package struct Found: Codable, Sendable, Equatable {
-        package var path: String
-        package var text: String
-    }
     package var question: String
-    /// Matching passages, best first.
-    package var passages: [Found]
+    /// Matching passages, best first. With an answer, those that the model was given.
+    package var passages: [Passage]
+    /// The language model's answer; nil if none was asked.
+    package var answer: String?
+    /// Whether the search also went by meaning.
+    package var isByMeaning = false
+    /// Why the search by meaning did not cover every passage, although an embedding model is configured.
+    package var warning: String?
 }

@@ -2,12 +2,15 @@ import QuloudCore
 import QuloudServices
 
 package struct SearchExtension: NodeExtension {
-    package static let operations: [any Operation.Type] = [IndexVaultRequest.self, AskVaultRequest.self]
+    package static let operations: [any Operation.Type] = [IndexVaultRequest.self]
 
-    /// Opens the index of a vault's texts, or makes it.
-    package var openTexts: @Sendable (_ vault: String) async throws -> any TextIndex = { _ in
-        throw Failure(.failed, "this node cannot store a search index")
-    }
+    /// Obtains the key to a vault of somebody else. `owner` is a name or the text of a card.
+    package typealias SharedOpener =
+        @Sendable (_ vault: String, _ owner: String?, NodeServices) async throws -> (ContactCard, BrowsedVault)
+
+    /// nil where the node cannot store an index.
+    package var indexes: (any TextIndexes)?
+    package var openShared: SharedOpener = { vault, _, _ in throw Failure(.notFound, "there is no vault \(vault)") }
 
     package init() {}
 }

@@ -1,0 +1,80 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+
+package struct VaultFile: Sendable {
+    package typealias Read = @Sendable (_ offset: Int64, _ count: Int) async throws -> [UInt8]
+
+    package let path: String
+    package let size: Int64
+    /// Tells whether the file is still the same.
+    package let stamp: String
+    package let read: Read
+
+    package init(path: String, size: Int64, stamp: String, read: @escaping Read) {
+        (self.path, self.size, self.stamp, self.read) = (path, size, stamp, read)
+    }
+}
+
+/// The regular files of a vault at one time.
+package protocol VaultFiles: Sendable {
+    /// The ids of the manifests that list them.
+    var roots: [Bytes32] { get }
+    /// Visits each path once, always in the same order, until `visit` returns false.
+    func each(_ visit: (VaultFile) async throws -> Bool) async throws
+}
+
+/// Some snapshots of a vault. Where they have the same path, the newest counts.
+package struct BrowsedVault: VaultFiles {
+    private let browser: SnapshotBrowser
+    /// The oldest first.
+    private let snapshots: [Snapshot]
+
+    private static let pageSize = 1000
+
+    package init(_ snapshots: [Snapshot], in browser: SnapshotBrowser) {
+        (self.snapshots, self.browser) = (snapshots, browser)
+    }
+
+    package var roots: [Bytes32] { snapshots.map(\.manifest.id.value) }
+
+    /// The newest snapshot of each set and folder.
+    package var newest: BrowsedVault { BrowsedVault(snapshots.newestOfEach, in: browser) }
+
+    /// nil if one of them is not there.
+    package func choosing(_ roots: [Bytes32]) -> BrowsedVault? {
+        let chosen = roots.compactMap { root in snapshots.last { $0.manifest.id.value == root } }
+        return chosen.count == roots.count ? BrowsedVault(chosen, in: browser) : nil
+    }
+
+    package func each(_ visit: (VaultFile) async throws -> Bool) async throws {
+        var seen: Set<String> = []
+        for snapshot in snapshots.reversed() {
+            var last: TreePath?
+            repeat {
+                let page = try await browser.entries(
+                    of: .base, in: snapshot, isDeep: true, after: last, limit: Self.pageSize)
+                for entry in page where entry.kind == .file {
+                    let (path, name) = (entry.path, RawText(bytes: snapshot.base.appending(entry.path)).text)
+                    guard seen.insert(name).inserted else { continue }
+                    let stamp =
+                        "\(entry.size) \(entry.attributes.modifiedSeconds).\(entry.attributes.modifiedNanoseconds)"
+                    let file = VaultFile(path: name, size: entry.size, stamp: stamp) { [browser] in
+                        try await browser.read(path, in: snapshot, at: $0, count: $1)
+                    }
+                    guard try await visit(file) else { return }
+                }
+                last = page.count == Self.pageSize ? page.last?.path : nil
+            } while last != nil
+        }
+    }
+}
+
+extension BrowsedVault {
+    /// All snapshots of one of this owner's vaults; nil if it has none of that name.
+    package init?(own vault: String, of context: OwnerContext, in browser: SnapshotBrowser) async throws {
+        let epochs = try await context.vaults.all().epochs(of: vault)
+        guard !epochs.isEmpty else { return nil }
+        self.init(try await context.catalog.snapshots().filter { epochs.contains($0.manifest.epoch) }, in: browser)
+    }
+}
