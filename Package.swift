@@ -58,7 +58,7 @@ let package = Package(
             name: "QuloudServices", dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudSystem"],
             path: "Sources/Storage/Services"),
 
-        // Extensions build on Storage, never on each other. Stores has the adapters for their ports.
+        // Extensions build on Storage, and only Jobs on other extensions. Stores and Worker have their adapters.
         .target(
             name: "QuloudDatabases",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem"],
@@ -69,13 +69,27 @@ let package = Package(
                 "QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem", "QuloudZstd",
             ], path: "Sources/Extensions/EventLogs"),
         .target(
-            name: "QuloudSearch", dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices"],
+            name: "QuloudSearch", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices"],
             path: "Sources/Extensions/Search"),
         .target(
             name: "QuloudSharing",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudOwner", "QuloudServices", "QuloudSystem",
             ], path: "Sources/Extensions/Sharing"),
+        .target(
+            name: "QuloudObjects", dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices"],
+            path: "Sources/Extensions/Objects"),
+        .target(
+            name: "QuloudJobs",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudSearch",
+                "QuloudServices", "QuloudSharing", "QuloudSystem",
+            ], path: "Sources/Extensions/Jobs"),
+        .target(
+            name: "QuloudWorker",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHTTP", "QuloudJobs", "QuloudSearch", "QuloudSystem",
+            ], path: "Sources/Extensions/Worker"),
         .target(
             name: "QuloudStores",
             dependencies: [
@@ -109,8 +123,8 @@ let package = Package(
         .target(
             name: "QuloudPresentation",
             dependencies: [
-                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudSearch",
-                "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
+                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudJobs", "QuloudOwner",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
             ], path: "Sources/App/Presentation"),
         .target(
             name: "QuloudArchive",
@@ -119,24 +133,24 @@ let package = Package(
         .target(
             name: "QuloudPage",
             dependencies: [
-                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs",
+                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudObjects",
                 "QuloudPresentation", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
             ], path: "Sources/App/Page", resources: [.embedInCode("Assets/page.css"), .embedInCode("Assets/page.js")]),
         .target(
             name: "QuloudDaemon",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles",
-                "QuloudHTTP", "QuloudHolder", "QuloudLinks", "QuloudMigration", "QuloudNATS", "QuloudNetwork",
-                "QuloudTLS", "QuloudOwner", "QuloudPage",
-                "QuloudPresentation", "QuloudSQLite", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores",
-                "QuloudSystem", "CTOML",
+                "QuloudHTTP", "QuloudHolder", "QuloudJobs", "QuloudLinks", "QuloudMigration", "QuloudNATS",
+                "QuloudNetwork", "QuloudObjects", "QuloudOwner", "QuloudPage", "QuloudPresentation", "QuloudSQLite",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTLS",
+                "QuloudWorker", "CTOML",
             ], path: "Sources/App/Daemon"),
         .executableTarget(
             name: "quloud",
             dependencies: [
-                "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudMount",
-                "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "CBuild",
+                "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
+                "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing",
+                "QuloudSystem", "CBuild",
             ], path: "Sources/App/CLI"),
 
         // Test support and tools, which are not shipped.
@@ -157,8 +171,9 @@ let package = Package(
         .target(
             name: "QuloudForeignBytes",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudLinks",
-                "QuloudNATS", "QuloudOwner", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudJobs",
+                "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudSearch", "QuloudServices", "QuloudSharing",
+                "QuloudSystem", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",
@@ -229,6 +244,12 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
                 "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "quloud",
+            ]),
+        .testTarget(
+            name: "QuloudJobsTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudJobs", "QuloudSearch", "QuloudSharing",
+                "QuloudSQLite", "QuloudStores", "QuloudSystem", "QuloudTestKit", "QuloudWorker", "CCrypto",
             ]),
         .testTarget(name: "CompilerTests"),
         .testTarget(name: "ModelTests", dependencies: ["QuloudSystem"]),

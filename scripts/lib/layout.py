@@ -14,12 +14,12 @@ def modules(names: str) -> set[str]:
 STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
 STORAGE = modules("Core Owner Holder Services")
-EXTENSIONS = modules("Databases EventLogs Search Sharing")
+EXTENSIONS = modules("Databases EventLogs Jobs Objects Search Sharing")
 ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network")
 ADAPTER = STANDARD | modules("Core Crypto System")
 EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
 VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
-DAEMON = VIEW | ADAPTERS | modules("Crypto Links Stores Presentation Page")
+DAEMON = VIEW | ADAPTERS | modules("Crypto Links Stores Worker Presentation Page")
 
 IMPORTS = {
     "Sources/Libraries/Crypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
@@ -33,9 +33,12 @@ IMPORTS = {
     "Sources/Storage/Services": modules("Core Owner Holder System") | {"FoundationEssentials", "Synchronization"},
     "Sources/Extensions/Databases": EXTENSION,
     "Sources/Extensions/EventLogs": EXTENSION,
-    "Sources/Extensions/Search": EXTENSION,
+    "Sources/Extensions/Jobs": EXTENSION | modules("EventLogs Search Sharing"),
+    "Sources/Extensions/Objects": EXTENSION,
+    "Sources/Extensions/Search": EXTENSION | {"Glibc"},
     "Sources/Extensions/Sharing": EXTENSION,
     "Sources/Extensions/Stores": ADAPTER | EXTENSIONS | modules("SQLite Files"),
+    "Sources/Extensions/Worker": ADAPTER | modules("Jobs Search Files HTTP"),
     "Sources/Adapters/NATS": ADAPTER | {"CNATS"},
     "Sources/Adapters/TLS": ADAPTER | {"CSSL"},
     "Sources/Adapters/Network": ADAPTER | {"CMiniUPnP"},

@@ -1,0 +1,79 @@
+import QuloudCore
+import QuloudOwner
+import QuloudServices
+import QuloudSharing
+
+/// `quloud job run`: has a worker answer a question. Returns the text of the verified proof.
+package struct RunJobRequest: Operation {
+    package static let name = "run-job"
+    package static let fabricNeed = FabricNeed.always
+    package static let questionMax = 4096
+
+    package enum Wish: Codable, Sendable, Equatable {
+        /// `owner` is the text of a contact card, or a name.
+        case ask(String, vault: String, owner: String?)
+        /// The id of an earlier order, or its beginning.
+        case resume(String)
+    }
+
+    package var wish: Wish
+    /// The only worker to ask.
+    package var worker: String?
+    package var patienceSeconds = 60
+
+    package init(_ wish: Wish) { self.wish = wish }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> JobOutcome<String> {
+        let line = FabricLine(try node.owner().context, as: node.host)
+        let requester = Requester(
+            line: line, tickets: try JobExtension.equipment(of: node).tickets, patience: .seconds(patienceSeconds)
+        ) {
+            emit(.note(NoteReport(isWarning: $1, isNews: !$1, text: $0)))
+        }
+        return try await JobOutcome {
+            switch wish {
+            case .ask(let question, let vault, let owner):
+                guard question.utf8.count <= Self.questionMax else {
+                    throw Failure(
+                        .usage, "the question is longer than \(Wording.number(Self.questionMax)) bytes",
+                        hint: "shorten it")
+                }
+                let search = TermsSearch(line: line, nodes: try await node.possibleTrustees().sorted())
+                return try await requester.run(
+                    question, under: search.request(vault, of: owner).granted(), only: worker
+                ).text
+            case .resume(let id):
+                let ticket = try await requester.ticket(id)
+                do {
+                    return try await requester.follow(ticket, isNew: false).text
+                } catch let error as JobError where error.isOfWorker {
+                    requester.tell("ordering the job again: \(error.failure.message)", true)
+                    let terms = try await requester.currentTerms(of: ticket)
+                    return try await requester.run(
+                        ticket.question.text, under: terms, only: worker, except: ticket.order.value.worker
+                    ).text
+                }
+            }
+        }
+    }
+}
+
+extension TermsSearch.Found {
+    fileprivate func granted() throws(JobError) -> VerifiedTerms {
+        if let refusal { throw refusal }
+        return terms
+    }
+}
+
+extension Requester {
+    /// The policy may have changed since the order.
+    fileprivate func currentTerms(of ticket: JobTicket) async throws -> VerifiedTerms {
+        let trust = try ticket.terms.verified().trust
+        let found = try await TermsSearch(line: line, nodes: trust.trustees).look(trust.vault, of: nil).found
+        guard let same = found.first(where: { $0.terms.trust.owner.signingKey == trust.owner.signingKey }) else {
+            throw JobError(
+                .trusteesAway, "no trustee of the order offers vault \(trust.vault) any more; ask the question again")
+        }
+        return try same.granted()
+    }
+}

@@ -1,0 +1,91 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+import QuloudSearch
+
+/// Answers a question from a vault's files as a policy says. A worker and a rerun do exactly the same.
+struct Inference: Sendable {
+    struct Result: Sendable {
+        let passages: [Passage]
+        let answer: String
+        let model: Bytes32
+        let skippedFiles: Int
+        let modelTime: Duration
+
+        func commitment(salt: Bytes32) -> Bytes32 {
+            let digests = passages.map { SHA256.hash($0.path.encoded + $0.text.encoded).hex }
+            return Opening(digests.joined(separator: "\n"), salt: salt).commitment(.passages)
+        }
+    }
+
+    let files: any VaultFiles
+    let policy: JobPolicy
+    let sandbox: any Sandbox
+    let time: any TimeSource
+
+    /// The index is in memory.
+    static let textMax = 256 << 20
+    /// The model is not run without a passage: it would make something up.
+    static let noMatch = "No passage in the vault matches the words of the question."
+
+    /// - Parameter cacheFailed: nil if the model is not to be cached.
+    func run(_ question: String, cacheFailed: ((any Error) -> Void)?) async throws -> Result {
+        do {
+            let model = try await model(cacheFailed: cacheFailed)
+            let (passages, skipped) = try await select(for: question)
+            let start = time.uptime
+            let answer =
+                passages.isEmpty
+                ? Self.noMatch : try await model.answer(Prompt.text(question, passages), policy.parameters)
+            return Result(
+                passages: passages, answer: answer, model: model.digest, skippedFiles: skipped,
+                modelTime: time.uptime - start)
+        } catch let error as ChunkUnavailable where error.metDamage {
+            throw JobError(.datasetMismatch, error.failure.message)
+        }
+    }
+
+    private func select(for question: String) async throws -> ([Passage], skipped: Int) {
+        try await sandbox.openIndex().closing { index in
+            var (room, unread) = (Self.textMax, 0)
+            var isComplete = false
+            while !isComplete {
+                let fetched = try await Indexer(index).fetch(files, readsPDF: sandbox.documents != nil) { size in
+                    room -= size
+                    guard room >= 0 else {
+                        throw JobError(
+                            .limitExceeded,
+                            "the vault has more than \(Wording.bytes(Self.textMax)) of text files and PDFs")
+                    }
+                }
+                if let documents = sandbox.documents { try await Indexer(index).convert(with: documents) }
+                (isComplete, unread) = (fetched.isComplete, fetched.skippedCount)
+            }
+            let parameters = policy.parameters
+            let found = try await index.search(question, limit: parameters.passages)
+            // The model is a file of the vault, too.
+            let skipped = max(unread + (try await index.skipped().count) - 1, 0)
+            return (Prompt.fitting(found, tokens: parameters.contextTokens - parameters.answerTokens), skipped)
+        }
+    }
+
+    private func model(cacheFailed: ((any Error) -> Void)?) async throws -> any PinnedModel {
+        if let cached = try await sandbox.cachedModel(policy.model) { return cached }
+        var (model, other): ((any PinnedModel)?, Bytes32?) = (nil, nil)
+        try await files.each { file in
+            guard file.size == policy.modelSize else { return true }
+            let loaded = try await sandbox.load(file)
+            if loaded.digest == policy.model { model = loaded } else { other = loaded.digest }
+            return model == nil
+        }
+        guard let model else {
+            throw JobError(
+                .modelMismatch, "the vault's newest snapshots do not have the model that the policy names",
+                expected: policy.model.hex, found: other?.hex)
+        }
+        if let cacheFailed {
+            do { try await model.cache() } catch { cacheFailed(error) }
+        }
+        return model
+    }
+}

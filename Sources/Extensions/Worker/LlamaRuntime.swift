@@ -1,0 +1,97 @@
+import Glibc
+import QuloudCore
+import QuloudJobs
+import QuloudSystem
+
+/// The programs of llama.cpp in a folder, run in the sandbox.
+package struct LlamaRuntime: Sendable {
+    private let folder: String
+    /// 0: as many as llama.cpp chooses.
+    private let threads: Int
+    /// Its messages may quote the prompt, so they are not for a job's requester or a worker's log.
+    private let showsErrors: Bool
+
+    /// The model's own end of text, as llama.cpp prints it.
+    private static let endMark = " [end of text]"
+
+    package init(_ folder: String, threads: Int, showsErrors: Bool) {
+        (self.folder, self.threads, self.showsErrors) = (folder, threads, showsErrors)
+    }
+
+    /// The first line of what it says of itself, which also shows that it runs in the sandbox.
+    package func version() async throws(JobError) -> String {
+        let limits = Bubblewrap.Limits(timeout: .seconds(60), memoryMax: 0, outputMax: 64 << 10)
+        let outcome = try await run("llama-completion", ["--version"], files: [], limits)
+        let lines = (outcome.errors + String(decoding: outcome.output, as: UTF8.self)).split(
+            whereSeparator: \.isNewline)
+        return String(lines.first { $0.hasPrefix("version") } ?? "version unknown")
+    }
+
+    package func complete(_ prompt: String, with model: ModelFile, _ parameters: JobParameters) async throws(JobError)
+        -> String
+    {
+        let limits = Bubblewrap.Limits(
+            timeout: .seconds(parameters.seconds), memoryMax: parameters.memoryBytes, outputMax: Opening.textMax / 4)
+        let options = [
+            "--temp", "0", "--seed", "0", "--predict", String(parameters.answerTokens), "--ctx-size",
+            String(parameters.contextTokens), "--single-turn", "--jinja", "--no-display-prompt", "--simple-io",
+        ]
+        let output = try await run(
+            "llama-completion", common + options, files: [model.file, .sealed(Array(prompt.utf8))], limits
+        ).output
+        var answer = String(decoding: output, as: UTF8.self).drop(while: \.isWhitespace)
+        while answer.last?.isWhitespace == true { answer.removeLast() }
+        return String(answer.hasSuffix(Self.endMark) ? answer.dropLast(Self.endMark.count) : answer)
+    }
+
+    /// - Parameter texts: single lines.
+    package func embed(_ texts: [String], with model: ModelFile, timeout: Duration) async throws(JobError) -> [[Float]]
+    {
+        // Sixteen bytes for each of up to 8,192 dimensions.
+        let limits = Bubblewrap.Limits(timeout: timeout, memoryMax: 0, outputMax: (texts.count + 1) << 17)
+        let options = [
+            "--embd-output-format", "raw", "--ctx-size", "512", "--batch-size", "512", "--ubatch-size", "512",
+        ]
+        let input = Array(texts.joined(separator: "\n").utf8)
+        let output = try await run("llama-embedding", common + options, files: [model.file, .sealed(input)], limits)
+            .output
+        return output.split(separator: UInt8(ascii: "\n")).map { line in
+            line.split(separator: UInt8(ascii: " ")).map { Float(String(decoding: $0, as: UTF8.self)) ?? .nan }
+        }
+    }
+
+    /// Without `--no-escape`, a backslash in a text would be read as an escape.
+    private var common: [String] {
+        ["--model", ConfinedRun.path(ofFile: 0), "--file", ConfinedRun.path(ofFile: 1), "--no-escape", "--no-warmup"]
+            + (threads > 0 ? ["--threads", String(threads)] : [])
+    }
+
+    private func run(
+        _ name: String, _ arguments: [String], files: [FileDescriptor], _ limits: Bubblewrap.Limits
+    ) async throws(JobError) -> ConfinedRun.Outcome {
+        guard
+            let place = ["/bin/\(name)", "/\(name)"].first(where: {
+                faccessat(AT_FDCWD, folder + $0, F_OK, AT_EACCESS) == 0
+            })
+        else {
+            throw JobError(.runtimeFailed, "neither \(folder) nor its folder bin has \(name)")
+        }
+        let outcome = try await Bubblewrap.required().run(
+            [Bubblewrap.runtimeFolder + place] + arguments, runtime: folder, files: files, limits)
+        guard !outcome.isSuccess else { return outcome }
+        let errors = outcome.errors.lowercased()
+        if limits.memoryMax > 0,
+            ["failed to allocate", "cannot allocate", "bad_alloc", "failed to map"].contains(where: {
+                errors.contains($0)
+            })
+        {
+            throw JobError(
+                .limitExceeded, "\(name) ran out of memory", expected: "at most \(Wording.bytes(limits.memoryMax))")
+        }
+        if errors.contains("prompt is too long") {
+            throw JobError(.limitExceeded, "the passages do not fit into the model's context")
+        }
+        let last = showsErrors ? outcome.errors.split(whereSeparator: \.isNewline).last.map { ": \($0)" } : nil
+        throw JobError(.runtimeFailed, "\(name) \(outcome.exit.summary)\(last ?? "")")
+    }
+}
