@@ -5,6 +5,7 @@ import QuloudServices
 package struct DatabaseExtension: NodeExtension {
     package static let operations: [any Operation.Type] = [
         DatabasesRequest.self, DatabaseVersionsRequest.self, DatabaseRestoreRequest.self, DatabaseDrillRequest.self,
+        DatabaseBackupRequest.self,
     ]
 
     package init() {}

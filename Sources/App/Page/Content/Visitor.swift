@@ -40,6 +40,8 @@ extension StatusReport {
         guard let owner else { return report }
         report.owner?.keyRequests = []
         report.owner?.keyDisclosures = nil
+        report.owner?.revokedWorkers = nil
+        report.owner?.oldKeys = nil
         report.owner?.recoverability = owner.recoverability?.withoutNames
         report.owner?.logProblem = owner.logProblem.map { _ in
             "an event log or the custody log has a problem: \(Self.hidden)"

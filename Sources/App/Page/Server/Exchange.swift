@@ -9,6 +9,8 @@ final class Exchange {
     private let target: String
     private var hasBegun = false
     private var body: [UInt8] = []
+    private var bodyMax = HTTPServer.bodyMax
+    private var token: AccessToken?
 
     private init(_ server: HTTPServer, _ target: String) { (self.server, self.target) = (server, target) }
 
@@ -39,24 +41,35 @@ final class Exchange {
     ) -> MHD_Result {
         guard hasBegun else {
             hasBegun = true
-            let length = Self.headers(of: connection)["content-length"].flatMap { Int($0) } ?? 0
-            return length > HTTPServer.bodyMax ? send(Self.tooLarge, to: connection) : .YES
+            let headers = Self.headers(of: connection)
+            let head = HTTPRequest.Method(rawValue: method).flatMap { HTTPRequest($0, target, headers: headers) }
+            switch head.map(server.screen) {
+            case .refuse(let response): return send(response, to: connection)
+            case .read(let most, let found): (bodyMax, token) = (most, found)
+            case nil: break
+            }
+            let length = headers["content-length"].map { Int($0) ?? .max } ?? 0
+            return length > bodyMax ? send(tooLarge, to: connection) : .YES
         }
         guard part.isEmpty else {
             // Of a body that did not say how long it is.
-            guard body.count + part.count <= HTTPServer.bodyMax else { return .NO }
+            guard body.count + part.count <= bodyMax else { return .NO }
             body += part
             size.pointee = 0
             return .YES
         }
         guard let known = HTTPRequest.Method(rawValue: method),
-            let request = HTTPRequest(known, target, headers: Self.headers(of: connection), body: body)
+            var request = HTTPRequest(known, target, headers: Self.headers(of: connection), body: body)
         else { return send(Self.notUnderstood, to: connection) }
+        request.token = token
         quloud_http_wait(connection, HTTPServer.longPatience)
         return send(wait(for: request), to: connection)
     }
 
-    private static let tooLarge = HTTPResponse.failure(413, Failure(.usage, "the request body is too large"))
+    private var tooLarge: HTTPResponse {
+        .failure(
+            413, Failure(.usage, "the request body is too large", hint: "send at most \(Wording.bytes(bodyMax)) here"))
+    }
     private static let notUnderstood = HTTPResponse.failure(
         400, Failure(.usage, "malformed request or unsupported method"))
 

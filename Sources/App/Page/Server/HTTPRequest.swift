@@ -1,6 +1,6 @@
 /// What a browser or a program asks, read once and never decoded a second time.
 package struct HTTPRequest: Sendable, Equatable {
-    package enum Method: String, Sendable { case get = "GET", head = "HEAD", post = "POST" }
+    package enum Method: String, Sendable { case get = "GET", head = "HEAD", post = "POST", put = "PUT" }
 
     package var method: Method
     /// Parts between slashes, decoded, byte for byte. What one part holds, a slash too, never makes two of it.
@@ -9,6 +9,8 @@ package struct HTTPRequest: Sendable, Equatable {
     /// Names in lower case. Of one that came twice, both, with a comma.
     package var headers: [String: String]
     package var body: [UInt8] = []
+    /// The limited token that it came with, if that is valid.
+    var token: AccessToken?
 
     /// nil for a target that is none.
     package init?(_ method: Method, _ target: String, headers: [String: String] = [:], body: [UInt8] = []) {

@@ -8,6 +8,14 @@ import Synchronization
 final class HTTPServer: Sendable {
     typealias Handler = @Sendable (HTTPRequest) async -> HTTPResponse
 
+    /// What is decided before a request's body is read.
+    enum Screening: Sendable {
+        case refuse(HTTPResponse)
+        case read(bodyMax: Int, AccessToken?)
+    }
+    /// Runs on the connection's thread.
+    typealias Screen = @Sendable (HTTPRequest) -> Screening
+
     struct TLS: Sendable {
         /// In PEM.
         let certificate: String
@@ -23,14 +31,17 @@ final class HTTPServer: Sendable {
     private static let headMax = 32 << 10
 
     let answer: Handler
+    let screen: Screen
     private let tasks = Mutex<(next: Int, running: [Int: Task<Void, Never>], isClosed: Bool)>((0, [:], false))
     // SAFETY: set once, before anybody else has this object; libmicrohttpd may be stopped from any thread.
     private nonisolated(unsafe) var daemon: OpaquePointer?
     private static let stopping = BlockingPool(label: "quloud.page.stop", width: 1)
 
     /// - Parameter listening: a socket that listens; closed with the server, or when it cannot start.
-    init(_ listening: FileDescriptor, tls: TLS? = nil, answer: @escaping Handler) throws(Failure) {
-        self.answer = answer
+    init(_ listening: FileDescriptor, tls: TLS? = nil, screen: @escaping Screen, answer: @escaping Handler)
+        throws(Failure)
+    {
+        (self.screen, self.answer) = (screen, answer)
         var http = quloud_http()
         (http.connections, http.patience, http.memory) = (Self.connectionsMax, Self.patience, Self.headMax)
         // The server's threads end before `stop` returns, and whoever starts one stops it.

@@ -35,7 +35,7 @@ struct API: Sendable {
     }
 
     /// Only JSON that says so: no form can send it.
-    private static func read<Value: Decodable>(_ type: Value.Type, of request: HTTPRequest) throws(Failure) -> Value {
+    static func read<Value: Decodable>(_ type: Value.Type, of request: HTTPRequest) throws(Failure) -> Value {
         let isJSON = request.headers["content-type"]?.lowercased().hasPrefix("application/json") ?? false
         guard isJSON, let value = try? JSONDecoder().decode(type, from: Data(request.body)) else {
             throw Failure(

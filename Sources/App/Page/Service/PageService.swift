@@ -21,11 +21,15 @@ package struct PageService: Sendable {
     private let version: String
     /// Of programs that always may.
     let token: Bytes32?
+    /// The limited tokens, as they are now. It may block.
+    let tokens: @Sendable () throws -> [AccessToken]
 
     /// - Parameter version: of the program.
     package init(
-        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, token: Bytes32? = nil
+        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, token: Bytes32? = nil,
+        tokens: @escaping @Sendable () throws -> [AccessToken] = { [] }
     ) {
+        self.tokens = tokens
         (self.node, self.access, self.time, self.version, self.token) = (node, access, time, version, token)
         overlook = Overlook(node, Jobs(node), time)
     }
@@ -66,20 +70,30 @@ package struct PageService: Sendable {
 
     private func route(_ request: HTTPRequest, at door: Door) async throws -> HTTPResponse {
         let place = request.place
+        if let route = DataRoute(request) {
+            if let refusal = refusal(of: request, to: route) { return refusal }
+            return try await DataAPI(node: node, route: route, request: request).answer()
+        }
+        guard request.method != .put else { return Self.nothing }
         if request.method != .post, place.count == 1, let asset = PageAssets.named(place[0]) { return asset }
         if request.method == .post, place == ["api", "v1", "session"] { return try API.letIn(request, access) }
         // Whoever has the address got it a moment ago, from somebody who was let in.
         if request.method == .get, place.first == "download", place.count == 2 { return try await download(place[1]) }
-        let isLetIn = access.isLetIn(request) || token.map { request.isSigned(with: $0) } ?? false
+        let isLetIn = hasFullAccess(request)
+        let notLetIn = request.token.map(Self.tooLimited) ?? Self.notLetIn
         if door.isClosed, !isLetIn {
-            return place.isEmpty ? .html(PageFrame.closed, status: 401) : Self.notLetIn
+            return place.isEmpty ? .html(PageFrame.closed, status: 401) : notLetIn
         }
         if request.method != .post, let open = try await forEverybody(place, isLetIn ? .letIn : .stranger) {
             return open
         }
-        guard isLetIn else { return API.knows(place) || Self.parts.contains(place) ? Self.notLetIn : Self.nothing }
+        guard isLetIn else { return API.knows(place) || Self.parts.contains(place) ? notLetIn : Self.nothing }
         if request.method != .post, Self.parts.contains(place) { return .html(try await files(request)) }
         return try await API(service: self).answer(request) ?? Self.nothing
+    }
+
+    func hasFullAccess(_ request: HTTPRequest) -> Bool {
+        access.isLetIn(request) || request.bearer.map { SHA256.hash(Array($0.utf8)) == token } ?? false
     }
 
     private static let parts = [["files"], ["search"]]
@@ -122,9 +136,4 @@ package struct PageService: Sendable {
 
 extension HTTPRequest {
     fileprivate var wantsHTML: Bool { headers["accept"]?.contains("text/html") ?? false }
-
-    fileprivate func isSigned(with token: Bytes32) -> Bool {
-        guard let header = headers["authorization"], header.hasPrefix("Bearer ") else { return false }
-        return SHA256.hash(Array(header.dropFirst(7).utf8)) == token
-    }
 }

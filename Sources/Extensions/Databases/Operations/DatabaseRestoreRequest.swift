@@ -87,6 +87,9 @@ package struct DatabaseRestoreRequest: Operation {
             }
             return try await scratch.publish(version.saved.path)
         }
+        await owner.note(
+            .snapshotRestored(
+                SnapshotRecord(version.snapshot), files: 1, bytes: UInt64(clamping: version.saved.size), failed: 0))
         for note in notes { emit(OperationEvent(Note(.fileUnrestored, subject: PathText.text(place), note))) }
         var report = DatabaseRestoreReport(version, at: place)
         report.seconds = took.inSeconds

@@ -1,0 +1,42 @@
+import QuloudCore
+
+extension PageService {
+    /// Looks at a request before its body is read, so that only whoever may send a large one can. It may block.
+    func screen(_ head: HTTPRequest) -> HTTPServer.Screening {
+        var request = head
+        if let secret = head.bearer, secret.hasPrefix(AccessToken.prefix) {
+            do {
+                let (hash, now) = (AccessToken.hash(secret), time.now.milliseconds)
+                request.token = try tokens().first { $0.sha256 == hash && $0.expiresAt ?? .max > now }
+            } catch {
+                return .refuse(
+                    .failure(500, Failure(.failed, "cannot read the tokens", hint: "run `quloud token list`")))
+            }
+        }
+        guard let route = DataRoute(request) else { return .read(bodyMax: HTTPServer.bodyMax, request.token) }
+        return refusal(of: request, to: route).map { .refuse($0) } ?? .read(bodyMax: route.bodyMax, request.token)
+    }
+
+    /// nil if the request may use the route.
+    func refusal(of request: HTTPRequest, to route: DataRoute) -> HTTPResponse? {
+        if request.token?.permits(route) == true || hasFullAccess(request) { return nil }
+        return request.token.map(Self.tooLimited)
+            ?? .failure(
+                401,
+                Failure(
+                    .usage, "the token is missing, unknown or expired", hint: "run `quloud token create` to get one"))
+    }
+
+    static func tooLimited(_ token: AccessToken) -> HTTPResponse {
+        let right = token.right == .append ? "append to" : "read"
+        return .failure(
+            403,
+            Failure(
+                .usage, "this token may only \(right) \(token.kind) \(token.subject)",
+                hint: "run `quloud token create` to get another"))
+    }
+}
+
+extension HTTPRequest {
+    var bearer: String? { headers["authorization"].flatMap { $0.hasPrefix("Bearer ") ? String($0.dropFirst(7)) : nil } }
+}

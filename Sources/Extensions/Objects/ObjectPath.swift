@@ -1,0 +1,29 @@
+import QuloudCore
+
+/// Where objects lie in their snapshots: `/quloud-objects/VAULT/NAME`. Retention and status tell snapshots apart by
+/// their paths, so the vault is part of it.
+struct ObjectPath {
+    let folder: SystemPath
+
+    init(vault: String) throws(Failure) {
+        guard TreePath.isName(vault.utf8) else {
+            throw Failure(.usage, "vault \(vault) cannot hold objects", hint: "use a vault whose name has no slash")
+        }
+        folder = Array("/quloud-objects/\(vault)".utf8)
+    }
+
+    func path(of name: String) throws(Failure) -> SystemPath {
+        guard TreePath.isName(name.utf8), name.plain(sizeMax: 255) == name else {
+            throw Failure(
+                .usage, "this is not a valid object name",
+                hint: "use up to 255 bytes, without slashes or control characters")
+        }
+        return folder + Array("/\(name)".utf8)
+    }
+
+    /// The object that a snapshot is a version of; nil for any other snapshot.
+    func name(in snapshot: Snapshot) -> String? {
+        guard snapshot.base == folder, snapshot.roots.count == 1, snapshot.files == 1 else { return nil }
+        return String(validating: snapshot.roots[0].bytes, as: UTF8.self)
+    }
+}
