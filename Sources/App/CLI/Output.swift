@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudJobs
 import QuloudPresentation
 import QuloudSystem
 
@@ -62,7 +63,10 @@ struct Output: Sendable {
     func failure(_ cause: any Error) {
         let failure = Failure(explaining: cause)
         guard !failure.messages.isEmpty else { return }
-        error(failure.text(json: options.json, isWarning: cause is Shortfall && failure.kind == .partly))
+        error(
+            failure.text(
+                json: options.json, isWarning: cause is Shortfall && failure.kind == .partly,
+                adding: (cause as? JobError)?.fields ?? []))
     }
 
     /// A progress line on a terminal; silent elsewhere, with `--quiet` and with `--json`.

@@ -51,13 +51,15 @@ struct CommandDefinition: Sendable {
             "Sharing",
             [
                 ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
-                VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition,
+                VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition, JobCommand.definition,
+                WorkerCommand.definition,
             ]
         ),
         (
             "Data",
             [
-                DatabaseCommand.definition, LogCommand.definition, CustodyCommand.definition, PointerCommand.definition,
+                DatabaseCommand.definition, LogCommand.definition, TokenCommand.definition, CustodyCommand.definition,
+                PointerCommand.definition,
                 ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
             ]
         ),

@@ -21,7 +21,11 @@ extension Session {
 
     /// The same in this process where root asks for it, who may write where the running node may not.
     func performWithRightsOfRoot<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
-        guard ProcessUser.hasRightsOfRoot else { return try await perform(operation) }
+        try await ProcessUser.hasRightsOfRoot ? performBeside(operation) : perform(operation)
+    }
+
+    /// The same in this process, whoever asks for it.
+    func performBeside<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
         let configuration = try existingNode().configuration
         return try await watching { reporter in
             try await QuloudNode.awaitOwnBroker(configuration)

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudJobs
 import QuloudLinks
 import QuloudOwner
 import QuloudServices
@@ -28,6 +29,7 @@ struct NodeAssembly: Sendable {
     let owner: OwnerRole?
     let holder: HolderRole?
     let hub: HubRole?
+    let worker: WorkerRole?
     let friends: FriendBook
     private let extensions: OpenExtensions
     private let hold: DirectoryHold
@@ -83,6 +85,14 @@ struct NodeAssembly: Sendable {
                     retirement: { [owner, holder] in try NodeRetirement(directory, owner: owner, holder: holder) },
                     recorder: purpose.isRecovery ? nil : owner?.service, reachability: links?.reachability)
             }
+            var worker: WorkerRole?
+            if case .daemon = purpose, let owner, let jobs = try? extensions.list.required(JobExtension.self),
+                jobs.isWorker
+            {
+                worker = try await WorkerRole.open(
+                    jobs, for: owner.service, as: keys.id, network: network, listeningAt: holder == nil ? provider : nil
+                )
+            }
             let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id)
             if let fabric = holder?.fabric {
                 links?.start(following: friends, over: fabric)
@@ -91,7 +101,8 @@ struct NodeAssembly: Sendable {
             }
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, links: links,
-                peers: peers, owner: owner, holder: holder, hub: hub, friends: friends, extensions: extensions,
+                peers: peers, owner: owner, holder: holder, hub: hub, worker: worker, friends: friends,
+                extensions: extensions,
                 hold: hold, isOwnHold: held == nil)
         } catch {
             links?.close()
@@ -120,6 +131,7 @@ struct NodeAssembly: Sendable {
 
     func close() async {
         links?.close()
+        await worker?.close()
         await holder?.close()
         await owner?.close()
         await extensions.close()

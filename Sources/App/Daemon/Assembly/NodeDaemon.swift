@@ -62,6 +62,7 @@ struct NodeDaemon: Sendable {
         }
         if let upkeep = RecoveryUpkeep(assembly) { work.append { await upkeep.run(logger) } }
         if let watch = missedWatch { work.append { await watch.run() } }
+        if let worker = assembly.worker { work.append { await worker.run() } }
         if let hub = assembly.hub { work.append { await hub.run() } }
         if let membership = Membership(assembly, logger: logger) {
             work.append { await membership.run() }

@@ -1,5 +1,9 @@
+import QuloudCore
 import QuloudDatabases
 import QuloudEventLogs
+import QuloudJobs
+import QuloudObjects
+import QuloudPresentation
 import QuloudSearch
 import QuloudServices
 import QuloudSharing
@@ -10,8 +14,16 @@ package struct NodeExtensions: Sendable {
     package var search = SearchExtension()
     package var sharing = SharingExtension()
     package var eventLogs = EventLogExtension()
+    package var objects = ObjectExtension()
+    package var jobs = JobExtension()
 
-    package init() {}
+    package init() {
+        search.openShared = { vault, owner, node in
+            let (offer, opened) = try await VaultWish(vault, owner, nil).open(in: node)
+            guard let opened else { throw VaultOfferReport(offer, node).shortfall(.current) }
+            return (offer.trust.owner, BrowsedVault(opened.snapshots.reversed(), in: opened.reading.browser()))
+        }
+    }
 
-    package var list: ExtensionList { ExtensionList([databases, search, sharing, eventLogs]) }
+    package var list: ExtensionList { ExtensionList([databases, search, sharing, eventLogs, objects, jobs]) }
 }

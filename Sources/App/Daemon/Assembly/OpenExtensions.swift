@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudEventLogs
 import QuloudFiles
+import QuloudJobs
 import QuloudSQLite
 import QuloudSearch
 import QuloudServices
@@ -18,14 +19,14 @@ struct OpenExtensions: Sendable {
         _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, hasOwner: Bool, logger: Logger
     ) async -> OpenExtensions {
         var extensions = NodeExtensions()
-        // The index has a vault's texts in the clear. Whatever the vault is called, it is a file beside the others.
-        extensions.search.openTexts = {
-            try await SQLiteTextIndex.open(at: "\(directory.path)/texts-\(Hex.encode(Array($0.utf8))).sqlite")
-        }
-        if configuration.holder.trustee {
-            let trustee = Trustee(keys, over: FileDeedStore(directory.deeds), note: logger.noting)
-            extensions.sharing = SharingExtension(trustee: trustee)
-        }
+        extensions.search.indexes = TextIndexFolder(directory.path)
+        let trustee =
+            configuration.holder.trustee
+            ? Trustee(keys, over: FileDeedStore(directory.deeds), note: logger.noting) : nil
+        extensions.sharing = SharingExtension(trustee: trustee)
+        extensions.sharing.rotateAfter = configuration.owner.rotateAfter
+        extensions.jobs = JobExtension(
+            .init(configuration, directory: directory, keys: keys, trustee: trustee, logger: logger))
         guard hasOwner else { return OpenExtensions(list: extensions.list, spool: nil) }
         let trustees = TrusteeFile(directory, logger: logger)
         extensions.sharing.resume(trustees.read()) { trustees.write($0) }

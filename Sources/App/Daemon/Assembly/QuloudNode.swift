@@ -140,6 +140,15 @@ package enum QuloudNode {
         }
     }
 
+    /// Writes a new file that is meant for others to read.
+    package static func writeDocument(_ text: String, to path: RawText) throws(Failure) {
+        do {
+            try AtomicFile.write(Array(text.utf8), to: path.bytes, replacing: false)
+        } catch {
+            throw Failure(.failed, "cannot write \(path): \(error.message)", hint: "choose another file name")
+        }
+    }
+
     /// Gives the owner a new root secret, and so new recovery words. Returns how many other nodes keep the head that they lead to.
     ///
     /// - Parameter confirm: shows the new words, and returns when they are written down; nothing has changed before.

@@ -19,6 +19,9 @@ package struct Configuration: Sendable, Equatable {
     package var limits = Limits()
     package var page = Page()
     package var log = Log()
+    package var search = Search()
+    package var worker = Worker()
+    package var attestation = Attestation()
     /// What is backed up together, in the order of the file.
     package var backups: [Backup] = []
     /// Who is told when something is wrong, in the order of the file.
@@ -143,6 +146,7 @@ package struct Configuration: Sendable, Equatable {
         package var oneFileSystem = false
         package var readTimeout = Duration.seconds(120)
         package var readOnly = false
+        package var rotateAfter = Duration.seconds(730 * 86_400)
     }
 
     /// A `[[backup]]`.

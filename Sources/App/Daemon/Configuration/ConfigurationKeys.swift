@@ -6,7 +6,7 @@ extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
         nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys
-        + logKeys
+        + logKeys + searchKeys + workerKeys
 
     /// The key with the path `section.name`.
     package static func named(_ path: String) -> ConfigurationKey? { byPath[path] }
@@ -30,6 +30,9 @@ extension ConfigurationKey {
             "log",
             "The daemon log on standard error (level, format), and event logs (the other keys; see `quloud help log`)."
         ),
+        ("search", "The models of `quloud vault index` and `quloud vault ask`. All are optional."),
+        ("worker", "Running attested jobs for other members; see `quloud help worker`."),
+        ("attestation", "Approving workers for your own vaults."),
     ]
 
     private static let nodeKeys: [ConfigurationKey] = [
@@ -160,6 +163,9 @@ extension ConfigurationKey {
             0s disables the alarm.
             """
         ),
+        .duration(
+            "owner", "rotate_after", \.owner.rotateAfter, in: .zero...(.seconds(3660 * 86_400)),
+            "Status reminds you to run `quloud key rotate` when a vault's keys are this old. 0s disables the reminder."),
         .choice(
             "owner", "chunking", \.owner.chunking,
             """

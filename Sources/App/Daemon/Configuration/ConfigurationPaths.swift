@@ -20,6 +20,9 @@ package struct ConfigurationPaths: Sendable {
     /// Where the node of the machine keeps what it owns. Root works on it, and the user to whom this belongs.
     package static let machineDataDirectory = "/var/lib/quloud"
     package static let machineFile = "/etc/quloud/node.toml"
+    /// The same for the second node that the package quloud-worker runs.
+    package static let workerDataDirectory = "/var/lib/quloud-worker"
+    package static let workerFile = "/etc/quloud/worker.toml"
 
     /// The paths of this process. Without HOME, "~" is the working directory.
     package static func current(environment: [String: String]) -> Self {

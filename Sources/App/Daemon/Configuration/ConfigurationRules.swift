@@ -7,7 +7,7 @@ enum ConfigurationRules {
     /// What is wrong, each with the `ConfigurationKey.path` to blame.
     static func complaints(about configuration: Configuration) -> [(key: String, message: String)] {
         fabric(configuration.fabric) + broker(configuration) + roles(configuration) + sets(configuration)
-            + notifies(configuration.notifies) + page(configuration.page)
+            + notifies(configuration.notifies) + page(configuration.page) + models(configuration)
     }
 
     private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {

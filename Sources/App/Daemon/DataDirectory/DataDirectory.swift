@@ -57,6 +57,15 @@ package struct DataDirectory: Sendable {
     var told: String { path + "/told" }
     /// Copies of databases, each there while a backup reads it.
     var copies: String { path + "/copies" }
+    var tokens: String { path + "/tokens.json" }
+    /// A trustee's records of jobs, until their owners have them.
+    var releases: String { path + "/releases" }
+    /// A requester's recent jobs, to resume them.
+    var orders: String { path + "/orders" }
+    /// A worker's cache of models.
+    var models: String { path + "/models" }
+    /// The public half of a worker's attestation key.
+    var enrolment: String { path + "/attestation.pub" }
     var controlSocket: String { path + "/control.sock" }
     var pageSocket: String { path + "/page.sock" }
 

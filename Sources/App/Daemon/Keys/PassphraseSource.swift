@@ -57,6 +57,18 @@ struct PassphraseSource: Sendable {
         return SecretBytes(wiping: &bytes)
     }
 
+    /// Asks once, unless it is in a file.
+    static func known(in file: String?, asking question: String) throws -> SecretBytes {
+        if let file { return try read(file) }
+        do throws(TerminalError) {
+            var typed = try Terminal.askSecret(question)
+            return SecretBytes(wiping: &typed)
+        } catch {
+            throw Failure(
+                .failed, "cannot prompt for the passphrase: \(error)", hint: "pass it with `--passphrase-file FILE`")
+        }
+    }
+
     /// Asks twice, unless it is in a file.
     static func new(in file: String?) throws -> SecretBytes {
         let given = try file.map { try read($0) } ?? askNew("new passphrase: ")
@@ -77,7 +89,8 @@ struct PassphraseSource: Sendable {
             return SecretBytes(wiping: &typed)
         } catch {
             throw Failure(
-                .failed, "cannot prompt for the new passphrase: \(error)", hint: "pass it with `--new-file FILE`")
+                .failed, "cannot prompt for the new passphrase: \(error)",
+                hint: "pass it in a file, with `--new-file FILE` or, for a vault, `--passphrase-file FILE`")
         }
     }
 

@@ -18,6 +18,7 @@ final class PageHost: Sendable {
     private let configuration: Configuration.Page
     private let access: Access
     private let logger: Logger
+    private let tokens: TokenFile
     private let place: Place?
     private let socket: (path: String, listening: FileDescriptor)?
     private let server = Mutex<PageServer?>(nil)
@@ -31,6 +32,7 @@ final class PageHost: Sendable {
         logger: Logger
     ) {
         (self.configuration, self.access, self.logger) = (configuration, access, logger)
+        tokens = TokenFile(directory)
         let kept = configuration.enabled && last?.configuration.listen == configuration.listen ? last?.place : nil
         // Whoever listens there from now on may be anybody.
         if last?.place != nil, kept == nil { access.endAll() }
@@ -63,7 +65,9 @@ final class PageHost: Sendable {
         guard place != nil || socket != nil else { return }
         do {
             let server = PageServer(
-                PageService(node, access: access, time: SystemTime(), version: QuloudVersion.text, token: try token()))
+                PageService(
+                    node, access: access, time: SystemTime(), version: QuloudVersion.text, token: try token(),
+                    tokens: { [tokens] in try tokens.read() }))
             self.server.withLock { $0 = server }
             if let socket {
                 try server.listen(on: socket.listening, at: PageService.Door(RequestRule(hosts: configuration.hosts)))

@@ -42,13 +42,15 @@ struct OwnerBeside: Sendable {
             try configuration(in: directory), for: .command(needsFabric: true), logger: logger
         ) {
             let services = $0.services(isDaemon: false)
-            guard let faults = (try? services.owner())?.context.attendance.faults else {
-                return try await body(services)
-            }
+            guard let context = (try? services.owner())?.context else { return try await body(services) }
+            let (faults, earlier) = (
+                context.attendance.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))
+            )
             faults.startKeeping()
             do {
                 let value = try await body(services)
                 await passOn(faults, emit: emit)
+                await passOnRestores(in: context.catalog, besides: earlier, emit: emit)
                 return value
             } catch {
                 await passOn(faults, emit: emit)
@@ -66,6 +68,19 @@ struct OwnerBeside: Sendable {
             let text =
                 "could not tell the daemon about the copies that were not delivered "
                 + "(\(Failure(explaining: error).message)); run `quloud audit --all`"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
+    }
+
+    private func passOnRestores(in catalog: any OwnerCatalog, besides earlier: Set<CustodyEntry>, emit: @escaping Emit)
+        async
+    {
+        do {
+            let entries = try await catalog.proposals(limit: .max).map(\.entry).filter { !earlier.contains($0) }
+            guard let request = NoteRestoresRequest(entries) else { return }
+            _ = try await RunningNode(socket: running.controlSocket).perform(request, emit: emit)
+        } catch {
+            let text = "could not add the restore to the custody log: \(Failure(explaining: error).message)"
             emit(.note(NoteReport(isWarning: true, text: text)))
         }
     }

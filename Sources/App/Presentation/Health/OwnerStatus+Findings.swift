@@ -9,7 +9,7 @@ extension OwnerStatus {
             + headFindings
             + (recoverability?.findings(offline: offlineHolders, isBrokerAway: isBrokerAway, time) ?? [])
             + sets.flatMap(upkeepFindings)
-            + keyFindings(time) + (keyDisclosures?.findings(time) ?? [])
+            + keyFindings(time) + keyNotices(time)
     }
 
     private var offlineHolders: [String] {
@@ -49,6 +49,10 @@ extension OwnerStatus {
                     hint: "edit the configuration, then run `quloud reload`"))
         }
         return findings
+    }
+
+    private func keyNotices(_ time: TimeText) -> [Finding] {
+        [keyDisclosures?.findings(time), revokedWorkers?.findings(time), oldKeys?.findings(time)].flatMap { $0 ?? [] }
     }
 
     /// Of keys that the owner can still refuse.

@@ -3,7 +3,7 @@ import QuloudSystem
 
 extension Failure {
     /// `error: …` for each message (or `warning: …`) and `hint: …`, or one JSON object.
-    package func text(json: Bool, isWarning: Bool = false) -> String {
+    package func text(json: Bool, isWarning: Bool = false, adding more: [JSONValue.Field] = []) -> String {
         guard json else {
             let label = isWarning ? "warning: " : "error: "
             let lines =
@@ -14,6 +14,6 @@ extension Failure {
         if messages.count > 1 { fields.append(.init("errors", .array(messages.map(JSONValue.string)))) }
         fields.append(.init("hint", hint.map(JSONValue.string) ?? .null))
         fields.append(.init("code", .integer(Int(kind.rawValue))))
-        return JSONValue.object(fields).text + "\n"
+        return JSONValue.object(fields + more).text + "\n"
     }
 }

@@ -15,4 +15,10 @@ package enum SafeText {
         }
         return result
     }
+
+    /// The same for each line of a text.
+    package static func lines(_ text: String, indent: String = "") -> String {
+        text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { indent + line(String($0)) }
+            .joined(separator: "\n")
+    }
 }

@@ -13,7 +13,7 @@ enum LogCommand {
             Option("to", value: "TIME", alias: "until"),
             Option("where", value: "KEY=VALUE", isRepeatable: true), Option("limit", value: "N"),
             Option("last", value: "N"), Option("follow", letter: "f"), Option("before", value: "TIME"),
-            Option("owner", value: "KEY"),
+            Option("owner", value: "KEY"), Option("witness", value: "KEY", isRepeatable: true),
         ],
         help: """
             Usage: quloud log append NAME [JSON] [--text] [--send]
@@ -22,7 +22,7 @@ enum LogCommand {
                    quloud log list
                    quloud log verify NAME
                    quloud log prove NAME NUMBER
-                   quloud log check FILE [--owner KEY]
+                   quloud log check FILE [--owner KEY] [--witness KEY]...
                    quloud log trim NAME --before TIME
 
             append      append a JSON object as an event, or one per line of standard input. Events are on the
@@ -49,6 +49,8 @@ enum LogCommand {
               --follow, -f        tail: keep printing new events as they arrive
               --before TIME       trim: keep events from this time on
               --owner KEY         check: require a signature by this public key
+              --witness KEY       check: require a cosignature by this witness; can be repeated. `quloud holdings`
+                                  on the witness shows its key
 
             Examples:
               quloud log append house --text "the garage is open" --send
@@ -62,6 +64,7 @@ enum LogCommand {
         let homes = [
             "text": ["append"], "send": ["append"], "from": ["query"], "to": ["query"], "where": ["query", "tail"],
             "limit": ["query"], "last": ["tail"], "follow": ["tail"], "before": ["trim"], "owner": ["check"],
+            "witness": ["check"],
         ]
         for (option, homes) in homes.sorted(by: { $0.key < $1.key })
         where arguments.flag(option) && !homes.contains(action) {
@@ -93,7 +96,10 @@ enum LogCommand {
                     hint: "run `quloud log query \(log)` to see the event numbers")
             }
             return LogProveCommand(log: log, number: number)
-        case "check": return LogCheckCommand(file: try arguments.nextPath("FILE"), owner: try arguments.owner())
+        case "check":
+            return LogCheckCommand(
+                file: try arguments.nextPath("FILE"), owner: try arguments.owner(), witnesses: try arguments.witnesses()
+            )
         case "trim":
             let log = try arguments.log()
             try arguments.requireUnambiguous("before")
@@ -126,6 +132,19 @@ extension Arguments {
             fields.append(parts.map { String($0) })
         }
         return fields
+    }
+
+    fileprivate func witnesses() throws(UsageError) -> [NoteKey] {
+        var keys: [NoteKey] = []
+        for text in values("witness").map(\.text) {
+            guard let key = NoteKey(text: text), key.kind == .cosignature else {
+                throw UsageError(
+                    "--witness: \"\(text)\" is not a witness key",
+                    hint: "pass the key that `quloud holdings` prints on the witness")
+            }
+            if !keys.contains(key) { keys.append(key) }
+        }
+        return keys
     }
 
     fileprivate func owner() throws(UsageError) -> HeadKey? {

@@ -21,6 +21,9 @@ struct LogProveCommand: Command {
 
     func run(_ session: Session) async throws {
         let report = try await session.perform(LogProveRequest(log: log, number: number))
+        if report.witnesses == 0 {
+            session.output.note("no witness has cosigned this event's part of the custody log yet")
+        }
         session.output.result(report, text: report.text)
     }
 }
@@ -29,13 +32,15 @@ struct LogProveCommand: Command {
 struct LogCheckCommand: Command {
     var file: RawText
     var owner: HeadKey?
+    var witnesses: [NoteKey] = []
 
     var worksAsNode: Bool { false }
 
     func run(_ session: Session) async throws {
         let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: EventProof.sizeMax)
         let report = ProvenEventReport(
-            try EventProof(parsing: TextFile.utf8(bytes).filter { $0 != UInt8(ascii: "\r") }).check(by: owner))
+            try EventProof(parsing: TextFile.utf8(bytes).filter { $0 != UInt8(ascii: "\r") }).check(
+                by: owner, witnesses: witnesses))
         session.output.result(report, text: report.text(.current))
     }
 }

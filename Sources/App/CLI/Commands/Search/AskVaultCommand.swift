@@ -7,10 +7,23 @@ import QuloudSystem
 /// `quloud vault index`.
 struct IndexVaultCommand: Command {
     var name: String
+    var owner: RawText?
 
     func run(_ session: Session) async throws {
-        let report = try await session.perform(IndexVaultRequest(name))
-        session.output.result(report, text: report.text)
+        let (search, output) = (try session.search(name, of: owner), session.output)
+        let configuration = try session.existingNode().configuration
+        let report = try await session.watching { reporter in
+            try await search.index { request in
+                try await QuloudNode.perform(request, configuration: configuration, logger: reporter.logger()) {
+                    reporter.show($0)
+                }
+            } progress: { done, total in
+                if done < total {
+                    output.note("embedded \(HumanText.number(done)) of \(HumanText.count(total, "passage"))")
+                }
+            }
+        }
+        output.result(report, text: report.text(namesAll: session.options.verbosity > 0))
     }
 }
 
@@ -18,20 +31,59 @@ struct IndexVaultCommand: Command {
 struct AskVaultCommand: Command {
     var name: String
     var question: String
-    /// A command for a shell; nil to see the passages.
+    /// A command for a shell; nil for the configured model, if there is one.
     var program: String?
+    var owner: RawText?
+    var continues = false
+    var showsPassages = false
 
     func run(_ session: Session) async throws {
-        let report = try await session.perform(AskVaultRequest(name, question))
+        let search = try session.search(name, of: owner)
+        let (report, prompt) = try await session.watching { _ in
+            try await search.ask(
+                question, continues: continues, answers: program == nil && !showsPassages,
+                at: Timestamp(milliseconds: TimeText.current.now))
+        }
+        if let warning = report.warning { session.output.warning(warning) }
         guard let program else { return session.output.result(report, text: report.text) }
         guard !report.passages.isEmpty else {
             return session.output.note("no matches in vault \(name), so `\(program)` was not run")
         }
-        let exit = try await CapturedRun.withoutNetwork(program, input: Array(report.prompt.utf8))
+        var run = ConfinedRun("/bin/sh", ["-c", program])
+        (run.environment, run.input, run.deniesSockets) = (
+            session.environment.map { "\($0.key)=\($0.value)" }, Array(prompt.utf8), true
+        )
+        let exit = try await run.runInForeground()
         guard exit == .code(0) else {
             throw Failure(
                 .failed, "`\(program)` \(exit.summary)",
-                hint: "check that the command works without network access, and that the system allows user namespaces")
+                hint:
+                    "the command can open no socket; to use a model server such as Ollama, set [search] endpoint instead"
+            )
         }
+    }
+}
+
+/// `quloud vault history`.
+struct VaultHistoryCommand: Command {
+    var name: String
+    var owner: RawText?
+    var clears = false
+
+    func run(_ session: Session) async throws {
+        let search = try session.search(name, of: owner)
+        guard !clears else {
+            try await search.clearHistory()
+            return session.output.note("deleted the questions about vault \(name)")
+        }
+        let asked = try await search.history()
+        if asked.isEmpty { session.output.note("no questions about vault \(name) yet") }
+        session.output.list(asked, text: asked.text(.current))
+    }
+}
+
+extension Session {
+    fileprivate func search(_ vault: String, of owner: RawText?) throws -> VaultSearch {
+        try QuloudNode.search(vault, of: owner.map(card), existingNode().configuration)
     }
 }

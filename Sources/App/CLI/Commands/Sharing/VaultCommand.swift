@@ -1,9 +1,5 @@
 import QuloudCore
-import QuloudDaemon
-import QuloudPresentation
 import QuloudServices
-import QuloudSharing
-import QuloudSystem
 
 /// `quloud vault`: parts of one's data with keys of their own, and who may have those keys.
 enum VaultCommand {
@@ -14,7 +10,8 @@ enum VaultCommand {
             Option("until", value: "DAY"), Option("delay", value: "TIME"), Option("transferable"),
             Option("of", value: "OWNER", isRaw: true), Option("via", value: "NODE"),
             Option("snapshot", value: "ID"), Option("to", value: "DIR", isRaw: true), Option("overwrite"),
-            Option("name", value: "NAME"), Option("with", value: "COMMAND"),
+            Option("name", value: "NAME"), Option("with", value: "COMMAND"), Option("jobs-only"), Option("passphrase"),
+            Option("passphrase-file", value: "FILE"), Option("continue"), Option("no-answer"), Option("clear"),
         ],
         help: """
             Usage: quloud vault create NAME
@@ -22,12 +19,15 @@ enum VaultCommand {
                    quloud vault trust NAME FRIEND... [--need N] [--name NAME]
                    quloud vault trust NAME --nobody
                    quloud vault entitle NAME CARD [--from DAY] [--until DAY] [--delay TIME] [--transferable]
+                   quloud vault entitle NAME CARD --jobs-only [--from DAY] [--until DAY] [--delay TIME]
+                   quloud vault entitle NAME --passphrase [--name NAME] [--from DAY] [--until DAY] [--delay TIME]
                    quloud vault entitle NAME --end PERSON
-                   quloud vault request [NAME] [--of OWNER] [--via NODE]
-                   quloud vault open NAME --to DIR [--of OWNER] [--snapshot ID] [--overwrite]
+                   quloud vault request [NAME] [--of OWNER] [--via NODE] [--passphrase]
+                   quloud vault open NAME --to DIR [--of OWNER] [--snapshot ID] [--overwrite] [--passphrase]
                    quloud vault transfer NAME CARD
-                   quloud vault index NAME
-                   quloud vault ask NAME QUESTION [--with COMMAND]
+                   quloud vault index NAME [--of OWNER]
+                   quloud vault ask NAME QUESTION [--of OWNER] [--continue] [--no-answer] [--with COMMAND]
+                   quloud vault history NAME [--of OWNER] [--clear]
 
             A vault is a part of your data with its own keys. Back up into it with `quloud backup --vault NAME`,
             or set vault in a [[backup]]. Peers that you choose as trustees hold its key jointly and disclose it
@@ -41,10 +41,6 @@ enum VaultCommand {
                         unless N of the new ones confirm and none refuses
             entitle     allow a reader to obtain the key from the trustees. CARD is a file with the reader's
                         contact card, from `quloud contact`. `quloud requests` shows who has asked for the key
-            index       index the vault's text files for searching on this machine. The index holds the text
-                        unencrypted in the data directory, readable only by the node's user, and is never
-                        backed up
-            ask         search the index for passages that match the words of QUESTION
 
             For a reader:
             request     request the key, and show when it will be available; without NAME, list the vaults
@@ -52,26 +48,42 @@ enum VaultCommand {
             open        download the vault's newest files into DIR, under their full original paths
             transfer    pass your access on to another person, if the owner has allowed that
 
+            For both:
+            index       index the vault's text files and PDFs for searching on this machine. The index holds
+                        the text unencrypted in the data directory, readable only by the node's user, and is
+                        never backed up
+            ask         search the index, by keyword and, with an embedding model, by meaning. With a language
+                        model, print an answer and its sources. See [search] in the configuration
+            history     show the questions that were asked on this machine
+
             Options:
               --need N            trust: number of trustees needed for the key (default: more than half)
-              --name NAME         trust: your name as readers see it (default: this machine's name)
+              --name NAME         trust: your name as readers see it (default: this machine's name).
+                                  entitle --passphrase: a name for the entitlement (default: "passphrase")
               --nobody            trust: remove all trustees
               --from DAY          entitle: first day of access (default: now)
               --until DAY         entitle: last day of access, such as 2027-12-31 (default: no end)
               --delay TIME        entitle: how long you have to veto a request, such as 14d. Together with the
                                   wait for --from, at most half of [owner] lease. [[notify]] reports requests
               --transferable      entitle: allow the reader to transfer the access
+              --jobs-only         entitle: allow questions with `quloud job run`, but never give the key
+              --passphrase        entitle: whoever knows a passphrase may have the key, on any member's node.
+                                  request, open: use that passphrase instead of this node's card
+              --passphrase-file FILE
+                                  the same, but read the passphrase from FILE instead of prompting
               --end PERSON        entitle: end a reader's access. Future backups use new keys; the reader keeps
                                   anything already read
-              --of OWNER          request, open, transfer: the vault's owner. Give a name or, more securely, a
-                                  file with the owner's contact card
+              --of OWNER          the owner of somebody else's vault. Give a name or, more securely, a file with
+                                  the owner's contact card
               --via NODE          request, open: ask only this trustee
               --snapshot ID       open: download this snapshot instead of the newest
               --to DIR            open: folder to download into; created if it does not exist
               --overwrite         open: replace existing files that differ (default: refuse)
-              --with COMMAND      ask: pipe the question and passages to a shell command, such as a local
-                                  language model. It has no network access, not even to localhost, but can
-                                  still use Unix sockets
+              --continue          ask: follow up on the last question
+              --no-answer         ask: print the passages, and do not run the language model
+              --with COMMAND      ask: pipe the question and passages to a shell command instead. It cannot open
+                                  any socket, so use [search] endpoint for a model server such as Ollama
+              --clear             history: delete the questions
 
             Examples:
               quloud backup ~/papers --vault papers
@@ -92,7 +104,7 @@ enum VaultCommand {
         case "request":
             return VaultRequestCommand(
                 name: try arguments.nextIfAny("NAME") ?? "", owner: arguments.values("of").first,
-                trustee: arguments.value("via"))
+                trustee: arguments.value("via"), passphrase: arguments.passphrase)
         case "transfer":
             return VaultRequestCommand(
                 name: try arguments.next("NAME"), owner: arguments.values("of").first,
@@ -101,13 +113,20 @@ enum VaultCommand {
             return OpenVaultCommand(
                 name: try arguments.next("NAME"), owner: arguments.values("of").first,
                 trustee: arguments.value("via"), snapshot: arguments.value("snapshot"),
-                target: try arguments.required("to", called: "DIR"), overwrite: arguments.flag("overwrite"))
-        case "index": return IndexVaultCommand(name: try arguments.next("NAME"))
+                target: try arguments.required("to", called: "DIR"), overwrite: arguments.flag("overwrite"),
+                passphrase: arguments.passphrase)
+        case "index": return IndexVaultCommand(name: try arguments.next("NAME"), owner: arguments.values("of").first)
+        case "history":
+            return VaultHistoryCommand(
+                name: try arguments.next("NAME"), owner: arguments.values("of").first, clears: arguments.flag("clear"))
         case "ask":
             let name = try arguments.next("NAME")
             var words = [try arguments.next("QUESTION")]
             while let word = try arguments.nextIfAny("QUESTION") { words.append(word) }
-            return AskVaultCommand(name: name, question: words.joined(separator: " "), program: arguments.value("with"))
+            return AskVaultCommand(
+                name: name, question: words.joined(separator: " "), program: arguments.value("with"),
+                owner: arguments.values("of").first, continues: arguments.flag("continue"),
+                showsPassages: arguments.flag("no-answer"))
         default: throw UsageError("vault: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
@@ -135,10 +154,20 @@ enum VaultCommand {
     private static func entitle(_ arguments: inout Arguments) throws(UsageError) -> any Command {
         let name = try arguments.next("NAME")
         if let person = arguments.value("end") {
-            try arguments.refuse(["from", "until", "delay", "transferable"], with: "entitle --end")
+            try arguments.refuse(
+                ["from", "until", "delay", "transferable", "jobs-only", "passphrase", "passphrase-file", "name"],
+                with: "entitle --end")
             return EndEntitlementCommand(name: name, person: person)
         }
-        var command = EntitleCommand(name: name, card: try arguments.nextPath("CARD"))
+        if arguments.flag("jobs-only") { try arguments.refuse(["transferable"], with: "entitle --jobs-only") }
+        let passphrase = arguments.passphrase
+        try arguments.refuse(
+            passphrase == nil ? ["name"] : ["transferable", "jobs-only"],
+            with: passphrase == nil ? "entitle CARD" : "entitle --passphrase")
+        var command = EntitleCommand(name: name, card: passphrase == nil ? try arguments.nextPath("CARD") : nil)
+        (command.passphrase, command.person, command.isJobsOnly) = (
+            passphrase, arguments.value("name"), arguments.flag("jobs-only")
+        )
         command.from = try arguments.moment("from", .future)?.lowerBound
         command.until = try arguments.moment("until", .future)?.upperBound
         command.isTransferable = arguments.flag("transferable")
@@ -149,11 +178,17 @@ enum VaultCommand {
 
 extension Arguments {
     private static let homes = [
-        "need": ["trust"], "name": ["trust"], "nobody": ["trust"], "end": ["entitle"], "from": ["entitle"],
-        "until": ["entitle"], "delay": ["entitle"], "transferable": ["entitle"], "of": ["request", "open", "transfer"],
+        "need": ["trust"], "name": ["trust", "entitle"], "nobody": ["trust"], "end": ["entitle"], "from": ["entitle"],
+        "until": ["entitle"], "delay": ["entitle"], "transferable": ["entitle"],
+        "of": ["request", "open", "transfer", "index", "ask", "history"],
         "via": ["request", "open"], "snapshot": ["open"], "to": ["open"], "overwrite": ["open"],
-        "with": ["ask"],
+        "with": ["ask"], "continue": ["ask"], "no-answer": ["ask"], "clear": ["history"], "jobs-only": ["entitle"],
+        "passphrase": ["entitle", "request", "open"], "passphrase-file": ["entitle", "request", "open"],
     ]
+
+    fileprivate var passphrase: VaultPassphrase? {
+        flag("passphrase") || flag("passphrase-file") ? VaultPassphrase(file: values("passphrase-file").first) : nil
+    }
 
     /// Complains about options that other actions take.
     fileprivate func requireHomes(of action: String) throws(UsageError) {
@@ -161,206 +196,6 @@ extension Arguments {
         {
             let commands = homes.map { "`quloud vault \($0)`" }.joined(separator: ", ")
             throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
-        }
-    }
-}
-
-struct CreateVaultCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(CreateVaultRequest(name))
-        session.output.result(
-            report, text: "vault \(name) is ready; back up into it with `quloud backup --vault \(name) FOLDER`")
-    }
-}
-
-/// `quloud vault list`.
-struct VaultListCommand: Command {
-    func run(_ session: Session) async throws {
-        let vaults = try await session.perform(VaultsRequest())
-        guard !vaults.isEmpty else { return session.output.note("no vaults yet; the first backup creates one") }
-        session.output.list(vaults, text: vaults.text(.current))
-    }
-}
-
-struct TrustVaultCommand: Command {
-    var name: String
-    /// None: nobody from now on.
-    var friends: [String]
-    var needed: Int?
-    var owner: String?
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(
-            TrustVaultRequest(name, trustees: friends, needed: needed, owner: owner))
-        try session.conclude(report, text: report.text(.current), report.trustShortfall)
-    }
-}
-
-struct EntitleCommand: Command {
-    var name: String
-    var card: RawText
-    var from: Timestamp?
-    var until: Timestamp?
-    var delay: Duration = .zero
-    var isTransferable = false
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(
-            EntitleRequest(
-                try session.text(in: card), to: name, from: from?.milliseconds, until: until?.milliseconds,
-                delay: delay, isTransferable: isTransferable))
-        try session.conclude(report, text: report.text(.current), report.shortfall)
-    }
-}
-
-struct EndEntitlementCommand: Command {
-    var name: String
-    var person: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(EndEntitlementRequest(person, to: name))
-        try session.conclude(report, text: report.text(.current), report.shortfall)
-    }
-}
-
-/// `quloud vault request` and `quloud vault transfer`.
-struct VaultRequestCommand: Command {
-    /// Empty: shows what there is.
-    var name: String
-    /// A file with a card, or a name.
-    var owner: RawText?
-    var trustee: String?
-    /// A file with the card of who is to have the right.
-    var successor: RawText?
-
-    func run(_ session: Session) async throws {
-        let offers = try await session.perform(
-            AskForVaultRequest(
-                name, of: owner.map { session.card($0) }, via: trustee,
-                successor: try successor.map { try session.text(in: $0) }))
-        guard !offers.isEmpty || session.options.json else {
-            return session.output.note("none of the peers that responded holds a vault key for you")
-        }
-        if session.options.json {
-            for offer in offers { session.output.result(offer, text: "") }
-        } else if successor != nil {
-            session.output.text(
-                "transfer requested; it takes effect when the owner's node next contacts the trustees, "
-                    + "within ten minutes if that node is running\n")
-        } else {
-            session.output.text(offers.map { $0.text(.current) + "\n" }.joined())
-        }
-    }
-}
-
-struct OpenVaultCommand: Command {
-    var name: String
-    var owner: RawText?
-    var trustee: String?
-    var snapshot: String?
-    var target: RawText
-    var overwrite = false
-
-    func run(_ session: Session) async throws {
-        let report = try await session.performWithRightsOfRoot(
-            OpenVaultRequest(
-                name, of: owner.map { session.card($0) }, via: trustee, snapshot: snapshot,
-                target: session.absolute(target), overwrite: overwrite))
-        guard let restore = report.restore else { throw report.offer.shortfall(.current) }
-        try session.conclude(report, text: report.text(.current), restore.shortfall)
-    }
-}
-
-extension Session {
-    /// The text of a file with somebody's card, or what was typed.
-    fileprivate func card(_ owner: RawText) -> String { (try? text(in: owner)) ?? owner.text }
-}
-
-/// `quloud requests`: who asks trustees for keys to this owner's vaults.
-struct RequestsCommand: Command {
-    static let definition = CommandDefinition(
-        name: "requests", summary: "list or veto requests for your vault keys",
-        options: [],
-        help: """
-            Usage: quloud requests
-                   quloud requests veto ID
-
-            Lists the readers who have asked your trustees for a vault key, and when each will get it. Until
-            then, `quloud requests veto` makes the trustees discard the request. The reader can ask again, which
-            restarts the delay; to end the access for good, run `quloud vault entitle VAULT --end PERSON`.
-            Exits with status 3 if a trustee did not respond, or if the key was disclosed before the veto.
-
-            Examples:
-              quloud requests
-              quloud requests veto 4f3a
-            """
-    ) { arguments throws(UsageError) in
-        guard let action = try arguments.nextIfAny("ACTION") else { return RequestsCommand() }
-        guard action == "veto" else {
-            throw UsageError("requests: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
-        return VetoCommand(request: try arguments.next("ID"))
-    }
-
-    func run(_ session: Session) async throws {
-        let requests = try await session.perform(KeyRequestsRequest())
-        let gap = Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: false)))
-        if requests.isEmpty, !session.options.json {
-            session.output.note(gap == nil ? "no key requests" : "no known key requests")
-        } else {
-            session.output.list(requests, text: requests.text(.current))
-        }
-        try session.conclude(gap)
-    }
-}
-
-struct VetoCommand: Command {
-    var request: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(VetoRequest(request))
-        try session.conclude(report, text: report.vetoText(.current), report.vetoShortfall)
-    }
-}
-
-/// `quloud releases`: who got which key.
-struct ReleasesCommand: Command {
-    static let definition = CommandDefinition(
-        name: "releases", summary: "list disclosures of your vault keys", options: [],
-        help: """
-            Usage: quloud releases
-
-            Queries your trustees, then lists from the custody log each time a trustee disclosed its part of a
-            vault key to a reader. A dishonest trustee can omit disclosures. Exits with status 3 if a trustee
-            could not be reached, because the list may then be incomplete.
-
-            Examples:
-              quloud releases
-              quloud releases --json
-            """
-    ) { _ throws(UsageError) in ReleasesCommand() }
-
-    func run(_ session: Session) async throws {
-        let gap = try await askTrustees(session)
-        let releases = try await session.perform(KeyReleasesRequest())
-        if releases.isEmpty, !session.options.json {
-            session.output.note(gap == nil ? "no keys have been disclosed" : "no known key disclosures")
-        } else {
-            session.output.list(releases, text: releases.text(.current))
-        }
-        try session.conclude(gap)
-    }
-
-    /// Returns why the custody log may lack releases. What it has is listed even without a broker.
-    private func askTrustees(_ session: Session) async throws -> Failure? {
-        do {
-            return Failure(silentTrustees: try await session.perform(SilentTrusteesRequest(asks: true)))
-        } catch let failure as Failure where failure.kind != .interrupted {
-            return Failure(
-                .partly, "the list may be incomplete because the trustees could not be queried: \(failure.message)",
-                hint: failure.hint)
         }
     }
 }

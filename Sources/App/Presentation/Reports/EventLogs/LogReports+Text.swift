@@ -96,6 +96,10 @@ package struct ProvenEventReport: Codable, Sendable, Equatable {
     package var closed: Int64
     /// The number of entries in the signed custody log.
     package var entries: UInt64
+    /// The nodes in whose names the custody log is cosigned.
+    package var cosigners: [String]
+    /// For each witness whose key was given, when it cosigned. Only these cosignatures were checked.
+    package var witnessed: [Int64]
 
     package init(_ proven: ProvenEvent) {
         log = proven.log
@@ -103,6 +107,7 @@ package struct ProvenEventReport: Codable, Sendable, Equatable {
         owner = proven.owner.description
         closed = proven.closedAt.milliseconds
         entries = proven.size
+        (cosigners, witnessed) = (proven.cosigners.map(\.description), proven.witnessed.map(\.milliseconds))
     }
 
     package func text(_ time: TimeText) -> String {
@@ -111,6 +116,20 @@ package struct ProvenEventReport: Codable, Sendable, Equatable {
           \(SafeText.line(event.text))
         it is dated \(time.second(event.time)), reached the node at \(time.second(event.received))
         and was in the custody log by \(time.second(closed)), signed by \(owner)
+        \(witnesses(time))
         """
+    }
+
+    private func witnesses(_ time: TimeText) -> String {
+        if let last = witnessed.max() {
+            return
+                "\(HumanText.count(witnessed.count, "witness", "witnesses")) whose key you gave had cosigned that log by \(time.second(last))"
+        }
+        guard !cosigners.isEmpty else {
+            return "no witness has cosigned this proof, so it rests on the owner's word alone"
+        }
+        return
+            "it has \(HumanText.count(cosigners.count, "cosignature")) of witnesses, not checked: add --witness KEY, "
+            + "with the key from `quloud holdings` on a witness"
     }
 }

@@ -55,13 +55,18 @@ extension CustodyEntryReport {
                 ? "all trustees of vault \(about) were removed"
                 : "the key to vault \(about) was given to trustees, \(version ?? 0) needed to open it"
         case .entitled:
-            "\(recipient ?? "a reader") was entitled to the key to vault \(vault ?? "") (entitlement \(shortID(about)))"
+            "\(recipient ?? "a reader") was entitled to \(isJobsOnly == true ? "jobs on" : "the key to") vault \(vault ?? "") "
+                + "(entitlement \(shortID(about)))"
         case .entitlementEnded: "entitlement \(shortID(about)) was ended"
         case .deedSigned: "a new key-release policy was signed for vault \(about)"
         case .vaultListed: "the snapshot list of vault \(about) was updated for its readers"
         case .keyGiven: "node \(shortID(node ?? "")) disclosed its part of a key for entitlement \(shortID(about))"
         case .keyVetoed: "the owner vetoed a key request under entitlement \(shortID(about))"
         case .settingsSaved: "the settings were saved for recovery"
+        case .extended where about.hasPrefix(ExtensionRecord.jobPolicy):
+            "the job policy of vault \(about.dropFirst(ExtensionRecord.jobPolicy.count)) was set"
+        case .extended where about.hasPrefix(ExtensionRecord.worker):
+            "the approval of worker \(shortID(String(about.dropFirst(ExtensionRecord.worker.count)))) was given or revoked"
         case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }

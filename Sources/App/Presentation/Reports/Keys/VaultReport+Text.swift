@@ -29,6 +29,10 @@ extension RotateReport {
         return new
             + "\nre-encrypted \(HumanText.count(chunks, "chunk")) of \(HumanText.count(snapshots, "snapshot")) in "
             + "\(HumanText.duration(Duration(reported: seconds))); run `quloud prune` to release the old chunks"
+            + (logsLeft.map {
+                "\nuploaded events stay under the old keys, in \($0.count == 1 ? "log" : "logs") \($0.joined(separator: ", ")); "
+                    + "only `quloud log trim` removes them"
+            } ?? "")
     }
 
     package var loss: Failure? {

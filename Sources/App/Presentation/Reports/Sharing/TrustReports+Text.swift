@@ -19,6 +19,9 @@ extension TrustReport {
         if needed == 1 { lines.append("any one trustee can read the vault alone: choose only peers who may see it") }
         let noReaders = "no readers are entitled to the key yet; run `quloud vault entitle` to add one"
         lines += readers.isEmpty ? [noReaders] : readers.map { $0.line(time) }
+        if let cardWords {
+            lines.append("compare the new reader's verification words by phone: \(cardWords.joined(separator: " "))")
+        }
         if !isSettled {
             lines.append(
                 "offline trustees may still follow the previous policy; the running node updates them when they return"
@@ -96,7 +99,8 @@ extension EntitlementReport {
             delaySeconds > 0 ? ", \(HumanText.duration(Duration(reported: delaySeconds))) after requesting the key" : ""
         let end = until.map { " until \(time.date($0 - 1))" } ?? ""
         let start = from > time.now + 60_000 ? " from \(time.date(from))" : ""
-        return "\(shortID(id))  \(SafeText.line(person)) may read it\(start)\(end)\(wait)"
+        return
+            "\(shortID(id))  \(SafeText.line(person)) may \(isJobsOnly == true ? "run jobs on" : "read") it\(start)\(end)\(wait)"
             + (isTransferable ? ", and may transfer this right" : "")
     }
 }

@@ -1,0 +1,167 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudJobs
+import QuloudPresentation
+import QuloudServices
+import QuloudSharing
+import QuloudSystem
+
+struct CreateVaultCommand: Command {
+    var name: String
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(CreateVaultRequest(name))
+        session.output.result(
+            report, text: "vault \(name) is ready; back up into it with `quloud backup --vault \(name) FOLDER`")
+    }
+}
+
+/// `quloud vault list`.
+struct VaultListCommand: Command {
+    func run(_ session: Session) async throws {
+        let vaults = try await session.perform(VaultsRequest())
+        guard !vaults.isEmpty else { return session.output.note("no vaults yet; the first backup creates one") }
+        session.output.list(vaults, text: vaults.text(.current))
+    }
+}
+
+struct TrustVaultCommand: Command {
+    var name: String
+    /// None: nobody from now on.
+    var friends: [String]
+    var needed: Int?
+    var owner: String?
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(
+            TrustVaultRequest(name, trustees: friends, needed: needed, owner: owner))
+        try session.conclude(report, text: report.text(.current), report.trustShortfall)
+    }
+}
+
+struct EntitleCommand: Command {
+    var name: String
+    /// nil with a passphrase.
+    var card: RawText?
+    var from: Timestamp?
+    var until: Timestamp?
+    var delay: Duration = .zero
+    var isTransferable = false
+    var isJobsOnly = false
+    var passphrase: VaultPassphrase?
+    /// What the entitlement of a passphrase is called.
+    var person: String?
+
+    func run(_ session: Session) async throws {
+        let key = try await passphrase?.key(of: name, isNew: true, session)
+        var request = EntitleRequest(
+            try card.map { try session.text(in: $0) } ?? key?.card(of: person ?? "passphrase") ?? "", to: name,
+            from: from?.milliseconds,
+            until: until?.milliseconds, delay: delay, isTransferable: isTransferable)
+        request.isJobsOnly = isJobsOnly
+        var report = try await session.perform(request)
+        // There is nobody to compare them with.
+        if key != nil { report.cardWords = nil }
+        try session.conclude(report, text: report.text(.current), report.shortfall)
+    }
+}
+
+struct EndEntitlementCommand: Command {
+    var name: String
+    var person: String
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(EndEntitlementRequest(person, to: name))
+        try session.conclude(report, text: report.text(.current), report.shortfall)
+    }
+}
+
+/// `quloud vault request` and `quloud vault transfer`.
+struct VaultRequestCommand: Command {
+    /// Empty: shows what there is.
+    var name: String
+    /// A file with a card, or a name.
+    var owner: RawText?
+    var trustee: String?
+    /// A file with the card of who is to have the right.
+    var successor: RawText?
+    var passphrase: VaultPassphrase?
+
+    func run(_ session: Session) async throws {
+        var request = AskForVaultRequest(
+            name, of: owner.map(session.card), via: trustee, successor: try successor.map { try session.text(in: $0) })
+        if passphrase != nil, name.isEmpty {
+            throw UsageError("--passphrase needs the vault's NAME", hint: "run `quloud help vault` for usage")
+        }
+        request.passphrase = try await passphrase?.key(of: name, isNew: false, session)
+        let offers: [VaultOfferReport]
+        do {
+            offers = try await session.perform(request)
+        } catch let failure as Failure where failure.kind == .notFound && passphrase == nil && successor == nil {
+            let access = try await session.perform(JobAccessRequest(name, of: request.owner, asks: true))
+            guard !access.isEmpty else { throw failure }
+            return session.output.list(access, text: access.map { $0.text + "\n" }.joined())
+        }
+        if name.isEmpty, !session.options.json, trustee == nil {
+            let access = try await session.perform(JobAccessRequest("", of: request.owner, asks: false))
+            session.output.text(access.map { $0.text + "\n" }.joined())
+            if offers.isEmpty, !access.isEmpty { return }
+        }
+        guard !offers.isEmpty || session.options.json else {
+            return session.output.note("none of the peers that responded holds a vault key for you")
+        }
+        if session.options.json {
+            for offer in offers { session.output.result(offer, text: "") }
+        } else if successor != nil {
+            session.output.text(
+                "transfer requested; it takes effect when the owner's node next contacts the trustees, "
+                    + "within ten minutes if that node is running\n")
+        } else {
+            session.output.text(offers.map { $0.text(.current) + "\n" }.joined())
+        }
+    }
+}
+
+struct OpenVaultCommand: Command {
+    var name: String
+    var owner: RawText?
+    var trustee: String?
+    var snapshot: String?
+    var target: RawText
+    var overwrite = false
+    var passphrase: VaultPassphrase?
+
+    func run(_ session: Session) async throws {
+        var request = OpenVaultRequest(
+            name, of: owner.map(session.card), via: trustee, snapshot: snapshot, target: session.absolute(target),
+            overwrite: overwrite)
+        request.passphrase = try await passphrase?.key(of: name, isNew: false, session)
+        let report: OpenedVaultReport
+        do {
+            report = try await session.performWithRightsOfRoot(request)
+        } catch let failure as Failure where failure.kind == .notFound && passphrase == nil {
+            guard (try? await session.perform(JobAccessRequest(name, of: request.owner, asks: false)))?.isEmpty == false
+            else { throw failure }
+            throw Failure(
+                .failed, "your access to vault \(name) is for jobs only, so its trustees do not give you the key",
+                hint: "ask questions with `quloud job run \(Wording.argument(name)) QUESTION`")
+        }
+        guard let restore = report.restore else { throw report.offer.shortfall(.current) }
+        try session.conclude(report, text: report.text(.current), restore.shortfall)
+    }
+}
+
+extension Session {
+    /// The text of a file with somebody's card, or what was typed.
+    func card(_ owner: RawText) -> String { (try? text(in: owner)) ?? owner.text }
+}
+
+/// Where the passphrase of a vault comes from.
+struct VaultPassphrase: Sendable, Equatable {
+    /// nil to prompt for it.
+    var file: RawText?
+
+    func key(of vault: String, isNew: Bool, _ session: Session) async throws -> PassphraseKey {
+        try await QuloudNode.passphraseKey(of: vault, in: file.map { session.absolute($0).text }, isNew: isNew)
+    }
+}

@@ -1,0 +1,80 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudJobs
+import QuloudSQLite
+import QuloudServices
+import QuloudSharing
+import QuloudStores
+import QuloudSystem
+import QuloudWorker
+
+/// The worker role in a daemon. A holder passes the requests for jobs on to it; without one, it listens itself.
+struct WorkerRole: Sendable {
+    private let jobs: JobExtension
+    private let owner: OwnerService
+    private let node: NodeID
+    private let listening: NodeNetwork.HolderSide?
+
+    /// - Parameter provider: nil if a holder listens.
+    static func open(
+        _ jobs: JobExtension, for owner: OwnerService, as node: NodeID, network: NodeNetwork,
+        listeningAt provider: NATSProvider?
+    ) async throws -> WorkerRole {
+        var listening: NodeNetwork.HolderSide?
+        if let provider { listening = try await network.holder(at: provider, time: SystemTime()) }
+        return WorkerRole(jobs: jobs, owner: owner, node: node, listening: listening)
+    }
+
+    /// Runs until cancelled.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await jobs.work(for: owner) }
+            while let fabric = listening?.fabric, !Task.isCancelled {
+                // The owner role reports a broker that is away.
+                try? await fabric.serve(as: node) { try? await jobs.answer($0) }
+                try? await Task.sleep(for: .seconds(1))
+            }
+        }
+    }
+
+    func close() async { await listening?.connection.close() }
+}
+
+extension JobExtension.Equipment {
+    init(_ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, trustee: Trustee?, logger: Logger) {
+        self.init(
+            keys, time: SystemTime(), credentials: SoftwareCredentials(),
+            orders: FileDeedStore(directory.orders, of: "job order"),
+            note: logger.noting
+        ) { try await SQLiteOwnerCatalog.inMemory() }
+        authorities = { [files = configuration.attestation.caFiles] in
+            try await OwnerKeyFile.pool.run { try files.flatMap(Self.certificates) }
+        }
+        self.trustee = trustee.map {
+            JobTrustee(
+                keys, $0, releases: FileDeedStore(directory.releases, of: "job record"), time: SystemTime(),
+                entropy: SystemEntropy(),
+                note: logger.noting)
+        }
+        let (worker, search) = (configuration.worker, configuration.search)
+        let (runtime, threads) =
+            worker.runtime.isEmpty ? (search.runtime, search.threads) : (worker.runtime, worker.threads)
+        if !runtime.isEmpty {
+            sandbox = LlamaSandbox(runtime: runtime, threads: threads, cache: directory.models) {
+                try await SQLiteTextIndex.open(at: nil)
+            }
+        }
+        if !worker.runtime.isEmpty { attester = TPMTools(worker.tpm, enrolment: directory.enrolment) }
+    }
+
+    private static func certificates(in file: String) throws -> [UInt8] {
+        let pem = TextFile.utf8(try SmallFile.read(file, sizeMax: 16 << 20))
+        guard !Certificates.ends(pem: pem).isEmpty else {
+            throw Failure(
+                .usage, "\(file) in [attestation] ca_files has no certificate in PEM",
+                hint: "convert a DER file with `openssl x509 -inform der -in FILE`")
+        }
+        return pem + [UInt8(ascii: "\n")]
+    }
+}
