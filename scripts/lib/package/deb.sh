@@ -54,7 +54,7 @@ TEXT
         rm -rf "$work" "$log"
         fail "dpkg-buildpackage failed" "see above"
     fi
-    mv "$work"/quloud_*.deb "$output/"
+    mv "$work"/quloud_*.deb "$work"/quloud-worker_*.deb "$output/"
     rm -rf "$work" "$log"
     printf '%s\n' "$output/quloud_${version}_$(dpkg --print-architecture).deb"
 }
