@@ -24,8 +24,11 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
 import disasters
 import discovery
 import getting_started
+import jobs
 import links
 import outages
+import programs
+import questions
 import service
 import tour
 import versions
@@ -36,13 +39,15 @@ from story import Skipped, transcript
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 SHORT_FORM = {
-    "tour": tour.story, "cuts": outages.cuts, "host-off": outages.host_off, "service": service.story,
+    "tour": tour.story, "jobs": jobs.story, "cuts": outages.cuts, "host-off": outages.host_off,
+    "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,
 }
 STORIES = SHORT_FORM | {
     "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,
     "previous-host": versions.previous_host, "previous-member": versions.previous_member,
+    "previous-trustee": jobs.previous_trustee,
 }
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

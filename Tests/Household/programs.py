@@ -1,0 +1,5 @@
+"""Being written."""
+
+
+def story(internet):
+    yield from ()
