@@ -5,6 +5,7 @@ import os
 import pty
 import re
 import select
+import shlex
 import shutil
 import signal
 import socket
@@ -20,6 +21,13 @@ from story import PATIENCE, eventually, expect, transcript
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8", "HOME": "/root"}
 # /tmp comes last: the others are usually below it.
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
+MODELS = "/opt/models"
+# The overlay adds the mount point without writing to the real /opt.
+SHOW_MODELS = """
+    mkdir -p {root}{models}
+    mount -t overlay -o lowerdir={root}/opt:/opt models /opt
+    mount --bind -o ro {source} {models}
+"""
 INSTALL = """
     hostname {name}
     ip link set lo up
@@ -67,6 +75,9 @@ class Machine:
         self.namespaces = Namespaces("--net", "--mount", "--uts")
         home.router.shell(f"ip link add name {self.port} type veth peer name eth0 netns {self.namespaces.process.pid};"
                           f"ip link set {self.port} master lan up; ip neighbour flush all")
+        if source := os.environ.get("QULOUD_TEST_MODELS"):
+            self.namespaces.shell(SHOW_MODELS.format(root=self.root, models=MODELS,
+                                                     source=shlex.quote(os.path.abspath(source))))
         # As on real machines, the service's user has another number on each.
         self.namespaces.shell(INSTALL.format(
             name=name, package=internet.package(program or internet.program), root=self.root,
