@@ -9,14 +9,17 @@ import signal
 import subprocess
 import sys
 
+import api
 import corpora
 import databases
 import growth
+import jobs
 import lines as line_benchmark
 import logs
 import migration
 import proofs
 import rounds
+import search
 import tables
 import views
 from machine import Failure, Sandbox
@@ -26,7 +29,7 @@ from rows import ROWS
 UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
-ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration}
+ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs}
 LINES = "lines"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
@@ -85,6 +88,9 @@ def show_names():
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")
     print("  migration      ten snapshots of restic and of Borg: bytes stored, memory; only when it is named")
+    print("  search         50 questions about 1,000 documents: passages found, cost of indexing; only when it is named")
+    print("  api            events appended over HTTP with a token; only when it is named")
+    print("  jobs           attested jobs: time beyond the model's, size and check of a proof; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():

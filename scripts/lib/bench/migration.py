@@ -7,7 +7,8 @@ import subprocess
 import time
 
 from machine import Failure, Sandbox, read
-from views import Network, Result, fill
+from tables import Result
+from views import Network, fill
 
 SNAPSHOTS, SMALL_FILES, LARGE_FILES, LARGE_BYTES = 10, 5_000, 8, 16 << 20
 RATIO_MAX, MEBIBYTES_MAX = 1.2, 200.0

@@ -4,6 +4,9 @@ import statistics
 
 MIB = 1 << 20
 
+# Title, value, limit if there is one, and whether the limit is a minimum.
+Result = tuple[str, float, float | None, bool]
+
 
 def layout(head, lines):
     """Columns as wide as needed, the first to the left, the others to the right."""
@@ -118,6 +121,9 @@ def growth(measured, lines):
 
 def limits(measured):
     for title, value, limit, is_least in measured:
+        if limit is None:
+            yield f"  {title:62} {value:12,.2f}"
+            continue
         reached = value >= limit if is_least else value <= limit
         yield (f"  {title:62} {value:12,.2f}   {'at least' if is_least else 'at most'} {limit:,}: "
                f"{'reached' if reached else 'missed'}")

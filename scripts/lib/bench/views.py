@@ -9,12 +9,10 @@ import subprocess
 
 from machine import Failure, Sandbox, Step
 from quloud import Quloud
+from tables import Result
 
 SMALL_FILES, MANY_FILES = 10_000, 1_000_000
 RATIO_MAX, MEBIBYTES_MAX = 1.5, 160
-
-# Title, value, limit, and whether the limit is a minimum.
-Result = tuple[str, float, float, bool]
 
 
 def measure(options: argparse.Namespace) -> list[Result]:
@@ -88,7 +86,7 @@ def memory_of_listings(network: Network) -> list[Result]:
     os.rename(os.path.join(source, "before"), os.path.join(source, "after"))
     second = network.snapshot(source)
     shutil.rmtree(source)
-    results = []
+    results: list[Result] = []
     for command, arguments in [("diff", [first, second]), ("find", ["*.txt"])]:
         for style in [[], ["--json"]]:
             step = network.run(command, *arguments, *style)
