@@ -24,6 +24,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
 import disasters
 import discovery
 import getting_started
+import job_faults
 import jobs
 import links
 import outages
@@ -39,8 +40,8 @@ from story import Skipped, transcript
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 SHORT_FORM = {
-    "tour": tour.story, "jobs": jobs.story, "cuts": outages.cuts, "host-off": outages.host_off,
-    "service": service.story, "programs": programs.story, "questions": questions.story,
+    "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "cuts": outages.cuts,
+    "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,
 }

@@ -1,9 +1,118 @@
-"""Being written."""
+"""Attested jobs with llama.cpp and a real model, and beside a trustee of the previous release."""
+
+import os
+
+import versions
+import workers
+from machine import MODELS, Machine
+from story import Skipped, eventually, expect
+from workers import Maker, Worker, keeps_key_from, member, refused, switched_off
+
+MODEL, RUNTIME = f"{MODELS}/language.gguf", f"{MODELS}/llama"
+QUESTION = "When does the lease end?"
+DATE = "2031"
 
 
 def story(internet):
-    yield from ()
+    if not os.environ.get("QULOUD_TEST_MODELS"):
+        raise Skipped("QULOUD_TEST_MODELS does not name the folder with llama.cpp and the models")
+    hub, ada, mia = workers.office(internet)
+    maker = Maker(internet)
+    work = Worker(hub, "work", RUNTIME, maker)
+    ada.write("~/papers/lease.txt", f"The lease ends on 31 March {DATE}.\n")
+    ada.write("~/papers/garden.txt", "Prune roses in spring.\n")
+    ada.sudo(f"quloud backup --vault papers ~/papers {MODEL}")
+
+    def a_worker_is_approved_once_its_maker_is_trusted():
+        words = work.enrol()
+        refused(ada, "quloud worker approve work", "TPMUnverified")
+        ada.write("/etc/quloud/makers.pem", maker.certificates)
+        ada.configure(f'[attestation]\nca_files = ["/etc/quloud/makers.pem"]\n[search]\nruntime = "{RUNTIME}"')
+        ada.reload()
+        ada.sudo("quloud worker approve work").says(rf"(?s){words}.*certified by a trusted maker.*PCR 11")
+
+    def doctor_checks_tpm_sandbox_and_runtime():
+        work.sudo("quloud-worker doctor", (0, 3)).says(r"(?s)ok +tpm.*ok +sandbox.*ok +runtime")
+
+    def one_trustee_lets_a_question_be_answered_while_the_owner_is_off():
+        ada.sudo("quloud vault trust papers hub")
+        ada.sudo(f"quloud job allow papers --model {MODEL} --worker work --tokens 32 --context 512 --timeout 50m")
+        ada.sudo("quloud vault entitle papers mia.card --jobs-only")
+        with switched_off(ada):
+            answer = mia.sudo(f"quloud job run papers '{QUESTION}' --proof lease.proof").output
+            expect(DATE in answer, f"the answer has the date: {answer}")
+
+    def a_card_for_jobs_does_not_open_the_vault():
+        keeps_key_from(mia, "papers").says("job run")
+
+    def two_of_three_trustees_are_enough():
+        garden, attic = member(hub, "garden"), member(hub, "attic")
+        ada.sudo("quloud vault trust papers hub garden attic --need 2")
+        with switched_off(ada, attic):
+            proven = mia.json(f"quloud job run papers '{QUESTION}' --proof hidden.proof --hide question")[-1]
+            expect(DATE in proven["answer"] and proven["grants"] == 2, f"two trustees gave the key: {proven}")
+            with switched_off(garden):
+                refused(mia, f"quloud job run papers '{QUESTION}'", "TrusteesAway", 3)
+
+    def proofs_are_verified_without_node_and_network():
+        anybody = Machine(hub.home, "anybody")
+        anybody.namespaces.shell("ip link set eth0 down")
+        for name in "lease.proof", "hidden.proof":
+            anybody.write(f"~/{name}", mia.path(f"~/{name}").read_text())
+        for person in ada, mia:
+            anybody.write(f"~/{person.name}.card", person.sudo("quloud contact").output)
+        anybody.sudo("quloud job verify lease.proof --owner ada.card").says(rf"(?s)is valid.*Mia.*lease end.*{DATE}")
+        refused(anybody, "quloud job verify lease.proof --owner mia.card", "SignatureInvalid")
+        proven = anybody.json("quloud job verify hidden.proof")[0]
+        expect(proven.get("question") is None and DATE in proven["answer"] and proven["isTPMVerified"],
+               f"the proof shows the answer and hides the question: {proven}")
+
+    def the_owner_repeats_the_inference():
+        for name in "lease.proof", "hidden.proof":
+            ada.write(f"~/{name}", mia.path(f"~/{name}").read_text())
+        ada.sudo("quloud job verify lease.proof --rerun").says("gives the same answer")
+        refused(ada, "quloud job verify hidden.proof --rerun", "OpeningMissing", 3)
+
+    def the_owner_learns_of_both_jobs():
+        eventually("every trustee answers", lambda: ada.sudo("quloud job list", (0, 3)).status == 0)
+        jobs = ada.json("quloud job list")
+        expect([(job["requester"], job["worker"], job["state"], job["grants"]) for job in jobs]
+               == [("Mia", "work", "done", 1), ("Mia", "work", "done", 2)], f"both are listed: {jobs}")
+        ada.sudo("quloud job list -v").says("lease.txt")
+
+    yield a_worker_is_approved_once_its_maker_is_trusted
+    yield doctor_checks_tpm_sandbox_and_runtime
+    yield one_trustee_lets_a_question_be_answered_while_the_owner_is_off
+    yield a_card_for_jobs_does_not_open_the_vault
+    yield two_of_three_trustees_are_enough
+    yield proofs_are_verified_without_node_and_network
+    yield the_owner_repeats_the_inference
+    yield the_owner_learns_of_both_jobs
 
 
 def previous_trustee(internet):
-    yield from ()
+    program = versions.previous_release()
+    hub, ada, mia = workers.office(internet)
+    Worker(hub, "work").enrol()
+    ada.sudo("quloud worker approve work --unverified-tpm")
+    model = workers.back_up_with_small_model(ada, "papers", f"The lease ends on 31 March {DATE}.\n")
+    member(hub, "shed", program=program)
+    allow = f"quloud job allow papers --model {model} --worker work"
+
+    def its_vault_gets_no_policy():
+        ada.sudo("quloud vault trust papers shed")
+        refused(ada, allow, "TrusteesAway", 3)
+        expect(ada.sudo("quloud vault entitle papers mia.card --jobs-only", None).status != 0, "Mia is not entitled")
+        keeps_key_from(mia, "papers")
+
+    def it_refuses_a_deed_with_a_policy():
+        ada.sudo("quloud vault trust papers hub")
+        ada.sudo(allow)
+        ada.sudo("quloud vault entitle papers mia.card --jobs-only")
+        ada.sudo("quloud vault trust papers shed", (1, 3)).says("shed")
+        keeps_key_from(mia, "papers --via shed")
+        keeps_key_from(mia, "papers")
+        mia.sudo(f"quloud job run papers '{QUESTION}'").says(DATE)
+
+    yield its_vault_gets_no_policy
+    yield it_refuses_a_deed_with_a_policy

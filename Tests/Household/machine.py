@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fleet import Failed
-from network import UNIT, UNIT_RUNNER, Namespaces
+from network import UNIT_RUNNER, UNITS, Namespaces
 from story import PATIENCE, eventually, expect, transcript
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8", "HOME": "/root"}
@@ -63,6 +63,8 @@ class Outcome:
 
 
 class Machine:
+    service, configuration = "quloud", "/etc/quloud/node.toml"
+
     def __init__(self, home, name, program=None):
         """`program` replaces the quloud under test on this machine."""
         internet = home.internet
@@ -124,7 +126,7 @@ class Machine:
         self.path(path).chmod(0o600)
 
     def configure(self, text):
-        with open(self.path("/etc/quloud/node.toml"), "a") as file:
+        with open(self.path(self.configuration), "a") as file:
             file.write(f"\n{text}\n")
 
     # Commands
@@ -144,7 +146,7 @@ class Machine:
 
     def sudo(self, line, status=0, given=""):
         """`status` is the expected one, a tuple of them, or None for any."""
-        if found := re.fullmatch(r"(?:sudo )?systemctl (start|stop|reload) quloud", line):
+        if found := re.fullmatch(rf"(?:sudo )?systemctl (start|stop|reload) {self.service}", line):
             transcript(f"{self.name}$ {line}")
             return getattr(self, found[1])()
         began = time.monotonic()
@@ -181,11 +183,11 @@ class Machine:
 
     def _unit(self, directive):
         return [*self.namespaces.enter, "unshare", "--mount", "--propagation=slave",
-                "/usr/bin/python3", "-B", UNIT_RUNNER, UNIT, directive]
+                "/usr/bin/python3", "-B", UNIT_RUNNER, f"{UNITS}/{self.service}.service", directive]
 
     def start(self):
         """Returns when the node says that it is ready, as with Type=notify."""
-        expect(self.node is None and self.path("/etc/quloud/node.toml").exists(), "the service can be started")
+        expect(self.node is None and self.path(self.configuration).exists(), "the service can be started")
         address = self.path("/run/notify")
         address.unlink(missing_ok=True)
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, open(self.log, "ab") as log:

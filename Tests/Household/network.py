@@ -13,7 +13,7 @@ from story import expect, transcript
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PACKAGING = ROOT / "scripts/lib/package/debian"
-UNIT = "/usr/lib/systemd/system/quloud.service"
+UNITS = "/usr/lib/systemd/system"
 UNIT_RUNNER = "/usr/local/lib/household/unit.py"
 BROKER_PORT, LINK_PORT = 4222, 4223
 # For `Home.dropping`: both directions of every link, whichever side dialled.
@@ -99,13 +99,16 @@ class Internet:
         shell(BACKBONE)
 
     def package(self, program):
-        """A folder with what the package of this program installs, to lay over a machine's /usr."""
+        """A folder with what the packages of this program install, to lay over a machine's /usr."""
         if program not in self.packages:
             self.packages[program] = self.folder / f"package{len(self.packages) + 1}"
-            for source, target in ((program, "/usr/bin/quloud"), (PACKAGING / "quloud.service", UNIT),
-                                   (PACKAGING / "quloud.sysusers", "/usr/lib/sysusers.d/quloud.conf"),
-                                   (PACKAGING / "quloud.tmpfiles", "/usr/lib/tmpfiles.d/quloud.conf"),
-                                   (HERE / "unit.py", UNIT_RUNNER)):
+            files = [(program, "/usr/bin/quloud"), (PACKAGING / "worker/quloud-worker", "/usr/bin/quloud-worker"),
+                     (HERE / "unit.py", UNIT_RUNNER)]
+            for name in "quloud", "quloud-worker":
+                files += [(PACKAGING / f"{name}.service", f"{UNITS}/{name}.service"),
+                          (PACKAGING / f"{name}.sysusers", f"/usr/lib/sysusers.d/{name}.conf"),
+                          (PACKAGING / f"{name}.tmpfiles", f"/usr/lib/tmpfiles.d/{name}.conf")]
+            for source, target in files:
                 place = self.packages[program] / Path(target).relative_to("/usr")
                 place.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy(source, place)

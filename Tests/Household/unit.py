@@ -1,4 +1,4 @@
-"""Runs a command of quloud.service as systemd would: with the unit's user, capabilities, mounts and system call filter.
+"""Runs a command of a packaged unit as systemd would: with its user, capabilities, mounts and system call filter.
 
 Usage: unit.py UNIT-FILE ExecStart|ExecReload
 
@@ -23,7 +23,9 @@ IGNORED = {
     # The life cycle is up to machine.py. A node that ends by itself fails the test instead of being restarted.
     "Type", "Restart", "RestartSec", "RestartPreventExitStatus", "KillMode", "TimeoutStopSec", "RemoveIPC",
     # The package's tmpfiles entry makes the folder, and no test machine has a credential store.
-    "StateDirectory", "StateDirectoryMode", "LoadCredential",
+    "StateDirectory", "StateDirectoryMode", "LoadCredential", "LoadCredentialEncrypted",
+    # These need a control group, which a test machine lacks. Its TPM is a socket, not a device.
+    "DevicePolicy", "DeviceAllow", "MemorySwapMax", "TasksMax",
     # These protect files that only root may write anyway.
     "ProtectKernelTunables", "ProtectControlGroups",
 }
