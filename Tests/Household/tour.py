@@ -179,6 +179,22 @@ class Tour:
         self.sudo(f"quloud backup --vault papers {PAPERS}")
         self.sudo("quloud vault index papers")
         self.sudo("quloud vault ask papers 'insurance number'").says("4711")
+        self.sudo("quloud vault history papers").says("insurance number")
+
+    def jobs_need_a_worker(self):
+        self.sudo("quloud worker enrol", 2).says("worker.runtime")
+        self.sudo("quloud worker approve nobody", 10).says("no peer named nobody")
+        self.sudo("quloud worker revoke hub", 10).says("no worker named hub")
+        expect(self.json("quloud worker list") == self.json("quloud job list") == [], "there is no worker and no job")
+        self.sudo("quloud job allow papers --worker hub", 10).says("quloud vault trust")
+        self.sudo("quloud job run papers 'insurance number'", 1).says("NotEntitled")
+        self.sudo(f"quloud job verify {PAPERS}/insurance.txt", 1).says("EvidenceMalformed")
+
+    def a_token_is_created_and_revoked(self):
+        self.sudo("quloud token create agent --log actions --append")
+        self.sudo("quloud token list").says("agent.*actions")
+        self.sudo("quloud token revoke agent")
+        expect(self.json("quloud token list") == [], "the token is gone")
 
     def a_request_for_a_vault_is_vetoed(self):
         self.sudo("quloud vault trust papers hub")
