@@ -91,9 +91,10 @@ class Network(Quloud):
         return Indexing(seconds / len(texts), memory)
 
     def finds(self, vault: str, one: Question, by_meaning: bool) -> bool:
+        environment = self.environment | self.embedding if by_meaning else self.environment
         done = subprocess.run(
             [*self.quloud("vault", "owner"), "ask", vault, one.question, "--no-answer", "--json"],
-            env=self.environment | (self.embedding if by_meaning else {}), capture_output=True, text=True, check=False)
+            env=environment, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise Failure(f"quloud vault ask: {done.stderr.strip()[-500:]}")
         report = json.loads(done.stdout)
