@@ -23,7 +23,8 @@ struct ObjectPath {
 
     /// The object that a snapshot is a version of; nil for any other snapshot.
     func name(in snapshot: Snapshot) -> String? {
-        guard snapshot.base == folder, snapshot.roots.count == 1, snapshot.files == 1 else { return nil }
-        return String(validating: snapshot.roots[0].bytes, as: UTF8.self)
+        guard snapshot.roots.count == 1, snapshot.files == 1 else { return nil }
+        let (path, prefix) = (snapshot.base.appending(snapshot.roots[0]), folder + "/".utf8)
+        return path.starts(with: prefix) ? String(validating: path.dropFirst(prefix.count), as: UTF8.self) : nil
     }
 }

@@ -25,8 +25,16 @@ struct ObjectTree: SourceTree, AttributedSourceFile {
     func open(_ path: SystemPath) -> any AttributedSourceFile { self }
 
     func entry(at path: SystemPath) throws(TreeError) -> SourceEntry {
-        guard path == self.path else { throw TreeError(.vanished, "no such file or folder") }
-        return entry
+        if path == self.path { return entry }
+        // A snapshot also records the folders above its root.
+        let slash = UInt8(ascii: "/")
+        let parts = path.split(separator: slash)
+        guard self.path.split(separator: slash).starts(with: parts) else {
+            throw TreeError(.vanished, "no such file or folder")
+        }
+        var attributes = entry.attributes
+        attributes.mode = 0o700
+        return SourceEntry(name: Array(parts.last ?? []), kind: .directory, attributes: attributes, stamp: entry.stamp)
     }
 
     func entries(_ names: [[UInt8]], in directory: SystemPath) -> [Result<SourceEntry, TreeError>] {
