@@ -32,42 +32,47 @@ package struct LlamaRuntime: Sendable {
     {
         let limits = Bubblewrap.Limits(
             timeout: .seconds(parameters.seconds), memoryMax: parameters.memoryBytes, outputMax: Opening.textMax / 4)
+        // Without `--no-escape`, a backslash in a text would be read as an escape.
         let options = [
-            "--temp", "0", "--seed", "0", "--predict", String(parameters.answerTokens), "--ctx-size",
+            "--file", ConfinedRun.path(ofFile: 1), "--no-escape", "--temp", "0", "--seed", "0", "--predict",
+            String(parameters.answerTokens), "--ctx-size",
             String(parameters.contextTokens), "--single-turn", "--jinja", "--no-display-prompt", "--simple-io",
         ]
-        let output = try await run(
-            "llama-completion", common + options, files: [model.file, .sealed(Array(prompt.utf8))], limits
-        ).output
+        let files = [model.file, try .sealed(Array(prompt.utf8))]
+        var outcome = try await run("llama-completion", common + options, files: files, limits)
+        for _ in 0..<2 where Self.isCutOff(outcome) {
+            outcome = try await run("llama-completion", common + options, files: files, limits)
+        }
+        let output = outcome.output
         var answer = String(decoding: output, as: UTF8.self).drop(while: \.isWhitespace)
         while answer.last?.isWhitespace == true { answer.removeLast() }
         return String(answer.hasSuffix(Self.endMark) ? answer.dropLast(Self.endMark.count) : answer)
     }
 
-    /// - Parameter texts: single lines.
     package func embed(_ texts: [String], with model: ModelFile, timeout: Duration) async throws(JobError) -> [[Float]]
     {
-        // Sixteen bytes for each of up to 8,192 dimensions.
-        let limits = Bubblewrap.Limits(timeout: timeout, memoryMax: 0, outputMax: (texts.count + 1) << 17)
-        let options = [
-            "--embd-output-format", "raw", "--ctx-size", "512", "--batch-size", "512", "--ubatch-size", "512",
-        ]
-        let input = Array(texts.joined(separator: "\n").utf8)
-        let output = try await run("llama-embedding", common + options, files: [model.file, .sealed(input)], limits)
-            .output
-        return output.split(separator: UInt8(ascii: "\n")).map { line in
-            line.split(separator: UInt8(ascii: " ")).map { Float(String(decoding: $0, as: UTF8.self)) ?? .nan }
-        }
+        // 32 bytes for each of up to 8,192 dimensions.
+        let limits = Bubblewrap.Limits(timeout: timeout, memoryMax: 0, outputMax: (texts.count + 1) << 18)
+        let output = try await run(
+            "llama-server", EmbeddingCall.options + common, through: EmbeddingCall.launcher,
+            files: [model.file, .sealed(EmbeddingCall.request(texts))], limits
+        ).output
+        return try EmbeddingCall.vectors(in: output)
     }
 
-    /// Without `--no-escape`, a backslash in a text would be read as an escape.
+    /// llama.cpp prints through a queue that it drops when it exits, so a busy machine can lose the end of an answer.
+    private static func isCutOff(_ outcome: ConfinedRun.Outcome) -> Bool {
+        outcome.errors.contains("generate: n_ctx") && !outcome.output.reversed().starts(with: "\n\n".utf8)
+    }
+
     private var common: [String] {
-        ["--model", ConfinedRun.path(ofFile: 0), "--file", ConfinedRun.path(ofFile: 1), "--no-escape", "--no-warmup"]
+        ["--model", ConfinedRun.path(ofFile: 0), "--no-warmup"]
             + (threads > 0 ? ["--threads", String(threads)] : [])
     }
 
     private func run(
-        _ name: String, _ arguments: [String], files: [FileDescriptor], _ limits: Bubblewrap.Limits
+        _ name: String, _ arguments: [String], through launcher: [String] = [], files: [FileDescriptor],
+        _ limits: Bubblewrap.Limits
     ) async throws(JobError) -> ConfinedRun.Outcome {
         guard
             let place = ["/bin/\(name)", "/\(name)"].first(where: {
@@ -77,7 +82,7 @@ package struct LlamaRuntime: Sendable {
             throw JobError(.runtimeFailed, "neither \(folder) nor its folder bin has \(name)")
         }
         let outcome = try await Bubblewrap.required().run(
-            [Bubblewrap.runtimeFolder + place] + arguments, runtime: folder, files: files, limits)
+            launcher + [Bubblewrap.runtimeFolder + place] + arguments, runtime: folder, files: files, limits)
         guard !outcome.isSuccess else { return outcome }
         let errors = outcome.errors.lowercased()
         if limits.memoryMax > 0,

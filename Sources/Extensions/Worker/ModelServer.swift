@@ -10,15 +10,6 @@ package struct ModelServer: Embedder, LanguageModel {
         let input: [String]
     }
 
-    private struct Vectors: Decodable {
-        struct Item: Decodable {
-            let index: Int
-            let embedding: [Float]
-        }
-
-        let data: [Item]
-    }
-
     private struct Message: Codable {
         let role: String
         let content: String
@@ -62,9 +53,9 @@ package struct ModelServer: Embedder, LanguageModel {
     package func embed(_ texts: [String]) async throws -> [[Float]] {
         var vectors: [[Float]] = []
         for start in stride(from: 0, to: texts.count, by: Self.batch) {
-            let answer: Vectors = try await post(
+            let answer: EmbeddingCall.Answer = try await post(
                 Embedding(model: model, input: Array(texts[start...].prefix(Self.batch))), to: "embeddings")
-            vectors += answer.data.sorted { $0.index < $1.index }.map(\.embedding)
+            vectors += answer.vectors
         }
         return vectors
     }

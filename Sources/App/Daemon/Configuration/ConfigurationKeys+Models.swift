@@ -4,7 +4,7 @@ extension ConfigurationKey {
     static let searchKeys: [ConfigurationKey] = [
         .path(
             "search", "runtime", \.search.runtime,
-            "The folder with llama.cpp, which has llama-completion and llama-embedding, directly or in bin."),
+            "The folder with llama.cpp, which has llama-completion and llama-server, directly or in bin."),
         .path(
             "search", "model_file", \.search.modelFile,
             "A GGUF language model that writes answers. Without a model, `quloud vault ask` prints the passages."),
