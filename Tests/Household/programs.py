@@ -1,5 +1,246 @@
-"""Being written."""
+"""Programs use a member's logs, databases and objects over HTTP, as openapi.json describes, with limited tokens."""
+
+import hashlib
+import importlib.util
+import json
+import os
+import re
+import shlex
+import sqlite3
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import readme
+from network import ROOT
+from openapi import OPERATIONS, SERVER, Client, right_for
+from story import Skipped, eventually, expect
+
+SHOP = "/srv/shop/shop.db"
+SUBJECTS = {"log": "house", "database": "shop.db", "vault": "notes"}
+MIB = 1 << 20
+
+
+def rows_in(path):
+    with closing(sqlite3.connect(path)) as shop:
+        return [item for item, in shop.execute("SELECT item FROM orders")]
+
+
+class Programs:
+    def __init__(self, internet):
+        self.hub = readme.found(internet)
+        self.garden = readme.join(self.hub, "garden")
+        self.sudo, self.json, self.client = self.garden.sudo, self.garden.json, Client(self.garden)
+        self.call = self.client.call
+        self.garden.path(SHOP).parent.mkdir()
+        self.change_shop("CREATE TABLE orders(item); INSERT INTO orders VALUES ('spade')")
+        self.sudo(f"quloud backup {SHOP}")
+        self.sudo("quloud vault create notes")
+        self.tokens = {(kind, right): self.token(f"{kind}-{right}", f"--{kind} {subject} --{right}")
+                       for kind, subject in SUBJECTS.items() for right in ("append", "read")}
+
+    def token(self, name, options):
+        return self.sudo(f"quloud token create {name} {options}").output.strip()
+
+    def use(self, name, *places, **details):
+        """With the token that is made for the operation."""
+        kind = re.search(r"{(\w+)}", OPERATIONS[name]["path"])[1]
+        return self.call(name, self.tokens[kind, right_for(name)], SUBJECTS[kind], *places, **details)
+
+    def numbers(self, **query):
+        return [entry["number"] for entry in self.use("queryEvents", query=query).json["events"]]
+
+    def change_shop(self, script):
+        with closing(sqlite3.connect(self.garden.path(SHOP))) as shop:
+            shop.executescript(script)
+
+    def full_access(self):
+        code = self.json("quloud page")[0]["code"]
+        return self.client.send("POST", f"{SERVER.path}/session", None, json.dumps({"code": code}),
+                                {"Content-Type": "application/json"}).json["key"]
+
+
+class Tests(Programs):
+    """They run in this order."""
+
+    def events_are_appended_and_queried(self):
+        self.use("queryEvents", status=404)
+        first = {"door": "garage", "time": "2020-01-01T00:00:00Z", "note": 'a "}" é'}
+        self.use("appendEvents", body=first)
+        self.use("appendEvents", body=[{"door": "front", "user": {"name": "ada"}}, {"door": "back"}])
+        appended = self.use("appendEvents", body=b'{"door": "front"}\n{"door": "shed"}\n',
+                            headers={"Content-Type": "application/x-ndjson"}).json
+        expect(appended == {"log": "house", "first": 4, "last": 5}, f"the events are numbered: {appended}")
+        page = self.use("queryEvents", query={"limit": 1}).json
+        expect((page["events"][0]["event"], page["after"], page["isEnd"]) == (first, 1, False), f"a page: {page}")
+        later = page["events"][0]["time"] + 1
+        for query, wanted in (({"after": 3}, [4, 5]), ({"last": 1}, [5]), ({"where.door": "front"}, [2, 4]),
+                              ({"where.door": "front", "where.user.name": "ada"}, [2]), ({"to": later}, [1]),
+                              ({"from": later}, [2, 3, 4, 5])):
+            expect(self.numbers(**query) == wanted, f"{query} finds {wanted}")
+
+    def a_query_waits_for_the_next_event(self):
+        with ThreadPoolExecutor(1) as thread:
+            waiting = thread.submit(eventually, "the event arrives", lambda: self.numbers(after=5, wait="true"))
+            self.use("appendEvents", body={"door": "cellar"})
+            expect(waiting.result() == [6], "the query returns the new event")
+
+    def invalid_requests_change_nothing(self):
+        before = self.numbers()
+        for body in b"", b"[]", b"7", b'{"a": 1} {"a":', b'[{"a": 1},]', b'{"a": "\xff"}', b"{}" * 10_001:
+            self.use("appendEvents", body=body, status=400)
+        for query in {"door": "front"}, {"limit": 0}, {"after": -1}, {"from": "yesterday"}, {"wait": "maybe"}:
+            self.use("queryEvents", query=query, status=400)
+        self.use("proveEvent", "first", status=400)
+        self.use("proveEvent", 1_000_000, status=404)
+        for name, body in ("a/b", b"x"), ("..", b"x"), ("a\nb", b"x"), ("empty", b""):
+            self.use("putObject", name, body=body, status=400)
+        expect(self.numbers() == before and self.use("listObjects").json == [], "nothing was added")
+
+    def an_answered_append_survives_a_kill_and_is_not_repeated(self):
+        request = {"body": [{"step": step} for step in range(2000)], "headers": {"Idempotency-Key": "batch-1"}}
+        appended = self.use("appendEvents", **request).json
+        self.garden.node.kill()
+        self.garden.node.wait()
+        self.garden.node = None
+        readme.start(self.garden)
+        self.sudo("quloud page")
+        kept = self.use("queryEvents", query={"after": appended["first"] - 1, "limit": 5000}).json["events"]
+        expect([entry["event"] for entry in kept] == request["body"], "every event is there")
+        expect(self.use("appendEvents", **request).json == appended, "the repeated request gets the same numbers")
+        other = self.use("appendEvents", body={"step": "other"}, headers=request["headers"]).json
+        expect(other["first"] == appended["last"] + 1, f"only other events are appended under that key: {other}")
+
+    def oversized_bodies_are_refused_unread(self):
+        before = self.numbers(last=1)
+        # No body follows, so a node that waited for it would never answer.
+        self.use("appendEvents", headers={"Content-Length": str(MIB + 1)}, status=413)
+        self.use("putObject", "big", headers={"Content-Length": str(8 * MIB + 1)}, status=413)
+        self.call("putObject", None, "notes", "big", headers={"Content-Length": str(MIB)}, status=401)
+        event = json.dumps({"text": "x" * 65_536}).encode()
+        with closing(self.client.connection()) as connection:
+            connection.putrequest("POST", f"{SERVER.path}/logs/house/events")
+            connection.putheader("Authorization", f"Bearer {self.tokens['log', 'append']}")
+            connection.putheader("Transfer-Encoding", "chunked")
+            connection.endheaders()
+            try:
+                # The last chunk never comes.
+                connection.send(b"%x\r\n%s\r\n" % (len(event), event) * 17)
+                status = connection.getresponse().status
+            except ConnectionError:
+                status = None
+        expect(status in (None, 413), f"the chunked request is cut off, not answered with {status}")
+        expect(self.numbers(last=1) == before, "nothing was appended")
+        self.use("appendEvents", body=iter([event[:100], event[100:]]))
+
+    def a_proof_has_the_cosignatures_of_witnesses(self):
+        appended = self.use("appendEvents", body={"door": "attic"}, query={"upload": "true"}).json
+        expect("root" in appended, f"the event is uploaded: {appended}")
+        proof = eventually("a witness has cosigned",
+                           lambda: (found := self.use("proveEvent", appended["last"]).json)["witnesses"] and found)
+        self.hub.write("~/door.proof", proof["text"])
+        self.hub.sudo("quloud log check door.proof").says(r"(?s)attic.*cosignatures? of witnesses, not checked")
+        key = shlex.quote(self.hub.json("quloud holdings")[0]["witnessKey"])
+        self.hub.sudo(f"quloud log check door.proof --witness {key}").says("1 witness whose key you gave had cosigned")
+        events, _, signatures = proof["text"].rpartition("\n\n")
+        self.hub.write("~/bare.proof", f"{events}\n\n{signatures.splitlines()[0]}\n")
+        self.hub.sudo("quloud log check bare.proof").says("no witness has cosigned")
+        self.hub.sudo(f"quloud log check bare.proof --witness {key}", 1).says("no valid cosignature")
+
+    def the_example_runs(self):
+        self.garden.write("~/agent_log.py", (ROOT / "docs/examples/agent_log.py").read_text())
+        append, read = self.token("agent", "--log actions --append"), self.token("auditor", "--log actions --read")
+        self.sudo(f"env APPEND_TOKEN={append} READ_TOKEN={read} python3 agent_log.py").says("event 2: paid 120 euros")
+        self.sudo("quloud log check action.proof").says('"pay"')
+        self.sudo(f"env APPEND_TOKEN={read} READ_TOKEN={read} python3 agent_log.py", 1).says("403: .*only read")
+
+    def a_database_is_backed_up_listed_and_downloaded(self):
+        self.change_shop("INSERT INTO orders VALUES ('rake')")
+        stored = self.use("backUpDatabase").json
+        old, new = self.use("listVersions").json
+        expect(stored == {"snapshot": new["snapshot"], "isProtected": True}, f"the backup is protected: {stored}")
+        for query, version, rows in ({}, new, ["spade", "rake"]), ({"before": new["firstAt"]}, old, ["spade"]):
+            answer = self.use("getDatabase", query=query)
+            expect(hashlib.sha256(answer.body).hexdigest() == answer.headers["Quloud-SHA256"] == version["sha256"],
+                   "the download has the version's hash")
+            self.garden.path("/srv/download.db").write_bytes(answer.body)
+            expect(rows_in(self.garden.path("/srv/download.db")) == rows, f"it has the rows {rows}")
+        self.use("getDatabase", query={"before": old["firstAt"]}, status=404)
+
+    def a_database_is_restored_with_a_custody_entry(self):
+        def restores():
+            return [entry["snapshot"] for entry in self.json("quloud custody log --last 1000")
+                    if entry["kind"] == "snapshot.restored"]
+
+        key, (old, new), target = self.full_access(), self.use("listVersions").json, "/tmp/restored.db"
+        self.call("restoreDatabase", key, "shop.db", body={"target": "restored.db"}, status=400)
+        self.call("restoreDatabase", key, SHOP, body={"target": target})
+        expect(rows_in(self.garden.path(target)) == ["spade", "rake"], "the newest version is back")
+        earlier = {"target": target, "before": new["firstAt"]}
+        self.call("restoreDatabase", key, "shop.db", body=earlier, status=500)
+        self.call("restoreDatabase", key, "shop.db", body=earlier | {"overwrite": True})
+        expect(rows_in(self.garden.path(target)) == ["spade"], "the earlier version has replaced it")
+        self.sudo("quloud database restore shop.db --to /srv/by-root.db")
+        expect(restores() == [new["snapshot"], old["snapshot"], new["snapshot"]], "each restore is on record")
+
+    def objects_have_versions_and_leave_the_status_green(self):
+        name, large = "plan für 2030.txt", os.urandom(8 * MIB)
+        self.use("getObject", name, status=404)
+        first = self.use("putObject", name, body=b"first").json
+        self.use("putObject", name, body=b"later")
+        self.use("putObject", "large", body=large)
+        expect(self.use("getObject", name).body == b"later" and self.use("getObject", "large").body == large,
+               "the newest versions come back")
+        self.use("putObject", "large", body=b"small")
+        listed = [(one["name"], one["bytes"], one["versions"]) for one in self.use("listObjects").json]
+        expect(listed == [("large", 5, 2), (name, 5, 2)], f"both are listed: {listed}")
+        expect(self.sudo(f"quloud dump {first['snapshot']} '/quloud-objects/notes/{name}'").output == "first",
+               "an earlier version is a snapshot")
+        eventually("the status is green", lambda: readme.is_green(self.garden))
+
+    def a_token_opens_one_subject_with_one_right(self):
+        for name, operation in OPERATIONS.items():
+            kind = re.search(r"{(\w+)}", operation["path"])[1]
+            for wrong in None, "quloud_" + "0" * 48:
+                self.call(name, wrong, SUBJECTS[kind], 1, status=401)
+            for scope, token in self.tokens.items():
+                self.call(name, token, SUBJECTS[kind] + "2", 1, status=403)
+                if scope != (kind, right_for(name)):
+                    self.call(name, token, SUBJECTS[kind], 1, status=403)
+                    self.call(name, token, SUBJECTS[scope[0]], 1, status=403)
+
+    def a_token_opens_no_other_route(self):
+        routes = [("GET", route) for route in ("snapshots", "find?for=shop", "databases", "shares", "vaults",
+                                               "requests", "logs", "events", "jobs")]
+        routes += [("POST", route) for route in ("backup", "audit", "pause", "resume", "veto", "restore", "download")]
+        for token in self.tokens.values():
+            for method, route in routes:
+                expect(self.client.send(method, f"{SERVER.path}/{route}", token).status == 403, f"{route} is closed")
+            expect(self.client.send("GET", "/files", token).status == 403, "the web UI's files are closed")
+
+    def tokens_expire_and_are_revoked_at_once(self):
+        lasting = self.token("lasting", "--log house --read --expires 1d")
+        brief, = self.json("quloud token create brief --log house --read --expires 1s")
+        self.call("queryEvents", lasting, "house", query={"last": 1})
+        expect(lasting not in self.sudo("quloud token list --json").text + self.garden.log.read_text()
+               + self.garden.path("/var/lib/quloud/tokens.json").read_text(), "the node keeps no secret")
+        self.sudo("quloud token revoke lasting")
+        self.call("queryEvents", lasting, "house", status=401)
+        eventually("the token's time is over", lambda: time.time() * 1000 > brief["expiresAt"])
+        self.call("queryEvents", brief["token"], "house", status=401)
+
+    def resealing_names_the_logs_that_it_leaves(self):
+        self.sudo("quloud key rotate --reseal").says("stay under the old keys, in logs actions, house")
+
+    def every_operation_and_parameter_was_used(self):
+        parameters = {(name, parameter["name"]) for name, operation in OPERATIONS.items()
+                      for parameter in operation.get("parameters", [])}
+        missing = (set(OPERATIONS) - self.client.operations) | (parameters - self.client.parameters)
+        expect(not missing, f"the story uses {missing}")
 
 
 def story(internet):
-    yield from ()
+    if not importlib.util.find_spec("jsonschema"):
+        raise Skipped("python3-jsonschema is not installed")
+    tests = Tests(internet)
+    yield from (getattr(tests, name) for name in vars(Tests) if not name.startswith("_"))
