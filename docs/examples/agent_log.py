@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Records an agent's actions in the event log `actions`, reads them back, and saves a proof of the last one.
 
     export APPEND_TOKEN=$(sudo quloud token create agent --log actions --append)
