@@ -123,7 +123,7 @@ package struct JobExtension: NodeExtension {
         // Trustees give their records only to the key that signed the deed.
         guard case .rootChanged = event, equipment != nil else { return }
         do {
-            try await JobLog(owner: owner).collect(asksFormer: true)
+            try await JobLog(owner: owner).collect(asksFormer: true, uploads: false)
         } catch {
             owner.logger.tell(
                 .workFailed, "could not collect the last job records",

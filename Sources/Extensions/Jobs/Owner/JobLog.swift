@@ -27,9 +27,11 @@ struct JobLog: Sendable {
     let owner: OwnerService
 
     /// Fetches the records that trustees have kept, and returns the current trustees that did not answer.
-    /// - Parameter asksFormer: also those who were trustees earlier.
+    /// - Parameters:
+    ///   - asksFormer: also those who were trustees earlier.
+    ///   - uploads: false for a caller that has locked the history.
     @discardableResult
-    func collect(asksFormer: Bool) async throws -> Set<NodeID> {
+    func collect(asksFormer: Bool, uploads: Bool = true) async throws -> Set<NodeID> {
         let (catalog, line) = (owner.context.catalog, FabricLine(owner.context, as: owner.folders.host))
         var silent: Set<NodeID> = []
         guard !owner.context.settings.readsOnly else { return silent }
@@ -47,6 +49,7 @@ struct JobLog: Sendable {
                     for release in page where release.isGenuine && release.grant.value.trustee == node {
                         if release.isOf(vault, line.card.signingKey) { try await append(release) }
                     }
+                    if uploads { try await upload() }
                     answer = try await line.ask(node, .collect(vault: vault, received: page.map(\.digest)))
                     pages += 1
                 }
@@ -80,6 +83,19 @@ struct JobLog: Sendable {
             ($0.release.grant.value.at, $0.release.grant.value.trustee) < (
                 $1.release.grant.value.at, $1.release.grant.value.trustee
             )
+        }
+    }
+
+    /// A trustee does not give a record again after its receipt, so a lost machine must not have the only copy.
+    private func upload() async throws {
+        do {
+            try await LogService(owner).keepLogs(only: [LogName(Self.name)]) { _ in }
+        } catch {
+            try Task.checkCancellation()
+            // They are on disk, and wait there like any other events.
+            owner.logger.tell(
+                .workFailed, "could not upload the job records",
+                [.work: .string("collecting job records"), .error: .string(Failure(explaining: error).message)])
         }
     }
 
