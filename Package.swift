@@ -196,7 +196,10 @@ let package = Package(
             ], exclude: ["Vectors"]),
         .testTarget(
             name: "QuloudSQLiteTests",
-            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSQLite", "QuloudStores", "QuloudTestKit", "CSQLite"]),
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudSQLite", "QuloudSearch", "QuloudStores", "QuloudTestKit",
+                "CSQLite",
+            ]),
         .testTarget(
             name: "QuloudFilesTests",
             dependencies: [
@@ -243,12 +246,14 @@ let package = Package(
             name: "QuloudCommandTests",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
-                "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "quloud",
+                "QuloudJobs", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "quloud",
             ]),
         .testTarget(
             name: "QuloudJobsTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudJobs", "QuloudSearch", "QuloudSharing",
+                "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHolder", "QuloudJobs", "QuloudOwner",
+                "QuloudSearch", "QuloudSharing",
                 "QuloudSQLite", "QuloudStores", "QuloudSystem", "QuloudTestKit", "QuloudWorker", "CCrypto",
             ]),
         .testTarget(name: "CompilerTests"),

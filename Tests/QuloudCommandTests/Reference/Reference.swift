@@ -1,6 +1,7 @@
 import QuloudDaemon
 import QuloudDatabases
 import QuloudEventLogs
+import QuloudJobs
 import QuloudPresentation
 import QuloudSearch
 import QuloudServices
@@ -94,11 +95,16 @@ enum Reference {
         ("share", [NewShareReport.self]), ("share end", [EndedShareReport.self]), ("shares", [ShareReport.self]),
         ("open", [RestoreReport.self]), ("contact", [ContactReport.self]),
         ("vault create", [VaultReport.self]), ("vault list", [VaultReport.self]), ("vault trust", [TrustReport.self]),
-        ("vault entitle", [TrustReport.self]), ("vault request", [VaultOfferReport.self]),
+        ("vault entitle", [TrustReport.self]), ("vault request", [VaultOfferReport.self, JobAccessReport.self]),
         ("vault transfer", [VaultOfferReport.self]), ("vault open", [OpenedVaultReport.self]),
         ("vault index", [TextIndexReport.self]), ("vault ask", [PassagesReport.self]),
         ("requests", [KeyRequestReport.self]), ("requests veto", [TrustReport.self]),
-        ("releases", [KeyReleaseReport.self]),
+        ("releases", [KeyReleaseReport.self, JobReleaseReport.self]), ("vault history", [AskedQuestion.self]),
+        ("token create", [TokenReport.self]), ("token list", [TokenReport.self]), ("token revoke", [TokenReport.self]),
+        ("worker enrol", [WorkerReport.self]), ("worker approve", [WorkerReport.self]),
+        ("worker list", [WorkerReport.self]), ("worker revoke", [RevocationReport.self]),
+        ("job allow", [JobPolicyReport.self]), ("job list", [JobReport.self]), ("job run", [ProvenJob.self]),
+        ("job verify", [ProvenJob.self]),
     ]
     /// Commands that print the requested content instead of a report.
     static let withoutReport: Set = ["dump", "mount", "metrics", "version", "completions", "help"]
@@ -108,7 +114,8 @@ enum Reference {
             "JSON output",
             """
             With `--json`, a command writes its result to standard output, one JSON object per line. Errors go to \
-            standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md).
+            standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md). \
+            The [errors of jobs](../protocol/jobs.md) also have `name`, `expected` and `found`.
 
             Fields whose names end in `At` are times in milliseconds since 1970-01-01 UTC. Names that end in \
             `Seconds` or `Bytes` give the unit. Fields marked with ? may be missing. Later versions may add fields, \

@@ -24,23 +24,12 @@ package struct AllowJobsRequest: Operation {
 
     package init(_ vault: String) { self.vault = vault }
 
-    package struct Policy: Codable, Sendable, Equatable {
-        package var vault: String
-        /// The SHA-256 of the policy, and of the model.
-        package var policy: String
-        package var model: String
-        package var workers: [String]
-        package var parameters: JobParameters
-        /// A worker was removed, so the vault has new keys.
-        package var hasNewKeys: Bool
-        package var trust: TrustReport?
-    }
-
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> JobOutcome<Policy> {
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> JobOutcome<JobPolicyReport> {
         try await JobOutcome { try await JobExtension.changing(in: node) { try await allow($0, $1, node) } }
     }
 
-    private func allow(_ owner: OwnerService, _ book: WorkerBook, _ node: NodeServices) async throws -> Policy {
+    private func allow(_ owner: OwnerService, _ book: WorkerBook, _ node: NodeServices) async throws -> JobPolicyReport
+    {
         let (trusts, earlier) = (try TrustService(owner), book.policies[vault])
         let record = try await trusts.requiredTrust(of: vault).record
         let chosen = try workers.map { try $0.map { try worker(called: $0, in: book, node) } } ?? earlier?.workers
@@ -63,7 +52,7 @@ package struct AllowJobsRequest: Operation {
         let policy = JobPolicy(model: digest, of: size, parameters, chosen)
         let shutsOut = earlier?.workers.contains { old in !chosen.contains { $0.node == old.node } } ?? false
         let round = try await trusts.setJobPolicy(policy.encoded, of: vault, shutsOut: shutsOut)
-        return Policy(
+        return JobPolicyReport(
             vault: vault, policy: policy.digest.hex, model: digest.hex, workers: chosen.map(\.name),
             parameters: parameters,
             hasNewKeys: shutsOut, trust: round.map { TrustReport(vault, $0, node) })
@@ -133,4 +122,16 @@ package struct AllowJobsRequest: Operation {
         }
         return (hasher.finalize(), Int(file.size))
     }
+}
+
+package struct JobPolicyReport: Codable, Sendable, Equatable {
+    package var vault: String
+    /// The SHA-256 of the policy, and of the model.
+    package var policy: String
+    package var model: String
+    package var workers: [String]
+    package var parameters: JobParameters
+    /// A worker was removed, so the vault has new keys.
+    package var hasNewKeys: Bool
+    package var trust: TrustReport?
 }

@@ -17,16 +17,7 @@ package struct JobAccessRequest: Operation {
         (self.vault, self.owner, self.asks) = (vault, owner, asks)
     }
 
-    package struct Access: Codable, Sendable, Equatable {
-        package var vault: String
-        package var owner: String
-        package var ownerWords: [String]
-        package var isJobsOnly = true
-        /// Why jobs cannot run now; nil if they can.
-        package var obstacle: JobError?
-    }
-
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [Access] {
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [JobAccessReport] {
         let line = FabricLine(try node.owner().context, as: node.host)
         let search = TermsSearch(line: line, nodes: try await node.possibleTrustees().sorted())
         var found = try await search.look(vault, of: owner).found.filter { one in
@@ -34,9 +25,18 @@ package struct JobAccessRequest: Operation {
         }
         if asks, !vault.isEmpty, !found.isEmpty { found = [try await search.request(vault, of: owner)] }
         return found.map {
-            Access(
+            JobAccessReport(
                 vault: $0.terms.trust.vault, owner: $0.terms.trust.owner.name, ownerWords: $0.terms.trust.owner.words,
                 obstacle: $0.refusal)
         }
     }
+}
+
+package struct JobAccessReport: Codable, Sendable, Equatable {
+    package var vault: String
+    package var owner: String
+    package var ownerWords: [String]
+    package var isJobsOnly = true
+    /// Why jobs cannot run now; nil if they can.
+    package var obstacle: JobError?
 }

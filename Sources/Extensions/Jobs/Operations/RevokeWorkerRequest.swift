@@ -12,13 +12,7 @@ package struct RevokeWorkerRequest: Operation {
 
     package init(_ worker: String) { self.worker = worker }
 
-    package struct Report: Codable, Sendable, Equatable {
-        package var name: String
-        /// What the trustees of each of its vaults said.
-        package var trusts: [TrustReport]
-    }
-
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> Report {
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RevocationReport {
         try await JobExtension.changing(in: node) { owner, book in
             let nodes = Set(book.nodes(called: worker) + [node.friends.node(called: worker)].compactMap(\.self))
                 .intersection(book.workers.keys)
@@ -36,7 +30,7 @@ package struct RevokeWorkerRequest: Operation {
                     name: name, vaults: Array(book.vaults(of: id).prefix(WorkerEntry.vaultsMax)))
                 try await owner.propose([entry.fact(of: id)])
             }
-            var report = Report(name: worker, trusts: [])
+            var report = RevocationReport(name: worker, trusts: [])
             for vault in vaults.sorted() {
                 guard var policy = book.policies[vault] else { continue }
                 let hadIt = policy.workers.contains { nodes.contains($0.node) }
@@ -48,4 +42,10 @@ package struct RevokeWorkerRequest: Operation {
             return report
         }
     }
+}
+
+package struct RevocationReport: Codable, Sendable, Equatable {
+    package var name: String
+    /// What the trustees of each of its vaults said.
+    package var trusts: [TrustReport]
 }

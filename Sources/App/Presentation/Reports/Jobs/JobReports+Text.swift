@@ -73,7 +73,7 @@ extension [TrustReport] {
     }
 }
 
-extension RevokeWorkerRequest.Report {
+extension RevocationReport {
     package var text: String {
         let vaults = SafeText.line(trusts.map(\.vault).joined(separator: ", "))
         return "revoked worker \(SafeText.line(name))"
@@ -81,7 +81,7 @@ extension RevokeWorkerRequest.Report {
     }
 }
 
-extension AllowJobsRequest.Policy {
+extension JobPolicyReport {
     package var text: String {
         let (name, keys) = (
             SafeText.line(vault), hasNewKeys ? "\na worker was removed, so later backups use new keys" : ""
@@ -125,7 +125,8 @@ extension ProvenJob {
         facts.add("runtime", runtime)
         facts.add(
             "searched",
-            "\(HumanText.count(snapshots.count, "snapshot")), without \(HumanText.count(skippedFiles, "file"))")
+            HumanText.count(snapshots.count, "snapshot")
+                + (skippedFiles > 0 ? ", except \(HumanText.count(skippedFiles, "file"))" : ""))
         if isRerun { facts.add("rerun", "gives the same answer on this machine") }
         facts.add("question", question.map(SafeText.line) ?? "(hidden)")
         let said = answer.map { "\n" + SafeText.lines($0, indent: "  ") } ?? ""
@@ -135,7 +136,7 @@ extension ProvenJob {
     }
 }
 
-extension JobAccessRequest.Access {
+extension JobAccessReport {
     package var text: String {
         let state =
             obstacle.map { SafeText.line($0.detail) }
