@@ -43,8 +43,10 @@ package struct LlamaRuntime: Sendable {
         for _ in 0..<2 where Self.isCutOff(outcome) {
             outcome = try await run("llama-completion", common + options, files: files, limits)
         }
-        let output = outcome.output
-        var answer = String(decoding: output, as: UTF8.self).drop(while: \.isWhitespace)
+        guard !Self.isCutOff(outcome) else {
+            throw JobError(.runtimeFailed, "llama-completion lost the end of its answer three times")
+        }
+        var answer = String(decoding: outcome.output, as: UTF8.self).drop(while: \.isWhitespace)
         while answer.last?.isWhitespace == true { answer.removeLast() }
         return String(answer.hasSuffix(Self.endMark) ? answer.dropLast(Self.endMark.count) : answer)
     }
