@@ -1,0 +1,71 @@
+import QuloudCore
+import QuloudStores
+import Testing
+
+@testable import QuloudSearch
+
+@Suite struct SearchTests {
+    private static let papers: Papers = {
+        var papers = Papers()
+        papers.contents = [
+            "/a.txt": "Tax id 99-123", "/b.md": "We are renewing the policies.", "/c.txt": "租房合同到期日是三月",
+            "/d.txt": "東京の会議は金曜日です", "/e.txt": "Café Müller, the IT department", "/photo.jpg": "x", "/empty.txt": " ",
+            "/scan.pdf": "%PDF", "/binary": "\0\0\0",
+        ].mapValues { Array($0.utf8) }
+        return papers
+    }()
+
+    /// Knows two meanings.
+    private struct Thesaurus: Embedder {
+        var identity = "first"
+
+        func embed(_ texts: [String]) -> [[Float]] {
+            texts.map { $0.contains("lease") || $0.contains("rental") ? [2, 0] : [0, 3] }
+        }
+    }
+
+    @Test(arguments: [
+        ("What is my tax id?", "/a.txt"), ("policy renewal renew", "/b.md"), ("合同什么时候到期", "/c.txt"),
+        ("会議はいつ", "/d.txt"), ("cafe muller", "/e.txt"), ("who is in IT", "/e.txt"), ("tax\" OR NEAR( * ^", "/a.txt"),
+    ])
+    func keywordsFindTheirFile(question: String, path: String) async throws {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            _ = try await Indexer(index).fetch(Self.papers, readsPDF: false)
+            #expect(try await index.search(question, limit: 5).first?.path == path)
+        }
+    }
+
+    @Test func everyFileIsIndexedOrNamed() async throws {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            let fetched = try await Indexer(index).fetch(Self.papers, readsPDF: false)
+            let skipped = try await fetched.skipped + index.skipped()
+            #expect(skipped.map(\.path).sorted() == ["/binary", "/empty.txt", "/photo.jpg", "/scan.pdf"])
+            #expect(try await index.counts().files == 5)
+
+            var fewer = Self.papers
+            fewer.contents["/a.txt"] = nil
+            let again = try await Indexer(index).fetch(fewer, readsPDF: false)
+            #expect(again.read == 0 && again.removed == 1)
+            #expect(try await index.search("tax", limit: 5).isEmpty)
+        }
+    }
+
+    @Test func meaningFindsWhatSharesNoWord() async throws {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            _ = try await Indexer(index).fetch(Papers(), readsPDF: false)
+            try await Indexer(index).embed(with: Thesaurus())
+            #expect(try await index.search("rental contract", limit: 1).isEmpty)
+            #expect(try await index.search("rental contract", vector: [1, 0], limit: 1).map(\.path) == ["/lease.txt"])
+            try await Indexer(index).embed(with: Thesaurus(identity: "second"))
+            #expect(try await index.setting(.embeddingModel) == "second")
+            #expect(try await index.counts().embedded == 2)
+        }
+    }
+
+    @Test(arguments: ["word ", "語", "é", "x", "🙂 "]) func windowsKeepAllOfAText(piece: String) {
+        let text = String(repeating: piece, count: 700)
+        let windows = TextParts.windows(of: text)
+        #expect(windows.allSatisfy { $0.utf8.count <= TextParts.windowMax })
+        #expect(windows.joined().filter { $0 != " " } == text.filter { $0 != " " })
+    }
+}
