@@ -46,7 +46,14 @@ struct RunJobCommand: Command {
         if let target, access(target.text, F_OK) == 0 {
             throw Failure(.failed, "\(target) already exists", hint: "choose another file name")
         }
-        var proof = try JobProof(parsing: Array(try await session.perform(request).get().utf8))
+        var proof: JobProof
+        do {
+            proof = try JobProof(parsing: Array(try await session.perform(request).get().utf8))
+        } catch let failure as Failure where failure.kind == .interrupted {
+            throw Failure(
+                .interrupted, failure.message,
+                hint: "a job that was ordered keeps running; get its answer with `quloud job run --resume ID`")
+        }
         let proven = try proof.check()
         session.output.result(proven, text: SafeText.lines(proven.answer ?? ""))
         session.output.note(proven.summary)
