@@ -1,6 +1,7 @@
 """Jobs whose workers change, fail or are revoked. A script stands in for llama.cpp."""
 
 import shlex
+from contextlib import contextmanager
 
 import readme
 import workers
@@ -41,6 +42,22 @@ class Faults:
 
     def _is_refused(self, name, status=1):
         refused(self.mia, f"{RUN} --worker work", name, status)
+
+    @contextmanager
+    def _replacing(self, line, states):
+        """Yields the worker that got the order, and the other. `states` is what the owner then lists for the first."""
+        before = len(self.ada.json("quloud job list"))
+        asking = self.mia.begin(line)
+        first, second = (self.work, self.spare) if asking.shows(ORDERED)[2] == "work" else (self.spare, self.work)
+        try:
+            yield first, second
+            expect(asking.ends().text.count(ANSWER) == 1, "the answer is printed once")
+        finally:
+            if not first.node:
+                first.start()
+        jobs = [(job["worker"], job["state"]) for job in self.ada.json("quloud job list")[before:]]
+        expect(jobs == [*((first.name, state) for state in states), (second.name, "done")],
+               f"only {second.name} has answered: {jobs}")
 
     def _nothing_is_left(self):
         for machine in self.work, self.spare, self.hub:
@@ -93,26 +110,37 @@ class Faults:
         asking = self.mia.begin(f"{RUN_HELD} --worker work")
         job = asking.shows(ORDERED)[1]
         self.work.await_job()
-        asking.interrupt().ends(None)
+        interrupted = asking.interrupt().ends(130)
         self.work.release()
+        interrupted.says("--resume")
         self.mia.sudo(f"quloud job run --resume {job}").says(ANSWER)
         expect(self.ada.json("quloud job list")[-1]["job"].startswith(job), "the job was not ordered again")
 
-    def a_killed_worker_is_replaced_by_the_other(self):
-        before = len(self.ada.json("quloud job list"))
-        asking = self.mia.begin(f"{RUN_HELD} --patience 5s")
-        name = asking.shows(ORDERED)[2]
-        first, second = (self.work, self.spare) if name == "work" else (self.spare, self.work)
-        first.await_job()
-        first.kill()
-        try:
+    def a_worker_killed_before_the_release_is_replaced(self):
+        for worker in self.work, self.spare:
+            worker.freeze_tpm()
+        with self._replacing(RUN, []) as (first, second):
+            second.thaw_tpm()
+            first.await_quote()
+            first.kill()
+            first.start()
+
+    def a_worker_killed_while_the_model_runs_is_replaced(self):
+        with self._replacing(f"{RUN_HELD} --patience 20s", ["released"]) as (first, second):
+            first.await_job()
+            first.kill()
             self._nothing_is_left()
             second.release()
-            expect(asking.ends().text.count(ANSWER) == 1, "the answer is printed once")
-        finally:
+
+    def a_worker_killed_before_it_attests_the_record_is_replaced(self):
+        with self._replacing(RUN_HELD, ["released"]) as (first, second):
+            first.await_job()
+            first.freeze_tpm()
+            first.release()
+            first.await_quote()
+            first.kill()
             first.start()
-        jobs = [(job["worker"], job["state"]) for job in self.ada.json("quloud job list")[before:]]
-        expect(jobs == [(first.name, "released"), (second.name, "done")], f"only the second answered: {jobs}")
+            second.release()
 
     def no_planted_text_is_left_at_workers_or_broker(self):
         self._nothing_is_left()
@@ -144,16 +172,19 @@ class Faults:
         self.ada.sudo("quloud worker revoke work")
         expect(epochs() == before + 1, "the vault has new keys")
         self._is_refused("WorkerNotApproved")
-        self.ada.sudo("quloud status", None).says(r"(?i)revoked.*\bwork\b|\bwork\b.*revoked")
+        self.ada.sudo("quloud status", None).says("worker work was revoked")
         self._is_answered("").says("worker spare")
 
-    def policy_and_workers_survive_a_prune_and_a_recovery(self):
+    def policy_workers_and_records_survive_a_prune_and_a_recovery(self):
         ada = self.ada
         ada.write("~/scratch/note", "not needed for long\n")
         ada.sudo(f"quloud forget {ada.json('quloud backup ~/scratch')[0]['snapshot']}")
         ada.sudo("quloud prune")
         approved, policy = ada.json("quloud worker list"), ada.json("quloud job allow papers")[0]["policy"]
-        expect([(one["name"], one["vaults"]) for one in approved] == [("spare", ["papers"])], f"spare is left: {approved}")
+        expect([(one["name"], one["vaults"]) for one in approved] == [("spare", ["papers"])],
+               f"spare is left: {approved}")
+        # Last, so that nothing else can have sent the records to the holder.
+        jobs = ada.json("quloud job list")
         ada.destroy()
         new = Machine(self.hub.home, "ada")
         code = shlex.quote(self.hub.json("quloud invite ada --replace --ticket")[0]["code"])
@@ -161,5 +192,6 @@ class Faults:
         readme.start(new)
         expect(new.json("quloud worker list") == approved, "the workers are back")
         expect(new.json("quloud job allow papers")[0]["policy"] == policy, "the policy is back")
+        expect(new.json("quloud job list") == jobs, "the records of earlier jobs are back")
         job = self._is_answered("").says(ORDERED)[1]
         expect(new.json("quloud job list")[-1]["job"].startswith(job), "the new machine collects the records")

@@ -23,7 +23,8 @@ INSTALL = """
 # As /dev/tpmrm0, the sockets are open to the group tss.
 START_TPM = """
     access=mode=0660,gid=$(getent group tss | cut -d: -f3)
-    swtpm socket --daemon --tpm2 --tpmstate dir=/var/lib/tpm --flags not-need-init,startup-clear \
+    swtpm socket --daemon --pid file=/run/tpm.pid --tpm2 --tpmstate dir=/var/lib/tpm \
+        --flags not-need-init,startup-clear \
         --server type=unixio,path=/run/tpm,$access --ctrl type=unixio,path=/run/tpm.ctrl,$access >/dev/null 2>&1
 """
 SCRIPT_FOLDER = "/srv/runtime"
@@ -113,11 +114,26 @@ class Worker(Machine):
     def release(self):
         os.kill(self.await_job(), signal.SIGTERM)
 
+    def _signal_tpm(self, number):
+        os.kill(int(self.path("/run/tpm.pid").read_text()), number)
+
+    def freeze_tpm(self):
+        """A job then stops at its next quote."""
+        self._signal_tpm(signal.SIGSTOP)
+
+    def thaw_tpm(self):
+        self._signal_tpm(signal.SIGCONT)
+
+    def await_quote(self):
+        eventually(f"{self.name} waits for its TPM",
+                   lambda: any(b"tpm2_" in line for line in self.processes().values()))
+
     def kill(self):
         node, self.node = self.node, None
         node.kill()
         node.wait()
         transcript(f"the service on {self.name} is killed")
+        self.thaw_tpm()
         eventually("the sandbox has ended with the service", lambda: not self.processes())
 
 
