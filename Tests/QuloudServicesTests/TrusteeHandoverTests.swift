@@ -123,6 +123,17 @@ private final class Estate: Sendable {
         #expect(try await estate.access().isObtainable)
     }
 
+    @Test func aJobsOnlyCardNeverGetsTheKey() async throws {
+        let estate = try await Estate()
+        #expect(try await estate.heirOpens())
+        var restricted = estate.entitlement
+        restricted.isJobsOnly = true
+        try await estate.service.propose([.entitled(vault: "papers", restricted)])
+        try await TrustService(estate.service).tendTrusts()
+        let wish = AskTrustees.Wish(.take, vault: "papers", nodes: estate.nodes)
+        #expect(try await AskTrustees(estate.heir, as: "Mia").run(wish).isEmpty, "jobs-only-card-gets-key")
+    }
+
     @Test func trusteesThatNeverConfirmAreRolledBack() async throws {
         let estate = try await Estate()
         estate.failing.value = [estate.nodes[2]]
