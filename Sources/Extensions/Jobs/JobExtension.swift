@@ -44,7 +44,8 @@ package struct JobExtension: NodeExtension {
     }
 
     package static let operations: [any Operation.Type] = [
-        EnrolWorkerRequest.self, ApproveWorkerRequest.self, RevokeWorkerRequest.self, WorkersRequest.self,
+        EnrolWorkerRequest.self, CheckWorkerRequest.self, ApproveWorkerRequest.self, RevokeWorkerRequest.self,
+        WorkersRequest.self,
         AllowJobsRequest.self, RunJobRequest.self, JobAccessRequest.self, JobsRequest.self, RerunJobRequest.self,
     ]
 

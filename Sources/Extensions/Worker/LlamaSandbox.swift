@@ -34,6 +34,8 @@ package struct LlamaSandbox: Sandbox {
 
     package var documents: (any DocumentReader)? { PDFText() }
 
+    package func check() async throws(JobError) { _ = try await runtime.version() }
+
     package func runtimeDigest() async throws(JobError) -> Bytes32 {
         do { return try await digest.value() } catch {
             throw JobError(.runtimeFailed, "cannot read the runtime in \(folder): \(error)")

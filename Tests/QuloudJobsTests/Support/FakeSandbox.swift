@@ -61,6 +61,7 @@ final class FakeSandbox: Sandbox {
 
     var documents: (any DocumentReader)? { nil }
 
+    func check() {}
     func runtimeDigest() -> Bytes32 { runtime.value }
     func cachedModel(_ digest: Bytes32) -> (any PinnedModel)? { nil }
     func openIndex() async throws -> any TextIndex { try await SQLiteTextIndex.open(at: nil) }

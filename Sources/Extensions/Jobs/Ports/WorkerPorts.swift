@@ -31,6 +31,8 @@ package protocol PinnedModel: Sendable {
 package protocol Sandbox: Sendable {
     /// nil where PDFs cannot be read.
     var documents: (any DocumentReader)? { get }
+    /// Starts the runtime without a model.
+    func check() async throws(JobError)
     func runtimeDigest() async throws(JobError) -> Bytes32
     /// nil if it is not cached. A cached file with another digest is deleted, and an error.
     func cachedModel(_ digest: Bytes32) async throws(JobError) -> (any PinnedModel)?
