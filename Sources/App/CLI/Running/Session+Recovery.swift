@@ -4,8 +4,9 @@ import QuloudPresentation
 extension Session {
     /// What to do when the machine with this configuration is lost.
     func recoveryInstructions(_ configuration: Configuration, in file: String) -> RecoveryInstructions {
-        RecoveryInstructions(
-            QuloudNode.recoveryRoute(configuration), needsRoot: file == ConfigurationPaths.machineFile,
-            isService: startCommand(for: file).hasPrefix("systemctl"))
+        let isWorker = file == ConfigurationPaths.workerFile
+        return RecoveryInstructions(
+            QuloudNode.recoveryRoute(configuration), needsRoot: isWorker || file == ConfigurationPaths.machineFile,
+            isService: startCommand(for: file).hasPrefix("systemctl"), program: isWorker ? "quloud-worker" : "quloud")
     }
 }

@@ -22,9 +22,11 @@ package struct RecoveryInstructions: Sendable, Equatable {
     private let route: Route
     private let needsRoot: Bool
     private let isService: Bool
+    /// The name of the node's command, and of its service.
+    private let program: String
 
-    package init(_ route: Route, needsRoot: Bool = false, isService: Bool = false) {
-        (self.route, self.needsRoot, self.isService) = (route, needsRoot, isService)
+    package init(_ route: Route, needsRoot: Bool = false, isService: Bool = false, program: String = "quloud") {
+        (self.route, self.needsRoot, self.isService, self.program) = (route, needsRoot, isService, program)
     }
 
     private var steps: [Step] {
@@ -37,7 +39,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
                 step(
                     "Point the address that your peers use at the new machine; they will reconnect automatically. "
                         + "Run this and enter the recovery phrase:",
-                    "quloud recover --listen \(listen)")
+                    "\(program) recover --listen \(listen)")
             ]
         case .member(let address, let name):
             steps = [
@@ -46,10 +48,10 @@ package struct RecoveryInstructions: Sendable, Equatable {
                     "quloud invite \(Wording.argument(name ?? "NAME")) --replace"),
                 step(
                     "On the new machine, join with that code and enter the recovery phrase:",
-                    "quloud join \(address) CODE --recover"),
+                    "\(program) join \(address) CODE --recover"),
             ]
         case .broker(let options, let files):
-            steps = [step("Run this and enter the recovery phrase:", "quloud recover \(options)")]
+            steps = [step("Run this and enter the recovery phrase:", "\(program) recover \(options)")]
             if !files.isEmpty {
                 let keys = files.joined(separator: ", ")
                 let text = "A recovery cannot restore the files needed to connect to the broker ([fabric] \(keys))."
@@ -57,14 +59,15 @@ package struct RecoveryInstructions: Sendable, Equatable {
             }
         case .undecided:
             steps = [
-                step("If the lost machine was the broker host:", "quloud recover --listen 0.0.0.0:4222"),
+                step("If the lost machine was the broker host:", "\(program) recover --listen 0.0.0.0:4222"),
                 step(
-                    "If it had joined a network, get a new invite code and run:", "quloud join ADDRESS CODE --recover"),
+                    "If it had joined a network, get a new invite code and run:",
+                    "\(program) join ADDRESS CODE --recover"),
             ]
         }
         return steps + [
-            step("Start the node:", isService ? "systemctl start quloud" : "quloud node"),
-            step("Restore all files to their original locations:", "quloud restore --all --to /"),
+            step("Start the node:", isService ? "systemctl start \(program)" : "quloud node"),
+            step("Restore all files to their original locations:", "\(program) restore --all --to /"),
         ]
     }
 
