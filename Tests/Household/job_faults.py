@@ -7,7 +7,7 @@ import readme
 import workers
 from machine import Machine
 from story import expect
-from workers import HOLD, SCRIPT_FOLDER, TPM, Worker, refused
+from workers import HOLD, SCRIPT, SCRIPT_FOLDER, TPM, Worker, refused
 
 SECRET, WORD = "quetzal-4711", "xylophone"
 ANSWER = f"Until {SECRET}"
@@ -163,6 +163,14 @@ class Faults:
             refused(self.mia, f"{RUN} --worker spare", "TPMUnavailable", 3)
         finally:
             self.spare.path("/run/away").rename(socket)
+
+    def doctor_notices_what_only_the_unit_forbids(self):
+        script = self.spare.path(f"{SCRIPT_FOLDER}/llama-completion")
+        script.write_text("#!/bin/sh\nexec setarch --addr-no-randomize true\n")
+        try:
+            self.spare.sudo("quloud-worker doctor", 3).says("RuntimeFailed")
+        finally:
+            script.write_text(SCRIPT)
 
     def a_revoked_worker_is_shut_out(self):
         def epochs():
