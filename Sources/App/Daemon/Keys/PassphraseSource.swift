@@ -70,12 +70,12 @@ struct PassphraseSource: Sendable {
     }
 
     /// Asks twice, unless it is in a file.
-    static func new(in file: String?) throws -> SecretBytes {
+    static func new(in file: String?, lengthMin: Int = 8, words: String = "four or five") throws -> SecretBytes {
         let given = try file.map { try read($0) } ?? askNew("new passphrase: ")
-        guard given.count >= 8, !given.withUnsafeBytes({ $0.contains { $0 < 0x20 } }) else {
+        guard given.count >= lengthMin, !given.withUnsafeBytes({ $0.contains { $0 < 0x20 } }) else {
             throw Failure(
-                .usage, "the passphrase must be a single line of at least 8 bytes",
-                hint: "use four or five random words")
+                .usage, "the passphrase must be a single line of at least \(lengthMin) bytes",
+                hint: "use \(words) random words")
         }
         guard try file != nil || askNew("repeat the passphrase: ").constantTimeEquals(given) else {
             throw Failure(.failed, "the passphrases do not match; nothing was changed", hint: "run the command again")

@@ -8,7 +8,16 @@ package struct PassphraseKey: Codable, Sendable, Equatable, CustomStringConverti
 
     private let root: [UInt8]
 
+    /// The words with single spaces between them, in normalisation form C: years later, an heir types them on another
+    /// keyboard. nil if it is not UTF-8.
+    package static func normalised(_ passphrase: SecretBytes) -> SecretBytes? {
+        guard let text = passphrase.withUnsafeBytes({ String(validating: $0, as: UTF8.self) }) else { return nil }
+        let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        return SecretBytes(copying: Array(NameFolding.composed(Array(words.utf8)[...])))
+    }
+
     /// Blocks for about a second.
+    /// - Parameter passphrase: normalised.
     package init(_ passphrase: SecretBytes, vault: String) throws(CryptoError) {
         let salt = Array(SHA256.hash(parts: "quloud/v1/vault-passphrase", vault).bytes.prefix(Argon2id.saltCount))
         root = try Argon2id.derive(passphrase: passphrase, salt: salt, parameters: .moderate).withUnsafeBytes {
