@@ -27,6 +27,8 @@ class Handler(BaseHTTPRequestHandler):
             status, answer = 200, {"data": data[::-1]}
         elif (self.path, request["model"]) == ("/v1/chat/completions", MODEL):
             status, answer = 200, {"choices": [{"message": {"role": "assistant", "content": ANSWER}}]}
+        elif (self.path, request["model"]) == ("/v1/chat/completions", "thinker"):
+            status, answer = 200, {"choices": [{"message": {"role": "assistant"}, "finish_reason": "length"}]}
         body = json.dumps(answer).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))

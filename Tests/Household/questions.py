@@ -73,7 +73,7 @@ class Tests(Questions):
     def a_passphrase_opens_the_vault(self):
         self.owner.write("~/short", "walnut")
         self.owner.sudo("quloud vault entitle papers --passphrase-file short", 2).says("at least")
-        self.owner.write("~/phrase", PASSPHRASE)
+        self.owner.write("~/phrase", f"{PASSPHRASE} \r\n")
         self.owner.sudo("quloud vault entitle papers --passphrase-file phrase")
         self.mia.write("~/wrong", PASSPHRASE.replace("walnut", "peanut"))
         self.mia.sudo("quloud vault open papers --passphrase-file wrong --to /srv/papers", 10)
@@ -136,6 +136,8 @@ class Tests(Questions):
             expect(model_server.ANSWER in requests[-1]["messages"][0]["content"], "a follow-up has the last answer")
             self.mia.sudo(f"{settings} QULOUD_SEARCH_ENDPOINT_MODEL=other quloud vault ask papers dog", 1).says(
                 "status 404.*model not found")
+            self.mia.sudo(f"{settings} QULOUD_SEARCH_ENDPOINT_MODEL=thinker quloud vault ask papers dog", 1).says(
+                "answer_tokens")
         self.mia.sudo(f"{settings} quloud vault ask papers dog", 1).says("did not answer")
 
     def an_endpoint_on_another_machine_is_refused(self):
@@ -182,6 +184,14 @@ class Tests(Questions):
         expect(readers().count("Ben") == 1, "Ben is entitled once")
         self.owner.sudo("quloud events").says("Mia transferred .* to Ben, who already had access")
         self.hub.sudo("quloud vault open papers --via hub --to /srv/papers")
+
+    def a_deleted_file_is_not_found_in_an_older_snapshot_of_other_paths(self):
+        self.owner.path(f"{papers.FOLDER}/tax.txt").unlink()
+        self.owner.write("~/extra/note.txt", "The tax office is closed on Fridays.")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        self.owner.sudo("quloud vault index papers")
+        found = self.owner.sudo("quloud vault ask papers tax").says("Fridays").string
+        expect("99-123" not in found, f"the deleted file is gone: {found}")
 
 
 def story(internet):

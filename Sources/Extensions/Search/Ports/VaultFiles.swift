@@ -47,16 +47,26 @@ package struct BrowsedVault: VaultFiles {
         return chosen.count == roots.count ? BrowsedVault(chosen, in: browser) : nil
     }
 
+    private static func has(_ folder: SystemPath, _ path: SystemPath) -> Bool {
+        path.split(separator: UInt8(ascii: "/")).starts(with: folder.split(separator: UInt8(ascii: "/")))
+    }
+
     package func each(_ visit: (VaultFile) async throws -> Bool) async throws {
         var seen: Set<String> = []
-        for snapshot in snapshots.reversed() {
+        for (index, snapshot) in snapshots.enumerated().reversed() {
+            // What a newer backup of the same folder lacks has been deleted.
+            let covered = snapshots[(index + 1)...].filter { $0.notes.set == snapshot.notes.set }
+                .flatMap { newer in newer.roots.map { newer.base.appending($0) } }
             var last: TreePath?
             repeat {
                 let page = try await browser.entries(
                     of: .base, in: snapshot, isDeep: true, after: last, limit: Self.pageSize)
                 for entry in page where entry.kind == .file {
-                    let (path, name) = (entry.path, RawText(bytes: snapshot.base.appending(entry.path)).text)
-                    guard seen.insert(name).inserted else { continue }
+                    let (path, whole) = (entry.path, snapshot.base.appending(entry.path))
+                    let name = RawText(bytes: whole).text
+                    guard !covered.contains(where: { Self.has($0, whole) }), seen.insert(name).inserted else {
+                        continue
+                    }
                     let stamp =
                         "\(entry.size) \(entry.attributes.modifiedSeconds).\(entry.attributes.modifiedNanoseconds)"
                     let file = VaultFile(path: name, size: entry.size, stamp: stamp) { [browser] in
