@@ -10,7 +10,8 @@ import Testing
         papers.contents = [
             "/a.txt": "Tax id 99-123", "/b.md": "We are renewing the policies.", "/c.txt": "租房合同到期日是三月",
             "/d.txt": "東京の会議は金曜日です", "/e.txt": "Café Müller, the IT department", "/photo.jpg": "x", "/empty.txt": " ",
-            "/scan.pdf": "%PDF", "/binary": "\0\0\0",
+            "/f.txt": "Die \u{FB01}nanzen der Straße, \u{1100}\u{1168}\u{110B}\u{1163}\u{11A8}", "/scan.pdf": "%PDF",
+            "/binary": "\0\0\0",
         ].mapValues { Array($0.utf8) }
         return papers
     }()
@@ -26,7 +27,8 @@ import Testing
 
     @Test(arguments: [
         ("What is my tax id?", "/a.txt"), ("policy renewal renew", "/b.md"), ("合同什么时候到期", "/c.txt"),
-        ("会議はいつ", "/d.txt"), ("cafe muller", "/e.txt"), ("who is in IT", "/e.txt"), ("tax\" OR NEAR( * ^", "/a.txt"),
+        ("会議はいつ", "/d.txt"), ("cafe muller", "/e.txt"), ("finanzen", "/f.txt"), ("STRASSE", "/f.txt"),
+        ("straße", "/f.txt"), ("계약", "/f.txt"), ("who is in IT", "/e.txt"), ("tax\" OR NEAR( * ^", "/a.txt"),
     ])
     func keywordsFindTheirFile(question: String, path: String) async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
@@ -40,7 +42,7 @@ import Testing
             let fetched = try await Indexer(index).fetch(Self.papers, readsPDF: false)
             let skipped = try await fetched.skipped + index.skipped()
             #expect(skipped.map(\.path).sorted() == ["/binary", "/empty.txt", "/photo.jpg", "/scan.pdf"])
-            #expect(try await index.counts().files == 5)
+            #expect(try await index.counts().files == 6)
 
             var fewer = Self.papers
             fewer.contents["/a.txt"] = nil

@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// Prepares texts and questions for a tokenizer that splits at spaces and punctuation: pure.
 ///
 /// In scripts without spaces each character becomes a token, and a question looks for pairs of them. SQLite's trigram
@@ -13,9 +15,9 @@ package enum Keywords {
         """.split(separator: " ").map(String.init))
 
     package static func spaced(_ text: String) -> String {
-        guard text.utf8.contains(where: { $0 >= 0xE0 }) else { return text }
+        guard text.utf8.contains(where: { $0 >= 0x80 }) else { return text }
         var spaced = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
+        for scalar in folded(composed(text)).unicodeScalars {
             spaced.append(contentsOf: isUnspaced(scalar) ? [" ", scalar, " "] : [scalar])
         }
         return String(spaced)
@@ -24,7 +26,7 @@ package enum Keywords {
     /// What to look for, in the order of the question.
     package static func phrases(of question: String) -> [String] {
         var (phrases, word, previous) = ([String](), "", Unicode.Scalar?.none)
-        for scalar in (question + " ").unicodeScalars {
+        for scalar in composed(question + " ").unicodeScalars {
             let isMark = [.nonspacingMark, .spacingMark].contains(scalar.properties.generalCategory)
             let isLetter = scalar.properties.isAlphabetic || scalar.properties.numericType != nil
             if !isUnspaced(scalar), isLetter || isMark {
@@ -43,9 +45,16 @@ package enum Keywords {
         // "IT" and "US" are no stop words.
         let telling = phrases.filter { !stopWords.contains($0.lowercased()) || ($0.count > 1 && $0 == $0.uppercased()) }
         var seen: Set<String> = []
-        let unique = (telling.isEmpty ? phrases : telling).map { $0.lowercased() }.filter { seen.insert($0).inserted }
+        let unique = (telling.isEmpty ? phrases : telling).map(folded).filter { seen.insert($0).inserted }
         return Array(unique.prefix(countMax))
     }
+
+    private static func composed(_ text: String) -> String {
+        String(decoding: NameFolding.composed(Array(text.utf8)[...]), as: UTF8.self)
+    }
+
+    /// The way through upper case also turns "ß" into "ss", and takes apart the ligatures that PDFs have.
+    private static func folded(_ text: String) -> String { text.uppercased().lowercased() }
 
     /// Thai, Lao, Tibetan, Burmese, Khmer, kana, Chinese characters, and Korean, which attaches particles to its words.
     private static func isUnspaced(_ scalar: Unicode.Scalar) -> Bool {
