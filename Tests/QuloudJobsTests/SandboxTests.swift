@@ -123,6 +123,7 @@ struct SandboxTests {
     @Test func anAnswerThatLacksItsEndIsNoAnswer() async throws {
         let start = "import sys\nprint('generate: n_ctx = 512', file=sys.stderr)\n"
         #expect(try await ScriptRuntime.answer(start + "print('31 March [end of text]\\n')") == "31 March")
+        #expect(try await ScriptRuntime.answer(start + "print('31\\n')") == "31 [cut off at 256 tokens]")
         #expect(try await failure { try await ScriptRuntime.answer(start + "print('31', end='')") } == .runtimeFailed)
     }
 

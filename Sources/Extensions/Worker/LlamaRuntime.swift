@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudJobs
+import QuloudSearch
 import QuloudSystem
 
 /// The programs of llama.cpp in a folder, run in the sandbox.
@@ -40,15 +41,19 @@ package struct LlamaRuntime: Sendable {
         ]
         let files = [model.file, try .sealed(Array(prompt.utf8))]
         var outcome = try await run("llama-completion", common + options, files: files, limits)
-        for _ in 0..<2 where Self.isCutOff(outcome) {
+        for _ in 0..<2 where Self.hasLostItsEnd(outcome) {
             outcome = try await run("llama-completion", common + options, files: files, limits)
         }
-        guard !Self.isCutOff(outcome) else {
+        guard !Self.hasLostItsEnd(outcome) else {
             throw JobError(.runtimeFailed, "llama-completion lost the end of its answer three times")
         }
         var answer = String(decoding: outcome.output, as: UTF8.self).drop(while: \.isWhitespace)
         while answer.last?.isWhitespace == true { answer.removeLast() }
-        return String(answer.hasSuffix(Self.endMark) ? answer.dropLast(Self.endMark.count) : answer)
+        guard !answer.isEmpty, answer != Self.endMark.dropFirst() else {
+            throw JobError(.runtimeFailed, "the model gave no answer; it may not be a language model")
+        }
+        if answer.hasSuffix(Self.endMark) { return String(answer.dropLast(Self.endMark.count)) }
+        return Self.hasGenerated(outcome) ? Prompt.cutOff(String(answer), at: parameters.answerTokens) : String(answer)
     }
 
     package func embed(_ texts: [String], with model: ModelFile, timeout: Duration) async throws(JobError) -> [[Float]]
@@ -63,8 +68,12 @@ package struct LlamaRuntime: Sendable {
     }
 
     /// llama.cpp prints through a queue that it drops when it exits, so a busy machine can lose the end of an answer.
-    private static func isCutOff(_ outcome: ConfinedRun.Outcome) -> Bool {
-        outcome.errors.contains("generate: n_ctx") && !outcome.output.reversed().starts(with: "\n\n".utf8)
+    private static func hasLostItsEnd(_ outcome: ConfinedRun.Outcome) -> Bool {
+        hasGenerated(outcome) && !outcome.output.reversed().starts(with: "\n\n".utf8)
+    }
+
+    private static func hasGenerated(_ outcome: ConfinedRun.Outcome) -> Bool {
+        outcome.errors.contains("generate: n_ctx")
     }
 
     private var common: [String] {

@@ -12,7 +12,7 @@ package struct ModelServer: Embedder, LanguageModel {
 
     private struct Message: Codable {
         let role: String
-        let content: String
+        let content: String?
     }
 
     private struct Chat: Encodable {
@@ -28,7 +28,15 @@ package struct ModelServer: Embedder, LanguageModel {
     }
 
     private struct Choices: Decodable {
-        struct Choice: Decodable { let message: Message }
+        struct Choice: Decodable {
+            enum CodingKeys: String, CodingKey {
+                case message
+                case reason = "finish_reason"
+            }
+
+            let message: Message
+            let reason: String?
+        }
 
         let choices: [Choice]
     }
@@ -63,8 +71,12 @@ package struct ModelServer: Embedder, LanguageModel {
     package func answer(_ prompt: String) async throws -> String {
         let chat = Chat(model: model, messages: [Message(role: "user", content: prompt)], tokensMax: answerTokens)
         let answer: Choices = try await post(chat, to: "chat/completions")
-        guard let text = answer.choices.first?.message.content else { throw failure("sent no answer") }
-        return text
+        let (text, isCutOff) = (answer.choices.first?.message.content ?? "", answer.choices.first?.reason == "length")
+        guard text.allSatisfy(\.isWhitespace) else { return isCutOff ? Prompt.cutOff(text, at: answerTokens) : text }
+        guard isCutOff else { throw failure("sent no answer") }
+        throw Failure(
+            .failed, "the model used all \(answerTokens) tokens before it began its answer",
+            hint: "raise [search] answer_tokens, or use a model that does not reason first")
     }
 
     private func post<Answer: Decodable>(_ body: some Encodable, to route: String) async throws -> Answer {

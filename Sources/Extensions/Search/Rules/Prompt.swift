@@ -9,6 +9,9 @@ package enum Prompt {
             + "\(sources)\n\(before ?? "")Question: \(question)\n"
     }
 
+    /// An answer that reached the limit on its tokens says so.
+    package static func cutOff(_ answer: String, at tokens: Int) -> String { "\(answer) [cut off at \(tokens) tokens]" }
+
     /// The first passages that should fit into so many tokens, at two bytes each; at least one.
     package static func fitting(_ passages: [Passage], tokens: Int) -> [Passage] {
         var room = 2 * tokens
