@@ -65,8 +65,12 @@ import Testing
         }
     }
 
-    @Test func aProofSurvivesAWindowsEditor() async throws {
+    @Test func aProofSurvivesAMailProgramAndAWindowsEditor() async throws {
         let proof = try await Office.with { try await $0.ask() }
+        let lines: [[UInt8]] = Array(proof.text.utf8).split(separator: UInt8(10)).flatMap { line -> [[UInt8]] in
+            stride(from: 0, to: line.count, by: 76).map { Array(line.dropFirst($0).prefix(76)) + [10] }
+        }
+        #expect(try JobProof(parsing: lines.flatMap(\.self)) == proof)
         let text = "\u{FEFF}" + proof.text.split(separator: "\n").joined(separator: " \r\n\r\n")
         #expect(try JobProof(parsing: Array(text.utf8)) == proof)
     }

@@ -7,6 +7,7 @@ import QuloudCrypto
 package struct JobProof: Sendable, Equatable {
     package static let sizeMax = 512 << 10
     private static let title = "quloud job proof"
+    private static let parts = ["terms", "record", "question", "answer"]
 
     var terms: JobTerms
     var attested: AttestedRecord
@@ -37,8 +38,17 @@ extension JobProof {
                 found: first.last)
         }
         var parts: [String: [UInt8]] = [:]
+        var whole: [[String]] = []
         for line in lines.dropFirst() {
-            guard line.count == 2, ["terms", "record", "question", "answer"].contains(line[0]), parts[line[0]] == nil,
+            // Mail programs wrap long lines.
+            if line.count == 1, !Self.parts.contains(line[0]), let last = whole.popLast() {
+                whole.append([last[0], last.dropFirst().joined() + line[0]])
+            } else {
+                whole.append(line)
+            }
+        }
+        for line in whole {
+            guard line.count == 2, Self.parts.contains(line[0]), parts[line[0]] == nil,
                 let content = Base64.decode(line[1])
             else { throw JobError(.evidenceMalformed, "a line of the proof is malformed or repeated") }
             parts[line[0]] = content
