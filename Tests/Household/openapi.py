@@ -97,7 +97,7 @@ class Client:
 
     @staticmethod
     def _check(answer, name, responses):
-        described = responses.get(str(answer.status), responses["default"] if answer.status in (409, 500, 503) else {})
+        described = responses.get(str(answer.status), responses["default"] if answer.status in (409, 415, 500, 503) else {})
         kind = answer.headers.get_content_type()
         expect(kind in described.get("content", {}), f"openapi.json has {answer.status} with {kind} for {name}")
         if schema := described["content"][kind].get("schema"):

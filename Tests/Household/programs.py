@@ -117,6 +117,7 @@ class Tests(Programs):
         self.use("appendEvents", headers={"Content-Length": str(MIB + 1)}, status=413)
         self.use("putObject", "big", headers={"Content-Length": str(8 * MIB + 1)}, status=413)
         self.call("putObject", None, "notes", "big", headers={"Content-Length": str(MIB)}, status=401)
+        self.use("putObject", "zipped", body=b"x", headers={"Content-Encoding": "gzip"}, status=415)
         event = json.dumps({"text": "x" * 65_536}).encode()
         with closing(self.client.connection()) as connection:
             connection.putrequest("POST", f"{SERVER.path}/logs/house/events")

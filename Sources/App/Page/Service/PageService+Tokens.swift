@@ -19,7 +19,11 @@ extension PageService {
 
     /// nil if the request may use the route.
     func refusal(of request: HTTPRequest, to route: DataRoute) -> HTTPResponse? {
-        if request.token?.permits(route) == true || hasFullAccess(request) { return nil }
+        if request.token?.permits(route) == true || hasFullAccess(request) {
+            guard (request.headers["content-encoding"] ?? "identity").lowercased() != "identity" else { return nil }
+            return .failure(
+                415, Failure(.usage, "compressed bodies are not supported", hint: "send it without Content-Encoding"))
+        }
         return request.token.map(Self.tooLimited)
             ?? .failure(
                 401,
