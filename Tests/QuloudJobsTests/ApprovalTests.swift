@@ -55,6 +55,13 @@ struct ApprovalTests {
         }
     }
 
+    @Test func aTPMWithoutTheRightBankSaysSo() async throws {
+        let error = try await SoftwareTPM.with(bank: "sha1") { tpm in
+            await #expect(throws: JobError.self) { try await tpm.tools.quote(.usual, for: Bytes32()) }
+        }
+        #expect(error?.detail.contains("SHA-256 bank") == true)
+    }
+
     @Test func approvalTiesTheKeyToTheCertifiedTPM() async throws {
         try await SoftwareTPM.with { certified in
             try await SoftwareTPM.with { second in

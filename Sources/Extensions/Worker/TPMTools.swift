@@ -116,6 +116,10 @@ package final class TPMTools: Attester {
             "-m", .file(),
             "-s", .file(), "-o", .file(), "-F", "values")
         let values = stride(from: 0, to: files[3].count, by: 32).compactMap { Bytes32(files[3][$0...].prefix(32)) }
+        guard values.count == selection.numbers.count else {
+            throw JobError(
+                .tpmUnavailable, "the TPM has no SHA-256 bank of PCRs; turn it on in the firmware's settings")
+        }
         return Quote(info: files[1], signature: try TPMSignature.plain(files[2]), values: values)
     }
 

@@ -15,7 +15,8 @@ struct SoftwareTPM: Sendable {
     let tools: TPMTools
     var connection: String { "swtpm:path=\(folder)/socket" }
 
-    static func with<Value>(_ body: (SoftwareTPM) async throws -> Value) async throws -> Value {
+    static func with<Value>(bank: String = "sha256", _ body: (SoftwareTPM) async throws -> Value) async throws -> Value
+    {
         try await withTemporaryFolder { folder in
             for name in ["state", "ca"] { mkdir("\(folder)/\(name)", 0o700) }
             let authority = [
@@ -28,7 +29,7 @@ struct SoftwareTPM: Sendable {
                 create_certs_tool=\(ConfinedRun.find("swtpm_localca") ?? "")
                 create_certs_tool_config=\(folder)/ca.conf
                 create_certs_tool_options=\(folder)/ca.options
-                active_pcr_banks=sha256
+                active_pcr_banks=\(bank)
 
                 """, to: "\(folder)/setup.conf")
             try await run(

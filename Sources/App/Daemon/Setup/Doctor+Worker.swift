@@ -1,3 +1,4 @@
+import Glibc
 import QuloudCore
 import QuloudCrypto
 import QuloudJobs
@@ -18,6 +19,16 @@ extension Doctor {
                     _ = try await tpm.identity()
                     _ = try await tpm.quote(.usual, for: Bytes32())
                     return "\(worker.tpm) signs quotes with the enrolled key"
+                })
+        }
+        for file in [configuration.search.modelFile, configuration.search.embeddingModelFile] where !file.isEmpty {
+            findings.append(
+                await check("model", hint: "check the model files in [search]") {
+                    guard
+                        (try? FileDescriptor.open(Array(file.utf8), O_RDONLY | O_NONBLOCK).read(at: 0, count: 4))
+                            == Array("GGUF".utf8)
+                    else { throw Failure(.failed, "\(file) is missing, unreadable or not a GGUF file") }
+                    return "\(file) is a GGUF file"
                 })
         }
         guard !runtimes.isEmpty else { return findings }

@@ -18,6 +18,7 @@ package struct EnrolWorkerRequest: Operation {
                 hint: "install llama.cpp, then run `quloud config set worker.runtime FOLDER`")
         }
         return try await JobOutcome {
+            try await sandbox.check()
             let runtime = try await sandbox.runtimeDigest()
             let key = try TPMKey(await attester.enrol().attestationKey).key
             var report = WorkerReport(
