@@ -73,8 +73,8 @@ class Faults:
         refused(self.ada, "quloud worker approve work --unverified-tpm", "TPMUnavailable", 3)
         words = self.work.enrol()
         refused(self.ada, "quloud worker approve work", "TPMUnverified")
-        refused(self.ada, f"quloud worker approve work --unverified-tpm --words '{self.spare.enrol()}'",
-                "ActivationFailed")
+        self.ada.sudo(f"quloud worker approve work --unverified-tpm --words '{self.spare.enrol()}'", 1).says(
+            "was not approved")
         self.ada.sudo(f"quloud worker approve work --unverified-tpm --words '{words}'")
         self.ada.sudo("quloud worker approve spare --unverified-tpm")
 

@@ -112,7 +112,7 @@ extension JobError.Name {
         case .keyDelayed: "run the job again then"
         case .trusteesAway: "try again when the trustees are online; `quloud friends` shows who is"
         case .noWorker: "start the worker's node, and check it with `quloud doctor`"
-        case .tpmUnavailable, .sandboxUnavailable, .runtimeFailed: "run `quloud doctor` on the worker"
+        case .tpmUnavailable, .sandboxUnavailable, .runtimeFailed: "run `quloud doctor` where the model runs"
         case .limitExceeded: "try again later, or ask the vault's owner to raise the limits with `quloud job allow`"
         }
     }

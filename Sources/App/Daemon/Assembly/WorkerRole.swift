@@ -73,7 +73,8 @@ extension JobExtension.Equipment {
         guard !Certificates.ends(pem: pem).isEmpty else {
             throw Failure(
                 .usage, "\(file) in [attestation] ca_files has no certificate in PEM",
-                hint: "convert a DER file with `openssl x509 -inform der -in FILE`")
+                hint: "each BEGIN and END needs a line of its own; convert DER with `openssl x509 -inform der -in FILE`"
+            )
         }
         return pem + [UInt8(ascii: "\n")]
     }

@@ -27,7 +27,7 @@ package struct LogAppendRequest: Operation {
         guard !events.isEmpty, events.count <= Self.eventsMax else {
             throw Failure(
                 .usage, "a request must contain 1 to \(Self.eventsMax) events",
-                hint: "split the events into several requests")
+                hint: events.isEmpty ? "send a JSON object" : "split the events into several requests")
         }
         let texts = try events.map { try EventText($0.utf8) }
         let numbers = try await LogService(node.owner()).append(LogPart(log: log, key: key, texts: texts))

@@ -70,9 +70,9 @@ package struct ApproveWorkerRequest: Operation {
     private func check(_ approved: ApprovedWorker, after earlier: ApprovedWorker?) throws {
         let found = WorkerReport(approved, vaults: []).words
         if let words, words != found {
-            throw JobError(
-                .activationFailed, "this is not the worker with those words", expected: words.joined(separator: " "),
-                found: found.joined(separator: " "))
+            throw Failure(
+                .failed, "\(approved.name) was not approved, because its words are \"\(found.joined(separator: " "))\"",
+                hint: "check your typing; if `quloud worker enrol` there shows other words, this is another machine")
         }
         guard let earlier, words == nil, WorkerReport(earlier, vaults: []).words != found else { return }
         throw Failure(

@@ -36,6 +36,12 @@ struct TermsSearch: Sendable {
     func request(_ vault: String, of owner: String?) async throws -> Found {
         let (found, silent) = try await look(vault, of: owner)
         guard let first = found.first else {
+            if let owner, (try? ContactCard(text: owner)) == nil, let other = try await look(vault, of: nil).found.first
+            {
+                throw Failure(
+                    .notFound, "the owner of vault \(vault) is called \(other.terms.trust.owner.name), not \(owner)",
+                    hint: "give --of a file with the owner's card from `quloud contact`")
+            }
             // Whoever is silent may be the trustee.
             guard silent == 0 else {
                 throw JobError(

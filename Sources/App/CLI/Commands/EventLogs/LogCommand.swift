@@ -49,8 +49,8 @@ enum LogCommand {
               --follow, -f        tail: keep printing new events as they arrive
               --before TIME       trim: keep events from this time on
               --owner KEY         check: require a signature by this public key
-              --witness KEY       check: require a cosignature by this witness; can be repeated. `quloud holdings`
-                                  on the witness shows its key
+              --witness KEY       check: require a cosignature by this witness; can be repeated.
+                                  `quloud holdings` on the witness shows its key
 
             Examples:
               quloud log append house --text "the garage is open" --send

@@ -30,13 +30,13 @@ enum JobCommand {
                    quloud job run --resume ID [--proof FILE]
                    quloud job verify FILE [--owner CARD] [--rerun]
 
-            An approved worker (see `quloud help worker`) gets the vault's key from its trustees, runs a language
-            model on the passages that match the question, and returns the answer with a proof. The proof shows an
-            attested boot of the worker. It does not show that the answer is right.
+            An approved worker (see `quloud help worker`) gets the vault's key from its trustees, runs a
+            language model on the passages that match the question, and returns the answer with a proof. The
+            proof shows an attested boot of the worker. It does not show that the answer is right.
 
             For the owner:
-              allow       set the vault's policy: the workers, the model and its limits. What you leave out stays
-                          as it was. Then run `quloud vault entitle VAULT CARD --jobs-only`
+              allow       set the vault's policy: the workers, the model and its limits. What you leave out
+                          stays as it was. Then run `quloud vault entitle VAULT CARD --jobs-only`
               list        list the jobs for which trustees released a key; -v adds the files that were used
 
             For others:

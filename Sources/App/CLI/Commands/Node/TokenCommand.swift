@@ -20,8 +20,8 @@ enum TokenCommand {
                    quloud token list
                    quloud token revoke NAME
 
-            A program sends its token to the node's HTTP API as "Authorization: Bearer TOKEN". The token opens one
-            log, database or vault, and nothing else. Changes take effect immediately.
+            A program sends its token to the node's HTTP API as "Authorization: Bearer TOKEN". The token opens
+            one log, database or vault, and nothing else. Changes take effect immediately.
 
               create      create a token and print it. The node keeps only its hash, so it is shown only once
               list        list the tokens

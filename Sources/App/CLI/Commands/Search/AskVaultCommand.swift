@@ -10,6 +10,14 @@ struct IndexVaultCommand: Command {
     var owner: RawText?
 
     func run(_ session: Session) async throws {
+        do {
+            try await index(session)
+        } catch let failure as Failure where failure.kind == .notFound {
+            throw await session.jobsOnly(name, of: owner.map(session.card)) ?? failure
+        }
+    }
+
+    private func index(_ session: Session) async throws {
         let (search, output) = (try session.search(name, of: owner), session.output)
         let configuration = try session.existingNode().configuration
         let report = try await session.watching { reporter in
@@ -58,7 +66,9 @@ struct AskVaultCommand: Command {
             throw Failure(
                 .failed, "`\(program)` \(exit.summary)",
                 hint:
-                    "the command can open no socket; to use a model server such as Ollama, set [search] endpoint instead"
+                    exit == .code(127)
+                    ? "check the command's name and path"
+                    : "the command can open no socket; to use a model server such as Ollama, set [search] endpoint instead"
             )
         }
     }

@@ -118,6 +118,7 @@ struct VaultRequestCommand: Command {
                     + "within ten minutes if that node is running\n")
         } else {
             session.output.text(offers.map { $0.text(.current) + "\n" }.joined())
+            if passphrase != nil { session.output.note(VaultPassphrase.reminder) }
         }
     }
 }
@@ -140,24 +141,35 @@ struct OpenVaultCommand: Command {
         do {
             report = try await session.performWithRightsOfRoot(request)
         } catch let failure as Failure where failure.kind == .notFound && passphrase == nil {
-            guard (try? await session.perform(JobAccessRequest(name, of: request.owner, asks: false)))?.isEmpty == false
-            else { throw failure }
-            throw Failure(
-                .failed, "your access to vault \(name) is for jobs only, so its trustees do not give you the key",
-                hint: "ask questions with `quloud job run \(Wording.argument(name)) QUESTION`")
+            throw await session.jobsOnly(name, of: request.owner) ?? failure
         }
-        guard let restore = report.restore else { throw report.offer.shortfall(.current) }
+        guard let restore = report.restore else {
+            if passphrase != nil { session.output.note(VaultPassphrase.reminder) }
+            throw report.offer.shortfall(.current)
+        }
         try session.conclude(report, text: report.text(.current), restore.shortfall)
     }
 }
 
 extension Session {
+    /// Why there is no key, if the reason is that this owner may only run jobs.
+    func jobsOnly(_ vault: String, of owner: String?) async -> Failure? {
+        guard (try? await perform(JobAccessRequest(vault, of: owner, asks: false)))?.isEmpty == false else {
+            return nil
+        }
+        return Failure(
+            .failed, "your access to vault \(vault) is for jobs only, so its trustees do not give you the key",
+            hint: "ask questions with `quloud job run \(Wording.argument(vault)) QUESTION`")
+    }
+
     /// The text of a file with somebody's card, or what was typed.
     func card(_ owner: RawText) -> String { (try? text(in: owner)) ?? owner.text }
 }
 
 /// Where the passphrase of a vault comes from.
 struct VaultPassphrase: Sendable, Equatable {
+    static let reminder = "add --passphrase or --passphrase-file to every `quloud vault request` and `open`"
+
     /// nil to prompt for it.
     var file: RawText?
 

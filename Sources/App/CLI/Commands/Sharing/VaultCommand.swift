@@ -20,7 +20,7 @@ enum VaultCommand {
                    quloud vault trust NAME --nobody
                    quloud vault entitle NAME CARD [--from DAY] [--until DAY] [--delay TIME] [--transferable]
                    quloud vault entitle NAME CARD --jobs-only [--from DAY] [--until DAY] [--delay TIME]
-                   quloud vault entitle NAME --passphrase [--name NAME] [--from DAY] [--until DAY] [--delay TIME]
+                   quloud vault entitle NAME --passphrase [--name NAME] [--until DAY] [--delay TIME]
                    quloud vault entitle NAME --end PERSON
                    quloud vault request [NAME] [--of OWNER] [--via NODE] [--passphrase]
                    quloud vault open NAME --to DIR [--of OWNER] [--snapshot ID] [--overwrite] [--passphrase]
