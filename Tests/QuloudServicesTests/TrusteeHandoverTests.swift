@@ -123,6 +123,24 @@ private final class Estate: Sendable {
         #expect(try await estate.access().isObtainable)
     }
 
+    @Test func manySnapshotsDoNotPushAFolderOutOfTheList() async throws {
+        let context = try await Estate().service.context
+        let (ring, folder) = (try await context.vaults.all(), try #require(try await context.catalog.snapshots().first))
+        func list(_ root: (UInt64) -> String) throws -> (snapshots: [Snapshot], omitted: Int) {
+            let later = (UInt64(2)...1100).map { number in
+                Snapshot(
+                    id: .numbered(number), number: number, createdAt: folder.createdAt.advanced(by: .seconds(number)),
+                    label: "", host: "", base: Array(root(number).utf8), roots: [.base], manifest: folder.manifest,
+                    files: 0, directories: 0, bytes: 0, problems: 0)
+            }
+            let encoded = VaultList.encode("papers", of: ring, [folder] + later)
+            return (try VaultList(encoded: encoded.bytes).snapshots, encoded.omitted)
+        }
+        let (versions, objects) = (try list { _ in "/notes" }, try list { "/objects/\($0)" })
+        #expect(versions.snapshots.last?.id == folder.id && versions.snapshots.first?.id == .numbered(1100))
+        #expect(versions.omitted == 0 && objects.omitted == 1100 - 1024 && objects.snapshots.last?.id == folder.id)
+    }
+
     @Test func aJobsOnlyCardNeverGetsTheKey() async throws {
         let estate = try await Estate()
         #expect(try await estate.heirOpens())

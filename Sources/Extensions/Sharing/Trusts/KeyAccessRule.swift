@@ -16,6 +16,8 @@ enum KeyAccessRule {
         var listHolders: Set<NodeID>?
         /// Trustees that a forecast assumes to be gone.
         var lost: Set<NodeID> = []
+        /// Sets and folders that the list has no room for.
+        var omitted = 0
     }
 
     static func access(_ facts: Facts, now: Timestamp) -> [KeyAccess] {
@@ -45,6 +47,10 @@ enum KeyAccessRule {
             return "trustees online with their part of the key: \(available) of \(record.trustees.count), "
                 + "\(record.needed) needed"
         }
+        guard facts.omitted == 0 else {
+            return
+                "readers cannot see \(Wording.number(facts.omitted)) of the vault's folders and objects, because its list is full"
+        }
         guard let holders = facts.listHolders else { return "the vault's snapshot list has not been published yet" }
         guard !holders.isEmpty else { return "no holder of the vault's snapshot list is online" }
         guard holders.isDisjoint(with: facts.confirmation?.pointerKeepers ?? []) else { return nil }
@@ -65,7 +71,7 @@ extension TrustService {
                 state: state, deed: try await deeds.hash(of: state), confirmation: trusts.confirmation(of: vault),
                 silences: try await context.catalog.silences(), isOutdated: try await deeds.isOutdated(state.record),
                 listHolders: try await ListVault(context).holders(state.record)?.subtracting(lost))
-            facts.lost = lost
+            (facts.lost, facts.omitted) = (lost, trusts.omitted(of: vault))
             access += KeyAccessRule.access(facts, now: context.time.now)
         }
         return access

@@ -15,17 +15,20 @@ package struct ListVault: Sendable {
         self.context = context.with(settings)
     }
 
-    /// What tells one state of the vault from another.
-    package func state(of record: TrustRecord) async throws -> String { SHA256.hash(try await encoded(record)).hex }
+    /// What tells one state of the vault from another, and how many sets and folders the list has no room for.
+    package func state(of record: TrustRecord) async throws -> (digest: String, omitted: Int) {
+        let list = try await encoded(record)
+        return (SHA256.hash(list.bytes).hex, list.omitted)
+    }
 
-    private func encoded(_ record: TrustRecord) async throws -> [UInt8] {
+    private func encoded(_ record: TrustRecord) async throws -> (bytes: [UInt8], omitted: Int) {
         VaultList.encode(record.vault, of: try await context.vaults.all(), try await context.catalog.snapshots())
     }
 
     /// Places the list as it is now. It counts once the custody log says so: what comes back is to be proposed.
     /// - Throws: `BackupError.unplaced`.
     package func place(_ record: TrustRecord) async throws -> CustodyFact {
-        let (list, vault) = (try await encoded(record), try await context.vaults.keys(of: record.epoch))
+        let (list, vault) = (try await encoded(record).bytes, try await context.vaults.keys(of: record.epoch))
         let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
         let run = try await PlacingRun(context, vault: vault, needsLittle: true, progress: progress)
         let (start, placement) = try await run.placing {

@@ -195,7 +195,8 @@ package struct TrustService: Sendable {
     /// Returns whether the vault has a new list.
     private func list(_ record: TrustRecord) async throws -> Bool {
         let lister = ListVault(context.forNewWork())
-        let now = try await lister.state(of: record)
+        let (now, omitted) = try await lister.state(of: record)
+        trusts.note(omitted: omitted, of: record.vault)
         if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return false }
         let fact = try await service.changingHistory({ _ in }) { try await lister.place(record) }
         let isNew = try await context.catalog.lastLeaf(of: .vaultListed, about: record.vault)?.entry().fact != fact

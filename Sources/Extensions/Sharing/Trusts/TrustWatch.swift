@@ -7,6 +7,7 @@ final class TrustWatch: Sendable {
         var rounds: [String: TrustRound] = [:]
         /// What readers find, by the epoch that leads to it.
         var listed: [EpochID: String] = [:]
+        var omitted: [String: Int] = [:]
         var told: [String: Set<NodeID>] = [:]
         var requests: [EntitlementID: Timestamp] = [:]
         var confirmations: [String: TrusteeConfirmation] = [:]
@@ -59,6 +60,11 @@ final class TrustWatch: Sendable {
 
     func listed(_ record: TrustRecord) -> String? { state.withLock { $0.listed[record.epoch] } }
     func note(listed: String, _ record: TrustRecord) { state.withLock { $0.listed[record.epoch] = listed } }
+
+    /// Sets and folders that the vault's list has no room for.
+    func omitted(of vault: String) -> Int { state.withLock { $0.omitted[vault] ?? 0 } }
+
+    func note(omitted: Int, of vault: String) { state.withLock { $0.omitted[vault] = omitted } }
 
     /// Former trustees that have nothing any more.
     func told(_ vault: String) -> Set<NodeID> { state.withLock { $0.told[vault, default: []] } }

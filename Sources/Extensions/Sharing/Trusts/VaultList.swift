@@ -4,14 +4,14 @@ import QuloudCrypto
 /// What somebody with the key to a vault finds there: the keys of all its epochs, and its snapshots.
 struct VaultList: Sendable {
     private static let version: UInt8 = 1
-    /// The newest ones. Older snapshots are there for the owner.
+    /// Further snapshots are there for the owner.
     static let snapshotsMax = 1024
 
     let epochs: [VaultKeys]
     let snapshots: [Snapshot]
 
-    /// Holds secrets: to be sealed at once.
-    static func encode(_ vault: String, of ring: KeyRing, _ snapshots: [Snapshot]) -> [UInt8] {
+    /// The bytes hold secrets: to be sealed at once. `omitted` counts the sets and folders that do not fit at all.
+    static func encode(_ vault: String, of ring: KeyRing, _ snapshots: [Snapshot]) -> (bytes: [UInt8], omitted: Int) {
         let ids = ring.epochs(of: vault)
         let epochs = ring.epochs.filter { ids.contains($0.id) }
         let own = snapshots.filter { ids.contains($0.manifest.epoch) }.inHistoryOrder
@@ -22,18 +22,26 @@ struct VaultList: Sendable {
             writer.put(epoch.id.value)
             epoch.secret.withUnsafeBytes { writer.put(raw: $0) }
         }
-        var parts: [[UInt8]] = []
-        var room = SealedChunk.plainSizeMax - writer.bytes.count - 2
-        for snapshot in own.suffix(snapshotsMax).reversed() {
-            var part = WireWriter(capacity: 512)
-            part.put(snapshot)
-            room -= part.bytes.count
-            guard room >= 0 else { break }
-            parts.append(part.bytes)
-        }
+        let (parts, omitted) = choose(own, room: SealedChunk.plainSizeMax - writer.bytes.count - 2)
         writer.put(UInt16(clamping: parts.count))
         for part in parts { writer.put(raw: part) }
-        return writer.bytes
+        return (writer.bytes, omitted)
+    }
+
+    /// The encoded snapshots, the newest first. The newest of each set and folder come before all earlier versions, and
+    /// large ones before small ones.
+    private static func choose(_ snapshots: [Snapshot], room: Int) -> (parts: [[UInt8]], omitted: Int) {
+        let current = snapshots.newestOfEach.reversed().sorted { $0.files > $1.files }
+        var (parts, room) = ([SnapshotID: [UInt8]](), room)
+        for snapshot in current + snapshots.suffix(snapshotsMax).reversed() where parts[snapshot.id] == nil {
+            guard parts.count < snapshotsMax else { break }
+            var part = WireWriter(capacity: 512)
+            part.put(snapshot)
+            guard part.bytes.count <= room else { continue }
+            room -= part.bytes.count
+            parts[snapshot.id] = part.bytes
+        }
+        return (snapshots.reversed().compactMap { parts[$0.id] }, current.count { parts[$0.id] == nil })
     }
 
     init(encoded: [UInt8]) throws(WireError) {
