@@ -239,6 +239,10 @@ class Tests(Programs):
         missing = (set(OPERATIONS) - self.client.operations) | (parameters - self.client.parameters)
         expect(not missing, f"the story uses {missing}")
 
+    def an_object_is_refused_while_no_holder_can_be_reached(self):
+        self.hub.stop()
+        self.use("putObject", "late", body=b"x", status=503)
+
 
 def story(internet):
     if not importlib.util.find_spec("jsonschema"):

@@ -73,6 +73,7 @@ package struct SharingExtension: NodeExtension {
                 try await ShareHeads(owner.context).spread(share.record)
             }
         case .rootChanged: try await TrustService(owner).forgetTrustees()
+        case .backedUpWithoutDaemon: try await TrustService(owner).tendTrusts()
         case .setsDrilled: break
         }
     }

@@ -27,6 +27,8 @@ package enum OwnerEvent: Sendable {
     case headPublished
     /// The owner has a new root key. The service still has the old one.
     case rootChanged
+    /// A command has backed up, and no daemon runs the periodic tasks that would follow.
+    case backedUpWithoutDaemon
     /// The schedule has drilled the backup sets that were due.
     case setsDrilled(Observer)
 }

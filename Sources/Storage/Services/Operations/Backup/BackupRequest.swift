@@ -43,6 +43,15 @@ package struct BackupRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
         var report = try await backUp(in: node, emit: emit)
+        if !node.isRunning {
+            do {
+                try await node.owner().announce(.backedUpWithoutDaemon)
+            } catch {
+                try Task.checkCancellation()
+                let text = "readers of your vaults cannot see this backup yet: \(Failure(explaining: error).message)"
+                emit(.note(NoteReport(isWarning: true, isNews: false, text: text)))
+            }
+        }
         report.offlineHolders = try await node.names(of: report.offlineHolders?.compactMap(NodeID.init(hex:)) ?? [])
         return report
     }
@@ -71,6 +80,8 @@ package struct BackupRequest: Operation {
         let owner = try node.owner()
         var (task, settings) = try await work(of: owner)
         (task.paths, task.excludes) = ([path], [])
+        // A program waits for the answer, and can try again.
+        settings.brokerPatience = min(settings.brokerPatience, .seconds(10))
         task.accept = { try BackupStream.requireComplete($0) }
         return try await owner.tellingOfBackup("") { [task, settings] in
             try await owner.backUp(task, from: tree, with: settings, emit: emit)
