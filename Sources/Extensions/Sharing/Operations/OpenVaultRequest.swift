@@ -32,7 +32,8 @@ package struct OpenVaultRequest: Operation {
         let (reading, chosen) = (opened.reading, try choose(among: opened.snapshots))
         let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
         var (sum, seconds) = (RestoreProgress(), 0.0)
-        for snapshot in chosen {
+        // Where folders overlap, the newest version of a file is the one that stays.
+        for snapshot in overwrite ? chosen : chosen.reversed() {
             let (done, took) = try await service.timed {
                 try await reading.restore(snapshot, into: tree, observer: OperationEvent.observer(emit))
             }
