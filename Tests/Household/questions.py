@@ -193,6 +193,24 @@ class Tests(Questions):
         found = self.owner.sudo("quloud vault ask papers tax").says("Fridays").string
         expect("99-123" not in found, f"the deleted file is gone: {found}")
 
+    def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
+        self.owner.stop()
+        self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "old")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER}")
+        self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "newer")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER}/sub")
+        self.hub.sudo("quloud vault open papers --via hub --to /srv/later", (0, 3))
+        expect(self.hub.path(f"/srv/later{papers.FOLDER}/sub/lease.txt").read_text() == "newer", "Ben has the newest")
+
+    def a_readers_search_follows_the_owners_new_root_key(self):
+        self.hub.sudo("quloud vault index papers")
+        rotating = self.owner.begin("quloud key rotate --root")
+        shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
+        rotating.type(readme.words_in(shown)[int(number) - 1]).ends()
+        self.owner.sudo("quloud requests")
+        self.hub.sudo("quloud vault index papers")
+        self.hub.sudo("quloud vault ask papers tax").says("Fridays")
+
 
 def story(internet):
     for program in "bwrap", "pdftotext":

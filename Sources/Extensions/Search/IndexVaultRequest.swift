@@ -29,8 +29,19 @@ package struct IndexVaultRequest: Operation {
         guard let indexes = search.indexes else { throw Failure(.failed, "this node cannot store a search index") }
         let (card, files) = try await open(in: node, search)
         let name = IndexName(vault: vault, owner: card.map(IndexName.owner))
+        // Without a card to choose by, the trustees offered only this one.
+        if let card, owner.flatMap({ try? ContactCard(text: $0) }) == nil {
+            for other in try await indexes.names(of: vault) where other != name {
+                try await indexes.open(other).closing { index in
+                    if try await index.setting(.owner) == card.name { try await index.set(.isSuperseded, to: "yes") }
+                }
+            }
+        }
         return try await indexes.open(name).closing { index in
-            if let card { try await index.set(.owner, to: card.name) }
+            if let card {
+                try await index.set(.owner, to: card.name)
+                try await index.set(.isSuperseded, to: "no")
+            }
             let fetched = try await Indexer(index).fetch(files.newest, readsPDF: readsPDF)
             let counts = TextIndexReport(
                 vault: vault, owner: card?.name, read: fetched.read, removed: fetched.removed, skipped: fetched.skipped,

@@ -108,14 +108,17 @@ package struct VaultSearch: Sendable {
         var names = try await indexes.names(of: vault)
         if let card = owner.flatMap({ try? ContactCard(text: $0) }) {
             names = names.filter { $0.owner == IndexName.owner(card) }
-        } else if let owner {
-            var named: [IndexName] = []
-            for name in names where try await indexes.open(name).closing({ try await $0.setting(.owner) }) == owner {
-                named.append(name)
-            }
-            names = named
-        } else if let own = names.first(where: { $0.owner == nil }) {
+        } else if owner == nil, let own = names.first(where: { $0.owner == nil }) {
             names = [own]
+        } else {
+            var fitting: [IndexName] = []
+            for name in names {
+                let (called, isSuperseded) = try await indexes.open(name).closing {
+                    (try await $0.setting(.owner), try await $0.setting(.isSuperseded) == "yes")
+                }
+                if !isSuperseded, owner == nil || owner == called { fitting.append(name) }
+            }
+            names = fitting
         }
         guard let name = names.first else { throw notIndexed }
         guard names.count == 1 else {

@@ -64,6 +64,8 @@ package struct IndexCounts: Sendable, Equatable {
 package enum IndexSetting: String, Sendable {
     /// The name on the card of the vault's owner.
     case owner
+    /// "yes" once another card of that name has been indexed instead, as after the owner's root key has changed.
+    case isSuperseded = "superseded"
     /// Identifies the model that made the vectors.
     case embeddingModel = "embedding model"
 }
