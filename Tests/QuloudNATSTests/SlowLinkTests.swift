@@ -114,6 +114,8 @@ struct SlowLinkTests {
             try await owner.publish(bytes, as: id, in: .numbered(1))
             #expect(try await holder.fetch(id, from: .numbered(1)) == bytes)
             let other = Self.chunk()
+            // However late the cut comes, the upload cannot have ended before it.
+            proxy.set { $0.isBlackHole = true }
             let sending = Task { () -> FabricError? in
                 do throws(FabricError) {
                     try await owner.publish(other.bytes, as: other.id, in: .numbered(1))
@@ -125,6 +127,8 @@ struct SlowLinkTests {
             try await Task.sleep(for: .milliseconds(300))
             proxy.cut()
             #expect(await sending.value?.kind == .unreachable)
+            proxy.cut()
+            proxy.set { $0.isBlackHole = false }
             // What comes back may be cut off again while the line loses so much: whoever publishes is as patient as owners are.
             let patient = PatientFabric(owner, watch: BrokerWatch(), time: TestTime(), patience: .seconds(120))
             try await patient.publish(other.bytes, as: other.id, in: .numbered(1))
