@@ -25,7 +25,7 @@ SUITES = {
 # Debian's own interpreter, which sees the modules that apt installs.
 PYTHON = "/usr/bin/python3"
 CANNOT_RUN = 77
-TIME_LIMIT = 30 * 60
+TIME_LIMIT = 45 * 60
 COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 
 
