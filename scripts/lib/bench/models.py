@@ -9,5 +9,5 @@ def path(name: str) -> str:
     """`name` is llama, language.gguf or embedding.gguf."""
     folder = os.environ.get("QULOUD_TEST_MODELS")
     if not folder:
-        raise Failure("QULOUD_TEST_MODELS is not set: run scripts/bench, which fetches the models")
+        raise Failure("QULOUD_TEST_MODELS is not set: install micromamba and run scripts/bench")
     return os.path.abspath(os.path.join(folder, name))
