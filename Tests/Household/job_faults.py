@@ -1,5 +1,6 @@
 """Jobs whose workers change, fail or are revoked. A script stands in for llama.cpp."""
 
+import secrets
 import shlex
 from contextlib import contextmanager
 
@@ -198,8 +199,18 @@ class Faults:
         code = shlex.quote(self.hub.json("quloud invite ada --replace --ticket")[0]["code"])
         new.sudo(f"quloud join {self.hub.address} {code} --recover --words-file -", given=" ".join(ada.words))
         readme.start(new)
+        self.ada = new
         expect(new.json("quloud worker list") == approved, "the workers are back")
         expect(new.json("quloud job allow papers")[0]["policy"] == policy, "the policy is back")
         expect(new.json("quloud job list") == jobs, "the records of earlier jobs are back")
         job = self._is_answered("").says(ORDERED)[1]
         expect(new.json("quloud job list")[-1]["job"].startswith(job), "the new machine collects the records")
+
+    def a_changed_byte_of_the_vault_gives_no_answer(self):
+        self.ada.write("~/more/numbers.txt", secrets.token_hex(100_000))
+        self.ada.sudo("quloud backup --vault papers ~/more")
+        self.ada.sudo("quloud requests")
+        blobs = [file for file in self.hub.path("/var/lib/quloud/blobs").glob("??/*") if file.is_file()]
+        change_last_byte(max(blobs, key=lambda file: file.stat().st_size))
+        # The holder puts a damaged blob aside, so the worker may only learn that nobody has it.
+        self.mia.sudo(RUN, (1, 3)).says("cannot fetch chunk")
