@@ -178,7 +178,7 @@ import Testing
         // The program sees the passages, and no network.
         let answer = try await owner.run(
             "vault", "ask", "photos", "forest", "--with",
-            "grep -c Question: && tail -n +3 /proc/net/dev | grep -vc lo: ; true")
-        #expect(answer.text.contains("1\n0"), "\(answer)")
+            "grep -c Question: && python3 -c 'import socket; socket.socket()' 2>&1 | grep -c PermissionError")
+        #expect(answer.text.contains("1\n1"), "\(answer)")
     }
 }
