@@ -110,7 +110,9 @@ struct FabricReplyTests {
         serving.cancel()
         try await serving.value
         let (handled, warnings) = (flood.handled.load(ordering: .relaxed), flood.warnings.load(ordering: .relaxed))
-        #expect((1...settings.answersAtOnce + settings.waitingQuestionsMax).contains(handled), "\(handled) of 3000")
+        // libnats has a queue of the same size before ours, and its delivery thread may hold one more.
+        let most = settings.answersAtOnce + 2 * settings.waitingQuestionsMax + 1
+        #expect((1...most).contains(handled), "\(handled) of 3000")
         #expect(warnings > 0)
         await bench.close()
     }
