@@ -42,5 +42,7 @@ import Testing
         entitlement.isJobsOnly = true
         let entry = CustodyEntry(.entitled(vault: "papers", entitlement), at: Timestamp(seconds: 1))
         #expect(try CustodyEntry(encoded: entry.encoded) == entry)
+        let later = try? CustodyEntry(encoded: entry.encoded.dropLast() + [2])
+        #expect(later == nil || later == entry, "an unknown use gives no key")
     }
 }

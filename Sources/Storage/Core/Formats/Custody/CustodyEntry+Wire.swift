@@ -201,7 +201,8 @@ extension WireReader {
 
     private mutating func entitlement() throws(WireError) -> Entitlement {
         var entitlement = try Entitlement(from: &self)
-        if remaining > 0 { entitlement.isJobsOnly = try integer(UInt8.self) == 1 }
+        // A use that this version does not know must not give the key.
+        if remaining > 0 { entitlement.isJobsOnly = try integer(UInt8.self) != 0 }
         return entitlement
     }
 
