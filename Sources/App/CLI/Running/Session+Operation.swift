@@ -24,7 +24,7 @@ extension Session {
         try await ProcessUser.hasRightsOfRoot ? performBeside(operation) : perform(operation)
     }
 
-    /// The same in this process, whoever asks for it.
+    /// The same in this process, for any user.
     func performBeside<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
         let configuration = try existingNode().configuration
         return try await watching { reporter in

@@ -8,7 +8,7 @@ import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 
-/// The routes for logs, databases and objects, for whoever may use them. docs/reference/openapi.json describes them.
+/// The routes for logs, databases and objects, after the access check. docs/reference/openapi.json describes them.
 struct DataAPI: Sendable {
     private struct Stored: Encodable {
         let snapshot: String

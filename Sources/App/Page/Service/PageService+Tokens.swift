@@ -1,7 +1,7 @@
 import QuloudCore
 
 extension PageService {
-    /// Looks at a request before its body is read, so that only whoever may send a large one can. It may block.
+    /// Looks at a request before its body is read, so that only an authorized client can send a large one. It may block.
     func screen(_ head: HTTPRequest) -> HTTPServer.Screening {
         var request = head
         if let secret = head.bearer, secret.hasPrefix(AccessToken.prefix) {

@@ -88,7 +88,7 @@ package enum JobStep: WireValue {
     }
 }
 
-/// `job_request`: a step, signed with the card of whoever asks.
+/// `job_request`: a step, signed with the sender's card.
 package struct JobRequest: Signable {
     package static let domain = "quloud/v1/job_request"
 

@@ -20,7 +20,7 @@ extension WireValue {
         var reader = WireReader(encoded)
         try self.init(from: &reader)
         try reader.finish()
-        // Readers mend texts and flags.
+        // Parsers normalise texts and flags.
         guard self.encoded == encoded else { throw WireError.unknownFormat }
     }
 }

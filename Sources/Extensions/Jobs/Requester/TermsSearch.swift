@@ -42,7 +42,7 @@ struct TermsSearch: Sendable {
                     .notFound, "the owner of vault \(vault) is called \(other.terms.trust.owner.name), not \(owner)",
                     hint: "give --of a file with the owner's card from `quloud contact`")
             }
-            // Whoever is silent may be the trustee.
+            // A silent member may be the trustee.
             guard silent == 0 else {
                 throw JobError(
                     .trusteesAway,

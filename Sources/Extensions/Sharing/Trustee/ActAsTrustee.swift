@@ -52,7 +52,7 @@ package struct ActAsTrustee: Sendable {
         guard deed.trust.owner == put.owner, deed.trust.vault == put.vault else { throw MessageError.foreign }
         guard let checkpoint = content.proof.checkpoint(of: deed, content.deed) else { throw MessageError.foreign }
         let (all, index) = (try await trustee.all(), content.proof.index)
-        // Whoever shows less of a log than this node saw as a witness shows an old state of it, or another log.
+        // A log that is shorter than the one this node witnessed is an old state, or another log.
         let seen = try await witnessed(of: deed)
         guard seen.map({ checkpoint.size > $0.size || checkpoint == $0 }) ?? true,
             all[name].map({ $0.index <= index }) ?? true
@@ -169,7 +169,7 @@ extension DeedPut.Content {
 }
 
 extension Deed {
-    /// To requests for the key, whoever may only run jobs is a stranger.
+    /// A card that may only run jobs has no entitlement to the key.
     fileprivate func keyEntitlement(of person: ContactCard) -> Entitlement? {
         entitlements.first { $0.key == person.signingKey && !$0.isJobsOnly }
     }

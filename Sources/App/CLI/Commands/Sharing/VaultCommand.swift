@@ -67,7 +67,7 @@ enum VaultCommand {
                                   wait for --from, at most half of [owner] lease. [[notify]] reports requests
               --transferable      entitle: allow the reader to transfer the access
               --jobs-only         entitle: allow questions with `quloud job run`, but never give the key
-              --passphrase        entitle: whoever knows a passphrase may have the key, on any member's node.
+              --passphrase        entitle: anyone with the passphrase can get the key, on any member's node.
                                   request, open: use that passphrase instead of this node's card
               --passphrase-file FILE
                                   the same, but read the passphrase from FILE instead of prompting

@@ -80,7 +80,7 @@ package struct BackupRequest: Operation {
         let owner = try node.owner()
         var (task, settings) = try await work(of: owner)
         (task.paths, task.excludes) = ([path], [])
-        // A program waits for the answer, and can try again.
+        // Shortens only the wait for a stranded upload: the fabric's own patience is fixed when the node opens.
         settings.brokerPatience = min(settings.brokerPatience, .seconds(10))
         task.accept = { try BackupStream.requireComplete($0) }
         return try await owner.tellingOfBackup("") { [task, settings] in
