@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 EXEMPT = Path(__file__).with_name("lint-exempt.txt")
-FOLDERS = (".ci", "scripts", "Tests")
+FOLDERS = (".ci", "scripts", "Sources", "Tests")
 CACHE = ".build/linters/cache"
 
 
