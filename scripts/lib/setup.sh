@@ -19,12 +19,14 @@ quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3)
 # Questions and jobs: the sandbox, PDFs, a software TPM with its certificate authority, and a check of JSON schemas.
 quloud_job_packages=(python3-pip ca-certificates bubblewrap poppler-utils swtpm swtpm-tools tpm2-tools python3-jsonschema)
 quloud_test_packages+=("${quloud_job_packages[@]}")
+# The BFV engine's virtual environment.
+quloud_test_packages+=(python3-venv)
 # A router's UPnP daemon, without the package miniupnpd and its service.
 quloud_test_packages+=(miniupnpd-nftables)
 # Programs whose repositories are migrated.
 quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What making a Debian package and rehearsing it needs.
-quloud_package_packages=(python3 git debhelper dpkg-dev lintian debootstrap)
+quloud_package_packages=(python3 python3-pip git debhelper dpkg-dev lintian debootstrap)
 
 # The oldest Swift that can build the package.
 quloud_swift_major=6 quloud_swift_minor=3
