@@ -19,6 +19,7 @@ TESTS = Path(__file__).resolve().parents[2] / "Tests"
 SUITES = {
     "CompatibilityTests/releasedDataOpens": TESTS / "Compatibility/check-data",
     "CompatibilityTests/releasedInterfaceHolds": TESTS / "Compatibility/check-surface",
+    "BFVEngineTests": TESTS / "BFV/bfv.py",
     "MigrationTests": TESTS / "Migration/migration.py",
     "HouseholdTests": TESTS / "Household/household.py",
 }
