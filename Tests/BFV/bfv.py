@@ -321,8 +321,8 @@ class ForeignBytes(Case):
         (once,) = ask(*challenge(pin, a=1))
         start = body(pin)[:COEFFICIENTS]
         values = zip(*(struct.unpack("<16384Q", body(data)[COEFFICIENTS:]) for data in (once, pin)), strict=True)
-        mask = [(x - y) % crafted.PRIMES[index // 4096 % 2] for index, (x, y) in enumerate(values)]
-        request = challenge(crafted.wrap(start + struct.pack("<16384Q", *mask)), a=65536)
+        mask = [(y - x) % crafted.PRIMES[index // 4096 % 2] for index, (x, y) in enumerate(values)]
+        request = challenge(crafted.wrap(start + struct.pack("<16384Q", *mask)), a=1)
         self.assertTrue(answers([request]) == [[b"error", b"the result is transparent"]])
 
     def test_wrong_keys(self):
@@ -403,7 +403,7 @@ if __name__ == "__main__":
     if "QULOUD_TEST_BFV" not in os.environ:
         print("QULOUD_TEST_BFV does not name the engine's virtual environment")
         sys.exit(77)
-    outcome = unittest.main(exit=False, verbosity=2).result
+    outcome = unittest.main(exit=False, verbosity=1).result
     failed = [test.id() for test, _ in outcome.failures + outcome.errors]
     for name in failed:
         print(f"FAILED {name}")

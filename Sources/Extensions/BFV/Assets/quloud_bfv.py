@@ -151,12 +151,6 @@ def save(value: SEALObject) -> bytes:
         return file.read()
 
 
-def save_result(ciphertext: SEALObject) -> bytes:
-    """TenSEAL builds SEAL without this check, and a transparent ciphertext can be read without a key."""
-    require(not ciphertext.is_transparent(), "the result is transparent")
-    return save(ciphertext)
-
-
 class Scheme:
     """A SEAL context and its tools. With a seed, every encryption and key repeats the same random stream."""
 
@@ -288,7 +282,7 @@ def challenge(arguments: Sequence[bytes]) -> list[bytes]:
     # A constant polynomial, which SEAL reads in hexadecimal, multiplies every slot.
     bfv.evaluator.multiply_plain_inplace(result, seal().Plaintext(f"{factor:X}"))
     bfv.evaluator.add_inplace(result, bfv.encrypt_publicly(bfv.public_key(key), b))
-    return [save_result(result)]
+    return [save(result)]
 
 
 def evaluate(arguments: Sequence[bytes]) -> list[bytes]:
@@ -308,7 +302,7 @@ def evaluate(arguments: Sequence[bytes]) -> list[bytes]:
     # Two primes keep the noise budget; the last one alone would leave next to none.
     while result.coeff_modulus_size() > 2:
         evaluator.mod_switch_to_next_inplace(result)
-    return [save_result(result)]
+    return [save(result)]
 
 
 def selftest(arguments: Sequence[bytes]) -> list[bytes]:
@@ -382,6 +376,8 @@ def failure(error: Exception) -> bytes:
         message = str(error)
     elif isinstance(error, MemoryError):
         message = "out of memory"
+    elif "transparent" in str(error):
+        message = "the result is transparent"
     else:
         message = f"the computation failed ({type(error).__name__})"
     return frame([b"error", message.encode()])
