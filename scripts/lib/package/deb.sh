@@ -27,6 +27,7 @@ make_deb() {
     # that of binutils also loses the protection of addresses (RELRO).
     "$(dirname "$(readlink -f "$(command -v swift)")")/llvm-objcopy" --strip-all --remove-section=.swift_modhash --remove-section=.note.gnu.build-id \
         "$(shipped_folder "$root")/quloud" "$tree/program/quloud"
+    cp "$root/Sources/Extensions/BFV/Assets/quloud_bfv.py" "$tree/program/"
     cp -r "$here/debian" "$tree/debian"
     cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
     cp -r "$root/docs/." "$tree/docs/"
@@ -54,7 +55,7 @@ TEXT
         rm -rf "$work" "$log"
         fail "dpkg-buildpackage failed" "see above"
     fi
-    mv "$work"/quloud_*.deb "$work"/quloud-worker_*.deb "$output/"
+    mv "$work"/quloud_*.deb "$work"/quloud-worker_*.deb "$work"/quloud-bfv_*.deb "$output/"
     rm -rf "$work" "$log"
     printf '%s\n' "$output/quloud_${version}_$(dpkg --print-architecture).deb"
 }
