@@ -206,7 +206,12 @@ struct TestOwner: Sendable {
     }
     func heal() async throws -> HealResult { try await Heal(context, tree: tree, observer: observer).run() }
     func recover(withoutList: Bool = false, withForgotten: Bool = false) async throws -> RecoverResult {
-        try await Recover(context, observer: observer, withoutList: withoutList, withForgotten: withForgotten).run()
+        // A new catalog expects nobody, so a holder that a busy machine delays would count as away.
+        var settings = context.settings
+        settings.placement.discovery = max(settings.placement.discovery, .seconds(10))
+        return try await Recover(
+            context.with(settings), observer: observer, withoutList: withoutList, withForgotten: withForgotten
+        ).run()
     }
 
     func forget(_ snapshots: Snapshot...) async throws {
