@@ -11,6 +11,8 @@ package struct EventLogExtension: NodeExtension {
 
     /// nil where the node has none; or why they cannot be used.
     let logs: Result<EventLogs, Failure>?
+    /// Logs that another extension depends on, and that must never be trimmed.
+    package var permanent: Set<String> = []
 
     package init(_ logs: Result<EventLogs, Failure>? = nil) { self.logs = logs }
 

@@ -19,6 +19,32 @@ package struct LogService: Sendable {
         return try logs.get()
     }
 
+    /// A machine that brought its owner back knows its logs from the history alone.
+    /// - Parameter name: nil for all logs.
+    func learntSpool(for name: LogName?) async throws -> any LogSpool {
+        let spool = try requiredLogs().spool
+        try await LogKeeper(context.forNewWork(), spool, LogRules()).learn()
+        if let name, try await spool.log(name)?.learnt ?? 0 > 0 { return spool }
+        guard try await context.catalog.custody().missing.isEmpty else { throw CustodyError.unlearnt }
+        return spool
+    }
+
+    package func names() async throws -> [LogName] { try await learntSpool(for: nil).logs().map(\.name) }
+
+    /// The events after the one with this number; nil if there is no such log.
+    package func page(of name: LogName, after number: UInt64, limit: Int) async throws -> LogReader.Page? {
+        let spool = try await learntSpool(for: name)
+        guard try await spool.log(name) != nil else { return nil }
+        return try await LogReader(context.forNewWork(), spool).page(LogQuery(name), after: number, limit: limit)
+    }
+
+    /// Whether holders have all events of a log.
+    package func isUploaded(_ name: LogName) async throws -> Bool {
+        let spool = try requiredLogs().spool
+        guard try await spool.log(name)?.waiting ?? 0 == 0 else { return false }
+        return try await !spool.unrecorded(limit: .max).contains { $0.entry.name == name.text }
+    }
+
     /// Returns once the events are durable, with their numbers.
     package func append(_ part: LogPart) async throws -> ClosedRange<UInt64> {
         try owner.requireRight()

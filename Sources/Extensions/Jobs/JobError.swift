@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudServices
 
 /// Why a job, an approval or a proof failed.
 package struct JobError: Error, Codable, Sendable, Equatable {
@@ -118,23 +119,4 @@ extension JobError.Name {
     }
 }
 
-/// The report of an operation, or its error, which keeps its name on the way from the daemon to the command.
-package enum JobOutcome<Report: Codable & Sendable & Equatable>: Codable, Sendable, Equatable {
-    case done(Report)
-    case failed(JobError)
-
-    init(_ work: () async throws -> Report) async throws {
-        do {
-            self = .done(try await work())
-        } catch let error as JobError {
-            self = .failed(error)
-        }
-    }
-
-    package func get() throws(JobError) -> Report {
-        switch self {
-        case .done(let report): return report
-        case .failed(let error): throw error
-        }
-    }
-}
+package typealias JobOutcome<Report: Codable & Sendable & Equatable> = NamedOutcome<Report, JobError>

@@ -1,4 +1,4 @@
 // Attested jobs: a worker answers a question about a vault, and the person who asks never gets the vault's key.
 //
 // `JobExtension` plugs it in. Attestation, Formats and Rules are pure. Owner, Trustee, Worker and Requester carry out
-// one role each. It is the only extension that builds on others: Sharing, Search and EventLogs.
+// one role each. It builds on Sharing, Search and EventLogs.

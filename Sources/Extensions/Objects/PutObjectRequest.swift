@@ -30,21 +30,15 @@ package struct PutObjectRequest: Operation {
         try await Self.requireBroker(context)
         var backup = BackupRequest(paths: [], forcesReading: true, vault: vault)
         backup.tags = ["object"]
-        let tree = ObjectTree([UInt8](content), at: path, now: context.time.now)
+        let tree = OneFileTree([UInt8](content), at: path, now: context.time.now)
         return try await backup.run(onFileAt: path, of: tree, in: node, emit: emit)
     }
 
     /// A backup would wait minutes for the broker, and the program for its answer.
     private static func requireBroker(_ context: OwnerContext) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { _ = try await context.fabric.brokerTime() }
-            group.addTask {
-                try await context.time.sleep(for: .seconds(30))
-                throw Failure(
-                    .fabricUnreachable, "the broker is unreachable, so nothing was stored", hint: "try again later")
-            }
-            defer { group.cancelAll() }
-            try await group.next()
+        guard try await context.time.limit(.seconds(30), { try await context.fabric.brokerTime() }) != nil else {
+            throw Failure(
+                .fabricUnreachable, "the broker is unreachable, so nothing was stored", hint: "try again later")
         }
     }
 }

@@ -26,17 +26,12 @@ package struct LogQueryRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogPageReport {
         let owner = try node.owner()
-        let spool = try LogService(owner).requiredLogs().spool
         let context = owner.context.forNewWork()
         var query = LogQuery(try LogName(log))
         query.from = from.map { Timestamp(milliseconds: $0) }
         query.to = to.map { Timestamp(milliseconds: $0) }
         query.fields = fields.filter { $0.count == 2 }.map { LogField($0[0].utf8, $0[1].utf8) }
-        // A machine that brought its owner back knows its logs from the history alone.
-        try await LogKeeper(context, spool, LogRules()).learn()
-        if try await spool.log(query.log)?.learnt ?? 0 == 0, try await !context.catalog.custody().missing.isEmpty {
-            throw CustodyError.unlearnt
-        }
+        let spool = try await LogService(owner).learntSpool(for: query.log)
         var after = after
         if let last, let end = try await spool.log(query.log)?.last { after = end - min(end, UInt64(clamping: last)) }
         let reader = LogReader(context, spool)

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// Some of a TPM's platform configuration registers.
 package struct PCRSelection: Sendable, Equatable, CustomStringConvertible {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// What identifies a TPM, as it gives it.
 package struct TPMIdentity: WireValue {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// A deed that lets somebody run jobs, and what keeps that person from it now.
 package struct TermsOffer: WireValue {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// A text with the salt that hides it in a commitment.
 package struct Opening: WireValue {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// A worker as the owner approved it.
 package struct ApprovedWorker: WireValue {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// Shows to anybody that an approved worker gave an answer under an owner's policy.
 ///

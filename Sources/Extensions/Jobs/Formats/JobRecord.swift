@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// What a worker did. Its card signs it.
 package struct JobRecord: Signable {

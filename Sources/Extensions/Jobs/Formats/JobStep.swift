@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSharing
 
 /// What a `job_request` asks. Each is safe to repeat.
 package enum JobStep: WireValue {

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudServices
+import QuloudSharing
 
 /// `quloud job list` and part of `quloud releases`: the jobs for which trustees released this owner's keys.
 package struct JobsRequest: Operation {

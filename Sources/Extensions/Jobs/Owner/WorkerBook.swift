@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudSharing
 
 /// What the custody log says of one worker.
 package enum WorkerEntry: WireValue {

@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudOwner
 import QuloudSearch
+import QuloudSharing
 
 /// Answers a question from a vault's files as a policy says. A worker and a rerun do exactly the same.
 struct Inference: Sendable {

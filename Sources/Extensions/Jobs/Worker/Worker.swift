@@ -140,15 +140,9 @@ final class Worker: Sendable {
     }
 
     private func question(of job: Job) async throws -> [UInt8] {
-        try await withThrowingTaskGroup(of: [UInt8].self) { [time = tools.line.time] group in
-            group.addTask { try await job.question.value() }
-            group.addTask {
-                try await time.sleep(for: Self.questionPatience)
-                throw JobError(.orderExpired, "the requester did not send the question within a minute")
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? []
-        }
+        guard let question = try await tools.line.time.limit(Self.questionPatience, { try await job.question.value() })
+        else { throw JobError(.orderExpired, "the requester did not send the question within a minute") }
+        return question
     }
 
     /// Returns whether no trustee has taken the report, although one that is silent may have released the key.

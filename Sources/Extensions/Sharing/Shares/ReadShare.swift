@@ -32,6 +32,8 @@ package struct ReadShare: Sendable {
         try await Restore(reader, target: target, observer: observer).run(snapshot, select: [])
     }
 
+    package func browser() -> SnapshotBrowser { SnapshotBrowser(reader) }
+
     /// Nobody knows who keeps it, so everybody is asked. Whoever comes first with it is enough: the code tells that it is the right one.
     private func content() async throws -> ShareContent? {
         let survey = HeadSurvey(reader, wantsEarlier: true)

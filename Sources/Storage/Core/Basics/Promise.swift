@@ -50,11 +50,6 @@ package final class Promise<Value: Sendable>: Sendable {
 extension Promise where Value == Void {
     /// Waits until it is fulfilled, for `patience` at most.
     package func wait(atMost patience: Duration, _ time: any TimeSource) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await self.value() }
-            group.addTask { try await time.sleep(for: patience) }
-            defer { group.cancelAll() }
-            try await group.next()
-        }
+        try await time.limit(patience) { try await self.value() }
     }
 }

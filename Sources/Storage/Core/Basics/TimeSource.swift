@@ -10,6 +10,24 @@ package protocol TimeSource: Sendable {
     func sleep(for duration: Duration) async throws
 }
 
+extension TimeSource {
+    /// What `work` returns; nil if it takes longer than `patience`, and is cancelled.
+    @discardableResult
+    package func limit<Value: Sendable>(
+        _ patience: Duration, _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value? {
+        try await withThrowingTaskGroup(of: Value?.self) { group in
+            group.addTask { try await work() }
+            group.addTask {
+                try await sleep(for: patience)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+}
+
 /// Randomness that no one can predict. Seeded twins exist for tests only.
 package protocol Entropy: Sendable {
     func bytes(_ count: Int) -> [UInt8]

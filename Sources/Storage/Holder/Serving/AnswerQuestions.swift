@@ -68,7 +68,8 @@ package struct AnswerQuestions: Sendable {
             case .head: return try await KeepHeads(context).answer(question)
             case .keep: return try await keepHead(question)
             case .witness: return try await BearWitness(context).answer(question, replays: replays)
-            case .trust, .job: return try await context.requestHandlers[question.kind]?(question, context, replays)
+            case .trust, .job, .room, .table:
+                return try await context.requestHandlers[question.kind]?(question, context, replays)
             case .presence:
                 if let presence { return try presence.answer(question) }
                 _ = try OpenRequest.parse(question.request, as: .presenceRequest)

@@ -43,6 +43,8 @@ package enum MessageKind: UInt8, Sendable {
     case linkResponse = 41
     case jobRequest = 42
     case jobResponse = 43
+    case roomRequest = 44
+    case roomResponse = 45
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

@@ -31,13 +31,17 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     case chain
     /// A step of an attested job, at a trustee or a worker.
     case job
+    /// A step in a room, at its host or a tallier.
+    case room
+    /// A step of a query of an encrypted table, at an evaluator.
+    case table
 
     /// Asked of every node at once.
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
         case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello, .link, .chain,
-            .job:
+            .job, .room, .table:
             false
         }
     }

@@ -75,11 +75,12 @@ package struct BackupRequest: Operation {
 
     /// Backs up the one file at `path` of a tree that is not this machine's, in place of `paths`.
     package func run(
-        onFileAt path: SystemPath, of tree: any SourceTree, in node: NodeServices, emit: @escaping Emit
+        onFileAt path: SystemPath, of tree: any SourceTree, isPinned: Bool = false, in node: NodeServices,
+        emit: @escaping Emit
     ) async throws -> BackupReport {
         let owner = try node.owner()
         var (task, settings) = try await work(of: owner)
-        (task.paths, task.excludes) = ([path], [])
+        (task.paths, task.excludes, task.notes.isPinned) = ([path], [], isPinned)
         // Shortens only the wait for a stranded upload: the fabric's own patience is fixed when the node opens.
         settings.brokerPatience = min(settings.brokerPatience, .seconds(10))
         task.accept = { try BackupStream.requireComplete($0) }

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 
-/// A part of a job's messages and proofs. It has one encoding, so its hash identifies it.
+/// A part of the messages and proofs of jobs and rooms. It has one encoding, so its hash identifies it.
 package protocol WireValue: Sendable, Equatable {
     func write(to writer: inout WireWriter)
     init(from reader: inout WireReader) throws
@@ -26,35 +26,35 @@ extension WireValue {
 }
 
 extension WireWriter {
-    mutating func put(_ flag: Bool) { put(UInt8(flag ? 1 : 0)) }
-    mutating func put(value: some WireValue) { value.write(to: &self) }
+    package mutating func put(_ flag: Bool) { put(UInt8(flag ? 1 : 0)) }
+    package mutating func put(value: some WireValue) { value.write(to: &self) }
 
-    mutating func put(list: [some WireValue]) {
+    package mutating func put(list: [some WireValue]) {
         put(UInt16(clamping: list.count))
         for value in list { put(value: value) }
     }
 
-    mutating func put(optional: (some WireValue)?) { put(list: optional.map { [$0] } ?? []) }
+    package mutating func put(optional: (some WireValue)?) { put(list: optional.map { [$0] } ?? []) }
 }
 
 extension WireReader {
-    mutating func flag() throws -> Bool { try integer(UInt8.self) != 0 }
-    mutating func value<Value: WireValue>() throws -> Value { try Value(from: &self) }
-    mutating func optional<Value: WireValue>() throws -> Value? { (try list(countMax: 1) as [Value]).first }
+    package mutating func flag() throws -> Bool { try integer(UInt8.self) != 0 }
+    package mutating func value<Value: WireValue>() throws -> Value { try Value(from: &self) }
+    package mutating func optional<Value: WireValue>() throws -> Value? { (try list(countMax: 1) as [Value]).first }
 
-    mutating func list<Value: WireValue>(countMax: Int) throws -> [Value] {
+    package mutating func list<Value: WireValue>(countMax: Int) throws -> [Value] {
         let count = Int(try integer(UInt16.self))
         guard count <= countMax else { throw WireError.outOfRange("\(count) items") }
         return try (0..<count).map { _ in try value() }
     }
 
-    mutating func number(in range: ClosedRange<Int>) throws -> Int {
+    package mutating func number(in range: ClosedRange<Int>) throws -> Int {
         let number = Int(clamping: try integer(UInt64.self))
         guard range.contains(number) else { throw WireError.outOfRange("\(number)") }
         return number
     }
 
-    mutating func version(_ known: UInt8) throws {
+    package mutating func version(_ known: UInt8) throws {
         let version = try integer(UInt8.self)
         guard version == known else { throw WireError.newerVersion(version) }
     }
@@ -69,19 +69,7 @@ extension String: WireValue {
     package func write(to writer: inout WireWriter) { writer.put(long: utf8) }
 
     package init(from reader: inout WireReader) throws {
-        self.init(decoding: try reader.long(limit: Opening.textMax), as: UTF8.self)
-    }
-}
-
-extension JobError: WireValue {
-    package func write(to writer: inout WireWriter) {
-        for text in [name.rawValue, detail, expected ?? "", found ?? ""] { writer.put(short: text.utf8) }
-    }
-
-    package init(from reader: inout WireReader) throws {
-        guard let name = Name(rawValue: try reader.text()) else { throw WireError.unknownFormat }
-        let (detail, expected, found) = (try reader.text(), try reader.text(), try reader.text())
-        self.init(name, detail, expected: expected.isEmpty ? nil : expected, found: found.isEmpty ? nil : found)
+        self.init(decoding: try reader.long(limit: 64 << 10), as: UTF8.self)
     }
 }
 
@@ -92,21 +80,21 @@ package protocol Signable: WireValue {
 /// A value with an Ed25519 signature over its domain and its encoding, by a contact card or by a node.
 package struct Signed<Value: Signable>: WireValue {
     package var value: Value
-    var signature: [UInt8]
+    package var signature: [UInt8]
 
     package init(_ value: Value, by keys: ContactKeys) {
         (self.value, signature) = (value, keys.sign(value.encoded, for: Value.domain))
     }
 
-    package init(_ value: Value, by node: NodeKeys) {
-        (self.value, signature) = (value, node.identity.sign(Self.transcript(value)))
+    package init(_ value: Value, by node: NodeKeys) { self.init(value, by: node.identity) }
+
+    package init(_ value: Value, by pair: Ed25519.KeyPair) {
+        (self.value, signature) = (value, pair.sign(Self.transcript(value)))
     }
 
     /// - Parameter key: a card's signing key, or a node's id.
-    func require(by key: Bytes32, _ detail: String) throws(JobError) {
-        guard Ed25519.verify(signature: signature, message: Self.transcript(value), publicKey: key) else {
-            throw JobError(.signatureInvalid, detail)
-        }
+    package func isSigned(by key: Bytes32) -> Bool {
+        Ed25519.verify(signature: signature, message: Self.transcript(value), publicKey: key)
     }
 
     private static func transcript(_ value: Value) -> [UInt8] {
