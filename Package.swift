@@ -58,7 +58,8 @@ let package = Package(
             name: "QuloudServices", dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudSystem"],
             path: "Sources/Storage/Services"),
 
-        // Extensions build on Storage, and only Jobs on other extensions. Stores and Worker have their adapters.
+        // Extensions build on Storage, and only Jobs and Rooms on other extensions. BFV, Stores and Worker have their
+        // adapters.
         .target(
             name: "QuloudDatabases",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem"],
@@ -90,6 +91,16 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHTTP", "QuloudJobs", "QuloudSearch", "QuloudSystem",
             ], path: "Sources/Extensions/Worker"),
+        .target(
+            name: "QuloudRooms",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudServices",
+                "QuloudSharing", "QuloudSystem",
+            ], path: "Sources/Extensions/Rooms"),
+        .target(
+            name: "QuloudBFV", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRooms", "QuloudSystem"],
+            path: "Sources/Extensions/BFV",
+            resources: [.embedInCode("Assets/quloud_bfv.py"), .embedInCode("Assets/requirements.txt")]),
         .target(
             name: "QuloudStores",
             dependencies: [
@@ -124,7 +135,7 @@ let package = Package(
             name: "QuloudPresentation",
             dependencies: [
                 "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudJobs", "QuloudOwner",
-                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
+                "QuloudRooms", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
             ], path: "Sources/App/Presentation"),
         .target(
             name: "QuloudArchive",
@@ -143,14 +154,14 @@ let package = Package(
                 "QuloudHTTP", "QuloudHolder", "QuloudJobs", "QuloudLinks", "QuloudMigration", "QuloudNATS",
                 "QuloudNetwork", "QuloudObjects", "QuloudOwner", "QuloudPage", "QuloudPresentation", "QuloudSQLite",
                 "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTLS",
-                "QuloudWorker", "CTOML",
+                "QuloudWorker", "QuloudBFV", "QuloudRooms", "CTOML",
             ], path: "Sources/App/Daemon"),
         .executableTarget(
             name: "quloud",
             dependencies: [
                 "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
                 "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudSystem", "CBuild",
+                "QuloudRooms", "QuloudSystem", "CBuild",
             ], path: "Sources/App/CLI"),
 
         // Test support and tools, which are not shipped.
@@ -173,7 +184,7 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudJobs",
                 "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudSystem", "QuloudZstd",
+                "QuloudRooms", "QuloudSystem", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",
@@ -247,7 +258,7 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
                 "QuloudJobs", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "quloud",
+                "QuloudRooms", "quloud",
             ]),
         .testTarget(
             name: "QuloudJobsTests",

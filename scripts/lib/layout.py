@@ -14,12 +14,12 @@ def modules(names: str) -> set[str]:
 STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
 STORAGE = modules("Core Owner Holder Services")
-EXTENSIONS = modules("Databases EventLogs Jobs Objects Search Sharing")
+EXTENSIONS = modules("Databases EventLogs Jobs Objects Rooms Search Sharing")
 ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network")
 ADAPTER = STANDARD | modules("Core Crypto System")
 EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
 VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
-DAEMON = VIEW | ADAPTERS | modules("Crypto Links Stores Worker Presentation Page")
+DAEMON = VIEW | ADAPTERS | modules("BFV Crypto Links Stores Worker Presentation Page")
 
 IMPORTS = {
     "Sources/Libraries/Crypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
@@ -31,10 +31,12 @@ IMPORTS = {
     "Sources/Storage/Holder": PURE | modules("Core"),
     "Sources/Storage/Links": PURE | modules("Core"),
     "Sources/Storage/Services": modules("Core Owner Holder System") | {"FoundationEssentials", "Synchronization"},
+    "Sources/Extensions/BFV": ADAPTER | modules("Rooms"),
     "Sources/Extensions/Databases": EXTENSION,
     "Sources/Extensions/EventLogs": EXTENSION,
     "Sources/Extensions/Jobs": EXTENSION | modules("EventLogs Search Sharing"),
     "Sources/Extensions/Objects": EXTENSION,
+    "Sources/Extensions/Rooms": EXTENSION | modules("EventLogs Sharing"),
     "Sources/Extensions/Search": EXTENSION | {"Glibc"},
     "Sources/Extensions/Sharing": EXTENSION,
     "Sources/Extensions/Stores": ADAPTER | EXTENSIONS | modules("SQLite Files"),

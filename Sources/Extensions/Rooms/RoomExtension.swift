@@ -1,0 +1,159 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
+import QuloudServices
+import QuloudSharing
+import QuloudSystem
+import Synchronization
+
+package struct RoomExtension: NodeExtension {
+    /// What the node has for rooms and tables. The simulator gives it nothing.
+    package struct Equipment: Sendable {
+        let keys: NodeKeys
+        let time: any TimeSource
+        let engine: any BFVEngine
+        let evaluatesFor: [String]
+
+        package init(_ keys: NodeKeys, time: any TimeSource, engine: any BFVEngine, evaluatesFor: [String]) {
+            (self.keys, self.time, self.engine, self.evaluatesFor) = (keys, time, engine, evaluatesFor)
+        }
+    }
+
+    private final class State: Sendable {
+        let memory = Participant.Memory()
+        let pending = PendingSteps()
+        let replays = ReplayCache()
+        /// The running node.
+        let node = Mutex<NodeServices?>(nil)
+        let hasRoom = Promise<Void>()
+    }
+
+    package static let operations: [any Operation.Type] = [
+        SetProfileRequest.self, ProfilesRequest.self, CreateRoomRequest.self, RoomsRequest.self, ChangeRoomRequest.self,
+        AnswerRoomRequest.self, RoomResultRequest.self, RoomProofRequest.self, CheckBFVRequest.self,
+        StageRowsRequest.self, PutTableRequest.self, QueryTableRequest.self, TablesRequest.self, DropTableRequest.self,
+    ]
+
+    /// Trimming one of these logs would lose keys, tables or profiles.
+    package static let permanentLogs: Set = [KeyKeeper.log, TableOwner.log, Profiles.log]
+
+    private let equipment: Equipment?
+    private let state = State()
+    let stagedRows = Sessions<[UInt8]>()
+
+    package init(_ equipment: Equipment? = nil) { self.equipment = equipment }
+
+    package var requestHandlers: [QuestionKind: RequestHandler] {
+        let handler: RequestHandler = { question, _, _ in try await answer(question) }
+        return [.room: handler, .table: handler]
+    }
+
+    /// Peers' steps are answered with these services from now on. nil ends that, and the steps that are under way.
+    package func serve(with node: NodeServices?) {
+        state.node.withLock { $0 = node }
+        if node == nil { state.pending.expire(now: nil) }
+    }
+
+    /// Returns once peers have a reason to ask this node.
+    package func waitUntilNeeded(by owner: OwnerService) async throws {
+        guard equipment?.evaluatesFor.isEmpty != false else { return }
+        // Logs that cannot be listed yet may well be of rooms.
+        guard let logs = try? await LogRoomStore(owner: owner, onRoom: {}).names(),
+            !logs.contains(where: RoomBook.isOfRoom)
+        else { return }
+        try await state.hasRoom.value()
+    }
+
+    package func answer(_ question: Question) async throws -> [UInt8]? {
+        guard let equipment, let member = question.sender, [.room, .table].contains(question.kind) else { return nil }
+        let (request, now) = (
+            try StepRequest(opening: question.request, as: question.kind, at: equipment.keys), equipment.time.now
+        )
+        try request.context.check(at: equipment.keys.id, question: question, now: now)
+        try state.replays.admit(request.context, by: [HoldingKey(request.sender.signingKey)], from: member, now: now)
+        let step: any Step
+        do {
+            step =
+                question.kind == .room
+                ? try RoomStep(encoded: request.step.bytes) : try TableStep(encoded: request.step.bytes)
+        } catch {
+            throw MessageError(error)
+        }
+        let answer = try await answer(step, of: request, from: member, time: equipment.time)
+        do {
+            return try answer.sealed(to: request.replyKey, request: SHA256.hash(question.request), by: equipment.keys)
+        } catch {
+            throw MessageError(error)
+        }
+    }
+
+    private func answer(_ step: some Step, of request: StepRequest, from member: NodeID, time: any TimeSource)
+        async throws -> StepAnswer
+    {
+        guard let node = state.node.withLock({ $0 }) else { return .pending }
+        guard let owner = try? node.owner(), !owner.context.settings.readsOnly else {
+            if case .list? = step as? RoomStep { return StepAnswer([RoomView]()) }
+            return .refused(
+                RoomError(step is RoomStep ? .hostAway : .evaluationRefused, .local, "it has no owner role"))
+        }
+        let me = try participant(in: node) { event in
+            guard case .note(let note) = event, note.isWarning else { return }
+            owner.logger.tell(.workFailed, note.text, [.work: .string("rooms and tables"), .error: .string(note.text)])
+        }
+        let key = SHA256.hash(parts: type(of: step).kind.rawValue, request.sender.signingKey, request.step.bytes)
+        return try await state.pending.answer(key, of: member, time: time) {
+            await StepRouter(me).answer(step, from: request.sender, at: member)
+        }
+    }
+
+    package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] {
+        guard let time = equipment?.time else { return [] }
+        let expiry = PeriodicTask("expiry of room steps", after: .seconds(300), every: .seconds(300)) { _ in
+            state.pending.expire(now: time.uptime)
+            state.memory.challenges.expire(now: time.uptime)
+            state.memory.queries.expire(now: time.uptime)
+            stagedRows.expire(now: time.uptime)
+        }
+        return [expiry]
+    }
+
+    func participant(in node: NodeServices, emit: @escaping Emit) throws -> Participant {
+        guard let equipment else { throw Failure(.failed, "this node cannot take part in rooms or tables") }
+        let owner = try node.owner()
+        let (context, name) = (owner.context, node.friends.name(of: node.node) ?? node.host)
+        var me = Participant(
+            equipment.keys, context.keys.contact, named: name, secret: LogRoomStore.secret(of: context),
+            time: context.time,
+            store: LogRoomStore(owner: owner) { [state] in state.hasRoom.fulfil(.success(())) },
+            line: FabricRoomLine(node, context, as: name), files: SnapshotTables(node: node, emit: emit),
+            engine: equipment.engine, memory: state.memory)
+        me.evaluatesFor = equipment.evaluatesFor
+        me.warn = { emit(.note(NoteReport(isWarning: true, text: $0))) }
+        return me
+    }
+}
+
+extension NodeServices {
+    /// Carries out an operation of rooms or tables.
+    func taking<Report>(_ emit: @escaping Emit, _ work: (Participant) async throws -> Report) async throws
+        -> RoomOutcome<Report>
+    {
+        let me = try extensions.required(RoomExtension.self).participant(in: self, emit: emit)
+        return try await RoomOutcome { try await work(me) }
+    }
+
+    /// The nodes that people mean by names or ids, each once.
+    func nodes(called names: [String]) async throws -> [NodeID] {
+        if names.contains(where: { friends.node(called: $0) == nil }) { await askForFriends() }
+        var nodes: [NodeID] = []
+        for name in names {
+            guard let found = friends.node(called: name) ?? NodeID(hex: name) else {
+                throw Failure(
+                    .notFound, "there is no peer named \(name)", hint: "run `quloud friends` to list the peers")
+            }
+            if !nodes.contains(found) { nodes.append(found) }
+        }
+        return nodes
+    }
+}
