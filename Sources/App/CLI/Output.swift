@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudJobs
 import QuloudPresentation
+import QuloudRooms
 import QuloudSystem
 
 /// Where a command says what it found: results to standard output, everything else to standard error.
@@ -66,7 +67,7 @@ struct Output: Sendable {
         error(
             failure.text(
                 json: options.json, isWarning: cause is Shortfall && failure.kind == .partly,
-                adding: (cause as? JobError)?.fields ?? []))
+                adding: (cause as? JobError)?.fields ?? (cause as? RoomError)?.fields ?? []))
     }
 
     /// A progress line on a terminal; silent elsewhere, with `--quiet` and with `--json`.

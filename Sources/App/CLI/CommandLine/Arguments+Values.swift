@@ -57,6 +57,20 @@ extension Arguments {
         return words
     }
 
+    /// Refuses each option that is given to an action which is not among its homes.
+    func require(_ homes: [String: [String]], for action: String) throws(UsageError) {
+        for (option, homes) in homes.sorted(by: { $0.key < $1.key }) where flag(option) && !homes.contains(action) {
+            let commands = homes.map { "`quloud \(command) \($0)`" }.joined(separator: " and ")
+            throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
+        }
+    }
+
+    /// The names of an option that takes several: repeated, with commas, or as the remaining arguments.
+    mutating func names(_ option: String) throws(UsageError) -> [String] {
+        guard flag(option) else { return [] }
+        return (values(option).map(\.text) + (try words("NAME"))).flatMap { $0.split(separator: ",").map(String.init) }
+    }
+
     /// Refuses options that belong to another action of the command.
     func refuse(_ options: [String], with action: String) throws(UsageError) {
         guard let option = options.first(where: flag) else { return }

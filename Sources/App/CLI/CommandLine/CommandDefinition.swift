@@ -63,6 +63,7 @@ struct CommandDefinition: Sendable {
                 ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
             ]
         ),
+        ("Rooms", [ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition]),
         ("Program", [VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition]),
     ]
 

@@ -48,6 +48,18 @@ extension Session {
         }
     }
 
+    /// The same, with progress and notes shown, and with a result.
+    func asking<Value: Sendable>(
+        _ work: @escaping @Sendable (any OperationRunner, @escaping Emit) async throws -> Value
+    ) async throws -> Value {
+        let configuration = try existingNode().configuration
+        return try await watching { reporter in
+            try await QuloudNode.asking(configuration, logger: reporter.logger()) { node in
+                try await work(node) { reporter.show($0) }
+            }
+        }
+    }
+
     /// Shows what came of some work and ends the command. With `--quiet`, what went well is not worth a word.
     func conclude(_ report: some Encodable, text: @autoclosure () -> String, _ shortfall: Failure?) throws {
         if shortfall != nil || !options.quiet || options.json { output.result(report, text: text()) }

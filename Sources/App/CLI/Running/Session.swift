@@ -46,6 +46,15 @@ struct Session: Sendable {
         return TextFile.text(try SmallFile.read(path, sizeMax: 64 << 10))
     }
 
+    /// The absolute path of a file that is about to be written. Throws if it exists.
+    func newFile(_ path: RawText) throws(Failure) -> RawText {
+        let target = absolute(path)
+        guard access(target.text, F_OK) != 0 else {
+            throw Failure(.failed, "\(target) already exists", hint: "choose another file name")
+        }
+        return target
+    }
+
     /// `path` from the working directory, without "." in it. ".." stays: only the file system knows what it means.
     func absolute(_ path: RawText) -> RawText {
         let slash = UInt8(ascii: "/")

@@ -1,7 +1,6 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
-import QuloudJobs
 import QuloudLinks
 import QuloudOwner
 import QuloudServices
@@ -29,7 +28,7 @@ struct NodeAssembly: Sendable {
     let owner: OwnerRole?
     let holder: HolderRole?
     let hub: HubRole?
-    let worker: WorkerRole?
+    let answering: AnsweringRole?
     let friends: FriendBook
     private let extensions: OpenExtensions
     private let hold: DirectoryHold
@@ -85,13 +84,10 @@ struct NodeAssembly: Sendable {
                     retirement: { [owner, holder] in try NodeRetirement(directory, owner: owner, holder: holder) },
                     recorder: purpose.isRecovery ? nil : owner?.service, reachability: links?.reachability)
             }
-            var worker: WorkerRole?
-            if case .daemon = purpose, let owner, let jobs = try? extensions.list.required(JobExtension.self),
-                jobs.isWorker
-            {
-                worker = try await WorkerRole.open(
-                    jobs, for: owner.service, as: keys.id, network: network, listeningAt: holder == nil ? provider : nil
-                )
+            var answering: AnsweringRole?
+            if case .daemon = purpose {
+                answering = try AnsweringRole(
+                    extensions.list, for: owner?.service, as: keys.id, network: network, hasHolder: holder != nil)
             }
             let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id)
             if let fabric = holder?.fabric {
@@ -101,7 +97,7 @@ struct NodeAssembly: Sendable {
             }
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, links: links,
-                peers: peers, owner: owner, holder: holder, hub: hub, worker: worker, friends: friends,
+                peers: peers, owner: owner, holder: holder, hub: hub, answering: answering, friends: friends,
                 extensions: extensions,
                 hold: hold, isOwnHold: held == nil)
         } catch {
@@ -131,7 +127,6 @@ struct NodeAssembly: Sendable {
 
     func close() async {
         links?.close()
-        await worker?.close()
         await holder?.close()
         await owner?.close()
         await extensions.close()

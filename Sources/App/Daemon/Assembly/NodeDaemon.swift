@@ -7,6 +7,7 @@ import QuloudSystem
 /// The daemon: both roles as configured, and the control socket, until it is told to stop.
 struct NodeDaemon: Sendable {
     let assembly: NodeAssembly
+    let services: NodeServices
     /// Serves commands already.
     let control: ControlServer
     let page: PageHost
@@ -62,7 +63,7 @@ struct NodeDaemon: Sendable {
         }
         if let upkeep = RecoveryUpkeep(assembly) { work.append { await upkeep.run(logger) } }
         if let watch = missedWatch { work.append { await watch.run() } }
-        if let worker = assembly.worker { work.append { await worker.run() } }
+        if let answering = assembly.answering { work.append { await answering.run(with: services) } }
         if let hub = assembly.hub { work.append { await hub.run() } }
         if let membership = Membership(assembly, logger: logger) {
             work.append { await membership.run() }

@@ -4,6 +4,7 @@ import QuloudEventLogs
 import QuloudJobs
 import QuloudObjects
 import QuloudPresentation
+import QuloudRooms
 import QuloudSearch
 import QuloudServices
 import QuloudSharing
@@ -16,6 +17,7 @@ package struct NodeExtensions: Sendable {
     package var eventLogs = EventLogExtension()
     package var objects = ObjectExtension()
     package var jobs = JobExtension()
+    package var rooms = RoomExtension()
 
     package init() {
         search.openShared = { vault, owner, node in
@@ -25,5 +27,5 @@ package struct NodeExtensions: Sendable {
         }
     }
 
-    package var list: ExtensionList { ExtensionList([databases, search, sharing, eventLogs, objects, jobs]) }
+    package var list: ExtensionList { ExtensionList([databases, search, sharing, eventLogs, objects, jobs, rooms]) }
 }

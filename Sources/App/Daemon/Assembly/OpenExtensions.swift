@@ -1,8 +1,10 @@
+import QuloudBFV
 import QuloudCore
 import QuloudCrypto
 import QuloudEventLogs
 import QuloudFiles
 import QuloudJobs
+import QuloudRooms
 import QuloudSQLite
 import QuloudSearch
 import QuloudServices
@@ -27,11 +29,15 @@ struct OpenExtensions: Sendable {
         extensions.sharing.rotateAfter = configuration.owner.rotateAfter
         extensions.jobs = JobExtension(
             .init(configuration, directory: directory, keys: keys, trustee: trustee, logger: logger))
+        extensions.rooms = RoomExtension(
+            .init(
+                keys, time: SystemTime(), engine: configuration.engine, evaluatesFor: configuration.tables.evaluateFor))
         guard hasOwner else { return OpenExtensions(list: extensions.list, spool: nil) }
         let trustees = TrusteeFile(directory, logger: logger)
         extensions.sharing.resume(trustees.read()) { trustees.write($0) }
         let (spool, logs) = await openLogs(configuration.log.rules, directory)
         extensions.eventLogs = EventLogExtension(logs)
+        extensions.eventLogs.permanent = RoomExtension.permanentLogs
         return OpenExtensions(list: extensions.list, spool: spool)
     }
 

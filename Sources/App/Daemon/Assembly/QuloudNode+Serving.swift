@@ -101,7 +101,7 @@ extension QuloudNode {
         stage.serves(services, isLinked: { assembly.links?.isLinked == true })
         do {
             try await NodeDaemon(
-                assembly: assembly, control: control, page: page, logger: logger
+                assembly: assembly, services: services, control: control, page: page, logger: logger
             ).run(
                 stop: {
                     await withTaskGroup(of: Void.self) { group in

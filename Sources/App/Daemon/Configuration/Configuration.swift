@@ -22,6 +22,8 @@ package struct Configuration: Sendable, Equatable {
     package var search = Search()
     package var worker = Worker()
     package var attestation = Attestation()
+    package var tables = Tables()
+    package var bfv = BFVSettings()
     /// What is backed up together, in the order of the file.
     package var backups: [Backup] = []
     /// Who is told when something is wrong, in the order of the file.

@@ -6,7 +6,7 @@ extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
         nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys
-        + logKeys + searchKeys + workerKeys
+        + logKeys + searchKeys + workerKeys + tableKeys
 
     /// The key with the path `section.name`.
     package static func named(_ path: String) -> ConfigurationKey? { byPath[path] }

@@ -13,7 +13,7 @@ struct PortableSettings: Sendable {
     }
 
     /// These describe one machine: its files, its addresses, its roles and how it reaches the broker.
-    private static let localSections: Set = ["fabric", "broker", "page", "search", "worker", "attestation"]
+    private static let localSections: Set = ["fabric", "broker", "page", "search", "worker", "attestation", "bfv"]
     private static let localKeys: Set = [
         "node.data_dir", "holder.enabled", "holder.blob_dir", "holder.allow_unsafe_filesystem", "owner.enabled",
         "owner.passphrase_file", "owner.read_only",

@@ -64,6 +64,8 @@ package struct DataDirectory: Sendable {
     var orders: String { path + "/orders" }
     /// A worker's cache of models.
     var models: String { path + "/models" }
+    /// The BFV engine, where a user other than root has installed it.
+    var engine: String { path + "/bfv" }
     /// The public half of a worker's attestation key.
     var enrolment: String { path + "/attestation.pub" }
     var controlSocket: String { path + "/control.sock" }

@@ -49,7 +49,7 @@ extension Doctor {
         return findings
     }
 
-    private func check(_ subject: String, hint: String, _ work: () async throws -> String) async -> Finding {
+    func check(_ subject: String, hint: String, _ work: () async throws -> String) async -> Finding {
         do {
             return Finding(.good, subject, try await work())
         } catch {

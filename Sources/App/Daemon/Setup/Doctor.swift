@@ -20,7 +20,7 @@ struct Doctor: Sendable {
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
         let parts: [[Finding]] = [
             [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
-            broker, network, clock, await examineModels(),
+            broker, network, clock, await examineModels(), await examineEngine(),
         ]
         return parts.flatMap { $0 }
     }

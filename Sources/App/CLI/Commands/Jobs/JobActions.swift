@@ -1,4 +1,3 @@
-import Glibc
 import QuloudCore
 import QuloudDaemon
 import QuloudJobs
@@ -42,10 +41,7 @@ struct RunJobCommand: Command {
         if case .ask(let question, let vault, _) = request.wish {
             request.wish = .ask(question, vault: vault, owner: owner.map(session.card))
         }
-        let target = file.map(session.absolute)
-        if let target, access(target.text, F_OK) == 0 {
-            throw Failure(.failed, "\(target) already exists", hint: "choose another file name")
-        }
+        let target = try file.map(session.newFile)
         var proof: JobProof
         do {
             proof = try JobProof(parsing: Array(try await session.perform(request).get().utf8))

@@ -67,11 +67,7 @@ enum JobCommand {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
-        for (option, homes) in homes.sorted(by: { $0.key < $1.key })
-        where arguments.flag(option) && !homes.contains(action) {
-            let commands = homes.map { "`quloud job \($0)`" }.joined(separator: " and ")
-            throw UsageError("--\(option) applies only to \(commands)", hint: arguments.helpHint)
-        }
+        try arguments.require(homes, for: action)
         switch action {
         case "allow": return try allow(&arguments)
         case "list": return JobListCommand()

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudJobs
 import QuloudPresentation
+import QuloudServices
 
 /// `quloud worker`: the machines that run attested jobs.
 enum WorkerCommand {

@@ -9,38 +9,6 @@ import QuloudStores
 import QuloudSystem
 import QuloudWorker
 
-/// The worker role in a daemon. A holder passes the requests for jobs on to it; without one, it listens itself.
-struct WorkerRole: Sendable {
-    private let jobs: JobExtension
-    private let owner: OwnerService
-    private let node: NodeID
-    private let listening: NodeNetwork.HolderSide?
-
-    /// - Parameter provider: nil if a holder listens.
-    static func open(
-        _ jobs: JobExtension, for owner: OwnerService, as node: NodeID, network: NodeNetwork,
-        listeningAt provider: NATSProvider?
-    ) async throws -> WorkerRole {
-        var listening: NodeNetwork.HolderSide?
-        if let provider { listening = try await network.holder(at: provider, time: SystemTime()) }
-        return WorkerRole(jobs: jobs, owner: owner, node: node, listening: listening)
-    }
-
-    /// Runs until cancelled.
-    func run() async {
-        await withDiscardingTaskGroup { group in
-            group.addTask { await jobs.work(for: owner) }
-            while let fabric = listening?.fabric, !Task.isCancelled {
-                // The owner role reports a broker that is away.
-                try? await fabric.serve(as: node) { try? await jobs.answer($0) }
-                try? await Task.sleep(for: .seconds(1))
-            }
-        }
-    }
-
-    func close() async { await listening?.connection.close() }
-}
-
 extension JobExtension.Equipment {
     init(_ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, trustee: Trustee?, logger: Logger) {
         self.init(
