@@ -33,6 +33,8 @@ extension ConfigurationKey {
         ("search", "The models of `quloud vault index` and `quloud vault ask`. All are optional."),
         ("worker", "Running attested jobs for other members; see `quloud help worker`."),
         ("attestation", "Approving workers for your own vaults."),
+        ("tables", "Computing on the encrypted tables of other members."),
+        ("bfv", "The optional engine for encrypted tables and PIN challenges."),
     ]
 
     private static let nodeKeys: [ConfigurationKey] = [
