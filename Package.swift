@@ -189,8 +189,8 @@ let package = Package(
         .executableTarget(
             name: "quloud-bench",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudFiles", "QuloudOwner", "QuloudSQLite",
-                "QuloudSystem",
+                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudFiles", "QuloudOwner",
+                "QuloudRooms", "QuloudSharing", "QuloudSQLite", "QuloudSystem",
             ], path: "Tests/Programs/bench"),
         .executableTarget(
             name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"],
@@ -258,7 +258,7 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
                 "QuloudJobs", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "QuloudRooms", "quloud",
+                "QuloudBFV", "QuloudRooms", "quloud",
             ]),
         .testTarget(
             name: "QuloudJobsTests",
@@ -267,6 +267,12 @@ let package = Package(
                 "QuloudSearch", "QuloudSharing",
                 "QuloudSQLite", "QuloudStores", "QuloudSystem", "QuloudTestKit", "QuloudWorker", "CCrypto",
             ]),
+        .testTarget(
+            name: "QuloudRoomsTests",
+            dependencies: [
+                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudRooms", "QuloudSharing",
+                "QuloudSystem", "QuloudTestKit",
+            ], exclude: ["Vectors"]),
         .testTarget(name: "CompilerTests"),
         .testTarget(name: "ModelTests", dependencies: ["QuloudSystem"]),
         .testTarget(

@@ -58,7 +58,7 @@ IMPORTS = {
     "Tests/Support/TestKit": ADAPTER | EXTENSIONS | {"CFaultDisk"},
     "Tests/Support/ForeignBytes": DAEMON | modules("Zstd Daemon"),
     "Tests/Support/Simulation": DAEMON | modules("Daemon TestKit") | {"CSodium", "CSQLite", "CJobHooks"},
-    "Tests/Programs/bench": ADAPTER | modules("Owner Holder SQLite Files Erasure"),
+    "Tests/Programs/bench": ADAPTER | modules("Owner Holder SQLite Files Erasure Sharing Rooms BFV"),
     "Tests/Programs/fuzz": modules("ForeignBytes") | {"Glibc"},
     "Tests/Programs/simulate": STANDARD | modules("Simulation System TestKit"),
 }
