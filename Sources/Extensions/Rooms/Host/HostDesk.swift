@@ -28,6 +28,8 @@ struct HostDesk: Sendable {
             try room.add(.tallyKey(key))
             if room.transcript.tallyKeys.count == room.transcript.proposal.talliers.count { try room.enter(.enrolling) }
         }
+        // Talliers and respondents refuse a host that goes back to the draft after a recovery.
+        if room.transcript.phase == .enrolling { try await me.tryUpload(RoomBook.log(of: room.transcript.id)) }
         return view(of: room)
     }
 
