@@ -42,6 +42,11 @@ package struct RoomsRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<List> {
         try await node.taking(emit) { me in
             let (rooms, silent) = try await RoomFinder(me).all()
+            // No failure: members are often offline, and one without a holder listens only once it has a room.
+            if !silent.isEmpty {
+                let names = silent.map(me.name).sorted().joined(separator: ", ")
+                me.warn("no answer from \(names), so any rooms there may be missing or out of date")
+            }
             return List(
                 rooms: try rooms.map { try RoomReport($0, at: me) }.sorted {
                     ($0.createdAt, $0.room) < ($1.createdAt, $1.room)

@@ -33,11 +33,6 @@ struct RoomListCommand: Command {
         } else {
             session.output.list(report.rooms, text: report.rooms.text)
         }
-        guard !report.silent.isEmpty else { return }
-        // Members are often offline, and one without a holder listens only once it has a room.
-        let text =
-            "no answer from \(report.silent.joined(separator: ", ")), so any rooms there may be missing or out of date"
-        session.output.side(Failure(.partly, text).text(json: session.options.json, isWarning: true).stripped)
     }
 }
 
