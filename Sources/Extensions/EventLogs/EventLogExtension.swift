@@ -11,10 +11,17 @@ package struct EventLogExtension: NodeExtension {
 
     /// nil where the node has none; or why they cannot be used.
     let logs: Result<EventLogs, Failure>?
-    /// Logs that another extension depends on, and that must never be trimmed.
+    /// Logs that another extension depends on. Users can neither trim them nor append to them.
     package var permanent: Set<String> = []
 
     package init(_ logs: Result<EventLogs, Failure>? = nil) { self.logs = logs }
+
+    func requireOfUser(_ log: String, to action: String) throws(Failure) {
+        guard permanent.contains(log) else { return }
+        throw Failure(
+            .usage, "log \(log) cannot be \(action), because Quloud keeps its own records in it",
+            hint: "use another log")
+    }
 
     /// Events that only this machine has are soon to be elsewhere, whatever else goes on.
     package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] {

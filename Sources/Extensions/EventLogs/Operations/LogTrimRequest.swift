@@ -15,11 +15,7 @@ package struct LogTrimRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogReport {
         let (owner, name, moment) = (try node.owner(), try LogName(log), Timestamp(milliseconds: before))
-        guard try !node.extensions.required(EventLogExtension.self).permanent.contains(log) else {
-            throw Failure(
-                .usage, "log \(log) cannot be trimmed, because Quloud keeps its own records in it",
-                hint: "trim only logs that you append to")
-        }
+        try node.extensions.required(EventLogExtension.self).requireOfUser(log, to: "trimmed")
         // Nobody means a year that has not come; and nothing brings the events back.
         guard moment <= owner.context.time.now else {
             throw Failure(
