@@ -3,6 +3,7 @@ import QuloudDatabases
 import QuloudEventLogs
 import QuloudJobs
 import QuloudPresentation
+import QuloudRooms
 import QuloudSearch
 import QuloudServices
 import QuloudSharing
@@ -105,6 +106,15 @@ enum Reference {
         ("worker list", [WorkerReport.self]), ("worker revoke", [RevocationReport.self]),
         ("job allow", [JobPolicyReport.self]), ("job list", [JobReport.self]), ("job run", [ProvenJob.self]),
         ("job verify", [ProvenJob.self]),
+        ("profile set", [ProfileReport.self]), ("profile list", [ProfileReport.self]),
+        ("room create", [RoomReport.self]), ("room list", [RoomReport.self]), ("room show", [RoomReport.self]),
+        ("room tally", [RoomReport.self]), ("room join", [RoomReport.self]), ("room open", [RoomReport.self]),
+        ("room answer", [RoomAnswerReport.self]), ("room close", [RoomReport.self]),
+        ("room cancel", [RoomReport.self]), ("room result", [RoomResultReport.self]),
+        ("room verify", [RoomResultReport.self]),
+        ("table put", [TableReport.self]), ("table query", [TableSumReport.self]),
+        ("table list", [TableReport.self]), ("table drop", [DroppedTableReport.self]),
+        ("bfv setup", [BFVSetupReport.self]), ("bfv check", [BFVReport.self]),
     ]
     /// Commands that print the requested content instead of a report.
     static let withoutReport: Set = ["dump", "mount", "metrics", "version", "completions", "help"]
@@ -115,7 +125,8 @@ enum Reference {
             """
             With `--json`, a command writes its result to standard output, one JSON object per line. Errors go to \
             standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md). \
-            The [errors of jobs](../protocol/jobs.md) also have `name`, `expected` and `found`.
+            The [errors of jobs](../protocol/jobs.md) also have `name`, `expected` and `found`. \
+            The [errors of rooms and tables](room-errors.md) also have `name` and `party`.
 
             Fields whose names end in `At` are times in milliseconds since 1970-01-01 UTC. Names that end in \
             `Seconds` or `Bytes` give the unit. Fields marked with ? may be missing. Later versions may add fields, \

@@ -142,8 +142,9 @@ extension SystemTests {
                     }
                 }
                 let dropped = holders[0].context.counters.values.dropped
-                // No request for a key is as long as the longest of them. Links and jobs are not read here.
-                #expect(dropped["malformed"] == 5 * (QuestionKind.allCases.count - 2) - 1)
+                // No request for a key is as long as the longest of them.
+                // Links, jobs, rooms and tables are not read here.
+                #expect(dropped["malformed"] == 5 * (QuestionKind.allCases.count - 4) - 1)
                 #expect(dropped["oversized"] == 1)
                 // Tickets and receipts that are nothing.
                 let connection = world.fabric.owner()

@@ -15,23 +15,12 @@ package struct AnswerRoomRequest: Operation {
         case send([RoomAnswer])
     }
 
-    package struct Progress: Codable, Sendable, Equatable {
-        package var room: RoomReport
-        /// nil before the match.
-        package var questions: [RoomQuestion]?
-        /// The draft, or what was sent.
-        package var answers: [RoomAnswer?]
-        package var isFinal: Bool
-        /// The text of the host's receipt.
-        package var receipt: String?
-    }
-
     package var room: String
     package var action: Action
 
     package init(_ room: String, _ action: Action) { (self.room, self.action) = (room, action) }
 
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<Progress> {
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<RoomAnswerReport> {
         try await node.taking(emit) { me in
             let (respondent, found) = (Respondent(me), try await RoomFinder(me).room(called: room))
             let state =
@@ -41,10 +30,21 @@ package struct AnswerRoomRequest: Operation {
                 case .draft(let answers): try await respondent.saveDraft(answers, in: found)
                 case .send(let answers): try await respondent.send(answers, in: found)
                 }
-            return Progress(
+            return RoomAnswerReport(
                 room: try RoomReport(state, at: me), questions: state.questions,
                 answers: state.ballot?.answers ?? state.draft, isFinal: state.ballot != nil,
                 receipt: state.receipt.map(RoomProof.text))
         }
     }
+}
+
+package struct RoomAnswerReport: Codable, Sendable, Equatable {
+    package var room: RoomReport
+    /// nil before the match.
+    package var questions: [RoomQuestion]?
+    /// The draft, or what was sent.
+    package var answers: [RoomAnswer?]
+    package var isFinal: Bool
+    /// The text of the host's receipt.
+    package var receipt: String?
 }

@@ -41,3 +41,12 @@ package struct BFVReport: Codable, Sendable, Equatable {
     /// The tables whose keys are among them.
     package var tables: [String]
 }
+
+package struct BFVSetupReport: Codable, Sendable, Equatable {
+    /// The virtual environment.
+    package var folder: String
+    /// The library and its version.
+    package var engine: String
+
+    package init(folder: String, engine: String) { (self.folder, self.engine) = (folder, engine) }
+}

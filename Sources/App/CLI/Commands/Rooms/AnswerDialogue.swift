@@ -7,7 +7,7 @@ struct AnswerDialogue {
     /// Shows a text, and returns the line that is typed after it.
     let ask: (String) throws -> String
 
-    func consents(to report: AnswerRoomRequest.Progress) throws -> Bool {
+    func consents(to report: RoomAnswerReport) throws -> Bool {
         try isYes(report.room.consentText + "Take part?")
     }
 

@@ -6,7 +6,7 @@ import QuloudServices
 import QuloudSystem
 
 struct AnswerRoomCommand: Command {
-    private typealias Report = AnswerRoomRequest.Progress
+    private typealias Report = RoomAnswerReport
 
     var room: String
     var file: RawText?

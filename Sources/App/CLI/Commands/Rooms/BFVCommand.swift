@@ -9,11 +9,6 @@ import QuloudSystem
 enum BFVCommand: String, Command {
     case setup, check
 
-    struct SetupReport: Codable {
-        let folder: String
-        let engine: String
-    }
-
     static let definition = CommandDefinition(
         name: "bfv", summary: "install and check the engine for tables and PIN challenges", options: [],
         help: """
@@ -51,7 +46,7 @@ enum BFVCommand: String, Command {
         }
         let (folder, version) = try await QuloudNode.installEngine(for: configuration(session))
         try session.conclude(
-            SetupReport(folder: folder, engine: version), text: "installed \(version) in \(folder)", nil)
+            BFVSetupReport(folder: folder, engine: version), text: "installed \(version) in \(folder)", nil)
     }
 
     /// nil for the whole machine. Root never runs programs from a folder that the node's user can change.
