@@ -20,6 +20,7 @@ SUITES = {
     "CompatibilityTests/releasedDataOpens": TESTS / "Compatibility/check-data",
     "CompatibilityTests/releasedInterfaceHolds": TESTS / "Compatibility/check-surface",
     "BFVEngineTests": TESTS / "BFV/bfv.py",
+    "PackageTests": TESTS / "Package/bundling.py",
     "MigrationTests": TESTS / "Migration/migration.py",
     "HouseholdTests": TESTS / "Household/household.py",
 }

@@ -3,7 +3,7 @@
 FROM debian:bookworm-slim
 COPY quloud_*.deb /tmp/
 RUN apt-get update && \
-    apt-get install --yes --no-install-recommends ca-certificates nats-server \
+    apt-get install --yes --no-install-recommends ca-certificates \
         systemd-standalone-sysusers systemd-standalone-tmpfiles /tmp/quloud_*.deb && \
     rm -rf /tmp/quloud_*.deb /var/lib/apt/lists/*
 VOLUME ["/etc/quloud", "/var/lib/quloud"]

@@ -17,9 +17,27 @@ package_version() {
     printf '%s-1\n' "$version"
 }
 
-# make_deb ROOT VERSION OUTPUT: puts the package together and prints its path.
+# add_nats_server TREE NATS: bundles what nats_server.py left in the folder NATS. If that is empty, depends on Debian's.
+add_nats_server() {
+    local debian=$1/debian
+    if [ ! -e "$2/nats-server" ]; then
+        sed -i 's/@NATS_SERVER@/, nats-server/' "$debian/control"
+        return
+    fi
+    sed -i 's/@NATS_SERVER@//' "$debian/control"
+    cp "$2/nats-server" "$1/program/"
+    echo 'program/nats-server usr/lib/quloud' >>"$debian/quloud.install"
+    cat "$(dirname "${BASH_SOURCE[0]}")/nats-server.copyright" >>"$debian/copyright"
+    cat >>"$debian/quloud.lintian-overrides" <<'TEXT'
+# The NATS project's own build, byte for byte.
+quloud: statically-linked-binary [usr/lib/quloud/nats-server]
+quloud: unstripped-binary-or-object [usr/lib/quloud/nats-server]
+TEXT
+}
+
+# make_deb ROOT VERSION OUTPUT NATS: puts the package together and prints its path.
 make_deb() {
-    local root=$1 version=$2 output=$3 here=$1/scripts/lib/package work log
+    local root=$1 version=$2 output=$3 nats=$4 here=$1/scripts/lib/package work log
     work=$(mktemp -d) log=$(mktemp)
     local tree=$work/quloud
     mkdir -p "$tree"/{program,man,docs,completions/{bash,zsh,fish}}
@@ -29,6 +47,7 @@ make_deb() {
         "$(shipped_folder "$root")/quloud" "$tree/program/quloud"
     cp "$root/Sources/Extensions/BFV/Assets/quloud_bfv.py" "$tree/program/"
     cp -r "$here/debian" "$tree/debian"
+    add_nats_server "$tree" "$nats"
     cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
     cp -r "$root/docs/." "$tree/docs/"
     local program=$tree/program/quloud page
@@ -38,7 +57,7 @@ make_deb() {
     "$program" completions bash >"$tree/completions/bash/quloud"
     "$program" completions zsh >"$tree/completions/zsh/_quloud"
     "$program" completions fish >"$tree/completions/fish/quloud.fish"
-    python3 "$here/sbom.py" "$program" "${version%-*}" >"$tree/sbom.cdx.json"
+    python3 "$here/sbom.py" "$program" "${version%-*}" "$nats" >"$tree/sbom.cdx.json"
 
     local packager="${DEBFULLNAME:-Quloud packagers} <${DEBEMAIL:-packagers@quloud.org}>"
     sed -i "s/@MAINTAINER@/$packager/" "$tree/debian/control"

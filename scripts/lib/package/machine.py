@@ -79,6 +79,8 @@ class Machine:
     def __init__(self, folder, name, template, network):
         self.name, self.root = name, folder / name
         run("cp", "-a", template, self.root)
+        # Machines share a network, where the service of Debian's nats-server would take the broker's port.
+        (self.root / "etc/systemd/system/nats-server.service").symlink_to("/dev/null")
         self.network = network
         self.boot()
 

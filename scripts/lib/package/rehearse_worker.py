@@ -44,8 +44,8 @@ def join(hub: Machine, machine: Machine, program: str, name: str) -> None:
 
 
 def play(hub: Machine, ada: Machine, package: Path, worker: Path) -> None:
-    hub.does(f"{INSTALL} /root/{package.name} /root/{worker.name} nats-server swtpm")
-    hub.does("hostname hub && systemctl disable --now nats-server && quloud init --listen 0.0.0.0:4222 --quorum 1")
+    hub.does(f"{INSTALL} /root/{package.name} /root/{worker.name} swtpm")
+    hub.does("hostname hub && quloud init --listen 0.0.0.0:4222 --quorum 1")
     hub.does("systemctl start quloud")
     join(hub, hub, "quloud-worker", "work")
     hub.does(EQUIP)
@@ -75,7 +75,7 @@ def main(package: Path, worker: Path) -> int:
     if reason := why_not():
         print(f"not played: {reason}")
         return 77
-    needed = ["nats-server", "swtpm", "tpm2-tools", "bubblewrap"]
+    needed = ["swtpm", "tpm2-tools", "bubblewrap"]
     template = debian(ROOT / ".build/package", needed, [package])
     shutil.copy(worker, template / "root")
     network, machines = private_network(), []

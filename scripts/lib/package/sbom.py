@@ -1,8 +1,9 @@
 """Lists what a program is made of, as CycloneDX 1.5 wants it: libraries that are linked into it, and those that it loads.
 
-Usage: sbom.py PROGRAM VERSION
+Usage: sbom.py PROGRAM VERSION NATS-FOLDER
 """
 
+import hashlib
 import json
 import os
 import re
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import uuid
 from datetime import datetime, timezone
+from pathlib import Path
 
 
 def output(*command):
@@ -47,7 +49,20 @@ def loaded(program):
     return sorted(packages)
 
 
-def main(program, version):
+def bundled(folder):
+    """The nats-server that nats_server.py left in the folder, if any."""
+    if not (folder / "nats-server").exists():
+        return []
+    version = (folder / "version").read_text().strip()
+    purl = f"pkg:golang/github.com/nats-io/nats-server/v2@v{version}"
+    return [{
+        "type": "application", "bom-ref": purl, "name": "nats-server", "version": version, "purl": purl,
+        "licenses": [{"license": {"id": "Apache-2.0"}}],
+        "hashes": [{"alg": "SHA-256", "content": hashlib.sha256((folder / "nats-server").read_bytes()).hexdigest()}],
+    }]
+
+
+def main(program, version, nats):
     swift = re.search(r"Swift version (\S+)", output("swift", "--version"))[1]
     runtime = [
         {"type": "library", "bom-ref": f"swift:{name}", "name": name, "version": swift,
@@ -55,6 +70,7 @@ def main(program, version):
         for name in ("swift-runtime", "swift-corelibs-libdispatch", "swift-foundation-essentials")
     ]
     components = runtime + [debian("libtomlplusplus-dev", "static")] + [debian(name, "shared") for name in loaded(program)]
+    components += bundled(Path(nats))
     epoch = int(os.environ["SOURCE_DATE_EPOCH"])
     made = {
         "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
@@ -73,6 +89,6 @@ def main(program, version):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) != 4:
         sys.exit(__doc__)
     main(*sys.argv[1:])
