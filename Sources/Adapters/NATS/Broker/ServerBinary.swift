@@ -6,12 +6,19 @@ package struct ServerBinary: Sendable, Equatable {
     package let path: String
     package let version: ServerVersion
 
-    /// Looks at the configured path, or through `PATH` and the places where packages put it.
+    /// Where the Debian package installs its own server.
+    package static let bundledPath = "/usr/lib/quloud/nats-server"
+
+    /// Takes the configured path. Without one, prefers the bundled server to `PATH` and the usual folders, where
+    /// Debian's old one may be.
     /// - Throws: `serverNotFound`, `cannotStart`.
-    package static func find(configured: String? = nil) async throws(BrokerError) -> ServerBinary {
-        let folders = (getenv("PATH").map { String(cString: $0) } ?? "").split(separator: ":").map(String.init)
+    package static func find(
+        configured: String? = nil, bundled: String = bundledPath,
+        searchPath: String = getenv("PATH").map { String(cString: $0) } ?? ""
+    ) async throws(BrokerError) -> ServerBinary {
+        let folders = searchPath.split(separator: ":").map(String.init)
         let usual = folders + ["/usr/sbin", "/usr/local/bin", "/usr/local/sbin", "/usr/bin"]
-        let candidates = configured.map { [$0] } ?? usual.map { $0 + "/nats-server" }
+        let candidates = configured.map { [$0] } ?? [bundled] + usual.map { $0 + "/nats-server" }
         guard let path = candidates.first(where: { $0.hasPrefix("/") && access($0, X_OK) == 0 }) else {
             throw BrokerError(
                 .serverNotFound,

@@ -40,7 +40,7 @@ extension ConfigurationKey {
     static let brokerKeys: [ConfigurationKey] = [
         .path(
             "broker", "server", \.broker.server,
-            "The path to nats-server. If empty, the node searches PATH and the usual locations."),
+            "The path to nats-server. If empty, the node uses the package's own, or else searches PATH."),
         .text(
             "broker", "listen", \.broker.listen,
             """
