@@ -18,6 +18,7 @@ import lines as line_benchmark
 import logs
 import migration
 import proofs
+import rooms
 import rounds
 import search
 import tables
@@ -29,7 +30,8 @@ from rows import ROWS
 UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
-ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs}
+ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
+         "rooms": rooms}
 LINES = "lines"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
@@ -91,6 +93,7 @@ def show_names():
     print("  search         50 questions about 1,000 documents: passages found, cost of indexing; only when it is named")
     print("  api            events appended over HTTP with a token; only when it is named")
     print("  jobs           attested jobs: time beyond the model's, size and check of a proof; only when it is named")
+    print("  rooms          steps of a room, a count of 1,000 ballots, a query of 100,000 rows; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")
     print("Corpora (all rows that use one):")
     for name, text in corpora.DESCRIPTIONS.items():
