@@ -1,0 +1,47 @@
+import FoundationEssentials
+import QuloudBFV
+import QuloudCore
+import QuloudRooms
+import Testing
+
+private let engineFolder = ProcessInfo.processInfo.environment["QULOUD_TEST_BFV"] ?? ""
+
+/// Whole files, split by the real engine.
+@Suite(.enabled(if: FileManager.default.fileExists(atPath: engineFolder + "/pyvenv.cfg"), "the BFV engine is missing"))
+struct CSVFileTests {
+    private func table(_ bytes: [UInt8]) async throws -> PlainTable {
+        let engine = BFVProgram(folder: engineFolder, otherwise: engineFolder, timeout: .seconds(600))
+        return try await CSVFile(bytes).table(TableReading(category: "kind", amount: "cents"), BFV(engine))
+    }
+
+    private static let plain = "kind,cents\ncafé,1234.50\nrent,-3\nCAFÉ,0.25"
+    private static let files: [[UInt8]] =
+        [
+            plain,
+            "\u{FEFF}Expenses, 2027;\r\n\r\nKIND;Cents\r\ncafé;1.234,50\r\n;\r\nrent;-3\r\ncafé;0,25\r\n\r\n",
+            "note\t Cents \tKind\na;b,c\t1234,5\tcafé\n\t-3\trent\n\t0,25\tcafé\n",
+            "sep=,\rkind,cents,note\r\"café\", \"1,234.50\",\"a\n\"\"b\"\"\"\rrent,(3)\rcafé,.25,\r",
+        ].map { Array($0.utf8) } + [
+            [0xFF, 0xFE] + plain.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] },
+            plain.unicodeScalars.map { UInt8($0.value) },
+        ]
+
+    @Test(arguments: files.indices) func spreadsheetsFilesMeanTheSame(index: Int) async throws {
+        let table = try await table(Self.files[index])
+        #expect(table.shape.categories == ["café", "rent"] && table.categories == [0, 1, 0])
+        #expect(table.amounts == [123_450, -300, 25] && table.shape.scale == 2)
+    }
+
+    @Test(arguments: [
+        ("Title\n\nkind;cents;note\nfood;1;\"a\nb\"\n\nfood;1,234;\n", #"row 6: "1,234" is ambiguous"#),
+        ("kind,cents\nfood,1\nfood,12,50\n", "row 3: it has 3 cells"),
+        ("kind,cents\nfood,1\n\"food,2\n", "row 3: unexpected end of data"),
+        ("kind,cents,Cents\nfood,1,2\n", "row 1: several columns are named cents"),
+        ("type,euros\nfood,1\n", "no row has the columns kind and cents"),
+        ("PK\u{3}\u{4}\u{14}\0\u{6}\0", "the file is not CSV text"),
+    ])
+    func aRefusalNamesTheSpreadsheetsRow(text: String, message: String) async throws {
+        let failure = try await #require(throws: Failure.self) { try await table(Array(text.utf8)) }
+        #expect(failure.message.hasPrefix(message))
+    }
+}
