@@ -85,6 +85,11 @@ struct AnswerRoomCommand: Command {
     private func talk<Value: Sendable>(_ work: @escaping @Sendable (AnswerDialogue) throws -> Value) async throws
         -> Value
     {
+        // After an operation, Dispatch goes on catching these signals. The draft is saved, so nothing is lost.
+        let handlers = [Signals.Stop.interrupt, .terminate].map {
+            SignalHandler($0.number) { Signals.exitInterrupted() }
+        }
+        defer { withExtendedLifetime(handlers) {} }
         do {
             return try await WordsTerminal.pool.run { try work(AnswerDialogue { try Terminal.ask($0) }) }
         } catch let error as TerminalError {
