@@ -30,7 +30,9 @@ import links
 import outages
 import programs
 import questions
+import rooms
 import service
+import tables
 import tour
 import versions
 from fleet import Failed
@@ -40,7 +42,8 @@ from story import Skipped, transcript
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 SHORT_FORM = {
-    "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "cuts": outages.cuts,
+    "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "rooms": rooms.story,
+    "tables": tables.story, "cuts": outages.cuts,
     "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,

@@ -21,13 +21,9 @@ from story import PATIENCE, eventually, expect, transcript
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8", "HOME": "/root"}
 # /tmp comes last: the others are usually below it.
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
-MODELS = "/opt/models"
-# The overlay adds the mount point without writing to the real /opt.
-SHOW_MODELS = """
-    mkdir -p {root}{models}
-    mount -t overlay -o lowerdir={root}/opt:/opt models /opt
-    mount --bind -o ro {source} {models}
-"""
+MODELS, ENGINE = "/opt/models", "/opt/bfv"
+# Folders of the test machine that every machine sees, by the variables that name them.
+SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE}
 INSTALL = """
     hostname {name}
     ip link set lo up
@@ -77,14 +73,22 @@ class Machine:
         self.namespaces = Namespaces("--net", "--mount", "--uts")
         home.router.shell(f"ip link add name {self.port} type veth peer name eth0 netns {self.namespaces.process.pid};"
                           f"ip link set {self.port} master lan up; ip neighbour flush all")
-        if source := os.environ.get("QULOUD_TEST_MODELS"):
-            self.namespaces.shell(SHOW_MODELS.format(root=self.root, models=MODELS,
-                                                     source=shlex.quote(os.path.abspath(source))))
+        self._show_folders()
         # As on real machines, the service's user has another number on each.
         self.namespaces.shell(INSTALL.format(
             name=name, package=internet.package(program or internet.program), root=self.root,
             folders=" ".join(FOLDERS), user=700 + number))
         self._take_address()
+
+    def _show_folders(self):
+        sources = {place: os.path.abspath(os.environ[name]) for name, place in SHOWN.items() if os.environ.get(name)}
+        for place in sources:
+            self.path(place).mkdir(parents=True)
+        if sources:
+            # The overlay adds the mount points without writing to the real /opt.
+            self.namespaces.shell(f"mount -t overlay -o lowerdir={self.root}/opt:/opt shown /opt")
+        for place, source in sources.items():
+            self.namespaces.shell(f"mount --bind -o ro {shlex.quote(source)} {place}")
 
     def _take_address(self):
         # Debian's default. The test machine may use BBR, which misjudges a shaped line that has no delay.
@@ -210,6 +214,13 @@ class Machine:
         node, self.node = self.node, None
         node.terminate()
         expect(node.wait(60) == 0, f"the service on {self.name} stops cleanly")
+
+    def kill(self):
+        self.expect_running()
+        node, self.node = self.node, None
+        node.kill()
+        node.wait()
+        transcript(f"the service on {self.name} is killed")
 
     def reload(self):
         done = subprocess.run(self._unit("ExecReload"), capture_output=True, text=True, env=ENVIRONMENT,

@@ -8,6 +8,7 @@ from contextlib import closing
 
 import peers
 import readme
+from circle import insist
 from machine import Machine
 from readme import DOCUMENTS, PICTURES
 from story import eventually, expect
@@ -420,6 +421,38 @@ class Tour:
         self.sudo("systemctl start quloud")
         expect(self._snapshots().keys() == snapshots, "all snapshots are back")
         expect(readme.restores(self.garden), "so are the files")
+
+    def a_room_is_answered_and_counted(self):
+        example = self.sudo("quloud room create --example").output
+        self.garden.write("~/heating.toml", example.replace("min_answers = 5", "min_answers = 1"))
+        self.garden.write("~/answers.toml", 'switch = "no"\nobstacles = ["noise"]\n')
+        self.sudo("quloud room create heating.toml --talliers garden hub")
+        self.sudo("quloud room tally heating").says("waiting for hub")
+        insist(self.hub, "quloud room tally heating")
+        self.sudo("quloud room list").says("heating.*enrolling")
+        self.sudo("quloud room show heating").says("heat pump")
+        self.sudo("quloud profile set household age=30-39 heating=gas")
+        self.sudo("quloud profile list").says("heating=gas")
+        self.sudo("quloud room join heating")
+        self.sudo("quloud room open heating")
+        self.sudo("quloud room answer heating answers.toml")
+        insist(self.garden, "quloud room close heating")
+        self.sudo("quloud room result heating --proof heating.proof").says(r"noise +1 ")
+        self.sudo("quloud room verify heating.proof").says("the proof is valid")
+        self.sudo("quloud room cancel heating", 1).says("WrongState")
+
+    def tables_need_the_engine(self):
+        self.garden.write("~/expenses.csv", "kind,cents\nfood,250\n")
+        put = "quloud table put expenses expenses.csv --category kind --amount cents --at hub attic"
+        for line in put, "quloud bfv check":
+            self.sudo(line, 3).says("quloud bfv setup")
+        expect(self.json("quloud table list") == [], "there is no table")
+        for action in "query", "drop":
+            self.sudo(f"quloud table {action} expenses", 10).says("no table expenses")
+        # The story "tables" installs the engine.
+        self.sudo("quloud config set bfv.folder /etc/quloud")
+        self.sudo("quloud bfv setup", 1).says("no virtual environment")
+        self.sudo("quloud config unset bfv.folder")
 
     def a_friend_admits_a_new_machine_for_a_recovery(self):
         # With a replica on both other members, garden has all of it.

@@ -12,7 +12,7 @@ import peers
 import readme
 from machine import Machine
 from network import BROKER_PORT, shell
-from story import Skipped, eventually, expect, transcript
+from story import Skipped, eventually, expect
 
 TPM = "swtpm:path=/run/tpm"
 INSTALL = """
@@ -129,10 +129,7 @@ class Worker(Machine):
                    lambda: any(b"tpm2_" in line for line in self.processes().values()))
 
     def kill(self):
-        node, self.node = self.node, None
-        node.kill()
-        node.wait()
-        transcript(f"the service on {self.name} is killed")
+        super().kill()
         self.thaw_tpm()
         eventually("the sandbox has ended with the service", lambda: not self.processes())
 
