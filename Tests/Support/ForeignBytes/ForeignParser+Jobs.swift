@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudJobs
 import QuloudSearch
+import QuloudSharing
 
 /// What requesters, workers, trustees and TPMs say in jobs, and the texts of other people's vaults.
 extension ForeignParser {

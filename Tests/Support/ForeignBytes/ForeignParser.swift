@@ -28,7 +28,10 @@ package struct ForeignParser: Sendable {
 
     /// Every parser of the project that sees foreign bytes.
     package static let all: [ForeignParser] = Array(
-        [requests, answers, chunks, manifests, control, texts, guests, logs, shares, trusts, links, jobs].joined())
+        [
+            requests, answers, chunks, manifests, control, texts, guests, logs, shares, trusts, links, jobs, rooms,
+            roomFiles,
+        ].joined())
 }
 
 extension ForeignParser.Verdict {
