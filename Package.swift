@@ -272,7 +272,7 @@ let package = Package(
             dependencies: [
                 "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudRooms", "QuloudSharing",
                 "QuloudSystem", "QuloudTestKit",
-            ], exclude: ["Vectors"]),
+            ], exclude: ["Vectors", "check_vectors.py"]),
         .testTarget(name: "CompilerTests"),
         .testTarget(name: "ModelTests", dependencies: ["QuloudSystem"]),
         .testTarget(

@@ -26,6 +26,7 @@ import Testing
         }
         for folder in [
             "QuloudCoreTests/Vectors", "Compatibility/fixtures", "Compatibility/surfaces", "Migration/fixtures",
+            "QuloudRoomsTests/Vectors",
         ] {
             for name in try FileManager.default.contentsOfDirectory(atPath: "\(Self.tests)/\(folder)")
             where name != "README.md" {
