@@ -176,7 +176,7 @@ extension ForeignParser {
     }
 
     private static let bfvKeys = wire("bfv-keys") {
-        [try BFVKeys(encoded: [1, 1] + SampleRoom.joined(blob, blob, blob, blob))]
+        [try BFVKeys(encoded: [1, 1] + SampleRoom.joined(blob, blob, blob, blob, name))]
     }
 
     private static let tableEntry = wire("table-entry") { () -> [TableEntry] in
