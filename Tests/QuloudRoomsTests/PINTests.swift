@@ -30,8 +30,8 @@ func craftedCiphertext() async throws -> Blob {
             #expect(keys.map(\.parameters) == [.pin])
 
             // Eve publishes Mia's key, and has another secret key.
-            var swapped = keys[0]
-            swapped.secret = try await RealEngine.bfv.keys(.pin).secret
+            var swapped = try await KeyKeeper(village[eve]).keys(.pin)
+            (swapped.key, swapped.sample) = (keys[0].key, keys[0].sample)
             eve.logs.change { $0[KeyKeeper.log] = [swapped.encoded] }
             #expect(try await refusal { try await KeyKeeper(village[eve]).check(swapped) } == .keyDoesNotFit)
             #expect(try await refusal { try await room.join(eve) } == .pinWrong)
