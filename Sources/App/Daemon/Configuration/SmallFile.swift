@@ -128,9 +128,11 @@ package enum SmallFile {
         guard fstat(descriptor, &status) == 0 else { throw FileReadError(path: path, reason: .system(errno)) }
         guard status.st_mode & S_IFMT == S_IFREG else { throw FileReadError(path: path, reason: .notRegular) }
         if let reason = check(status) { throw FileReadError(path: path, reason: reason) }
-        var bytes = [UInt8](repeating: 0, count: sizeMax + 1)
+        // A file may grow while it is read, and some, such as those in /proc, say that they are empty.
+        var bytes = [UInt8](repeating: 0, count: min(sizeMax, max(Int(clamping: status.st_size), 64 << 10)) + 1)
         var filled = 0
-        while filled < bytes.count {
+        while filled <= sizeMax {
+            if filled == bytes.count { bytes += [UInt8](repeating: 0, count: min(filled, sizeMax + 1 - filled)) }
             let count = bytes.withUnsafeMutableBytes { buffer in
                 Glibc.read(descriptor, buffer.baseAddress?.advanced(by: filled), buffer.count - filled)
             }
