@@ -25,8 +25,14 @@ extension [Attribute] {
 }
 
 extension String {
-    /// For comparing what people type: without letter case, spaces around it, or differences in Unicode's composition.
-    package var folded: String { String(decoding: NameFolding.caseless(Array(stripped.utf8)[...]), as: UTF8.self) }
+    /// For comparing what people type: without letter case, invisible characters, or differences in white space, in
+    /// width and in Unicode's composition.
+    package var folded: String {
+        let visible = unicodeScalars.filter { $0.isASCII || !$0.properties.isDefaultIgnorableCodePoint }
+            .map { 0xFF01...0xFF5E ~= $0.value ? Unicode.Scalar(UInt8($0.value - 0xFEE0)) : $0 }
+        let words = String(String.UnicodeScalarView(visible)).split(whereSeparator: \.isWhitespace)
+        return String(decoding: NameFolding.caseless(Array(words.joined(separator: " ").utf8)[...]), as: UTF8.self)
+    }
 }
 
 extension [String] {

@@ -41,14 +41,18 @@ package struct AmountCell: Sendable {
 
     /// nil for anything else.
     package init?(_ text: String) {
-        var rest = Array(text.stripped)[...]
-        var signs = 0
-        if rest.first == "(", rest.last == ")" { (rest, signs, isNegative) = (rest.dropFirst().dropLast(), 1, true) }
+        let rest = Array(text.stripped)
         guard let start = rest.firstIndex(where: { $0.isDigit || ".,".contains($0) }),
             let end = rest.lastIndex(where: \.isDigit), start <= end
         else { return nil }
         body = Array(rest[start...end])
-        for character in rest[..<start] + rest[(end + 1)...] where !character.isWhitespace {
+        var (before, after, signs) = (rest[..<start], rest[(end + 1)...], 0)
+        if let open = before.firstIndex(of: "("), let close = after.firstIndex(of: ")") {
+            before.remove(at: open)
+            after.remove(at: close)
+            (signs, isNegative) = (1, true)
+        }
+        for character in before + after where !character.isWhitespace {
             if "+-−".contains(character) {
                 (signs, isNegative) = (signs + 1, character != "+")
             } else {

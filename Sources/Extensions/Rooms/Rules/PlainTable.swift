@@ -12,6 +12,8 @@ package struct PlainTable: Sendable, Equatable {
     /// For each row, a position in the shape's categories.
     package var categories: [UInt8] = []
     package var amounts: [Int] = []
+    /// What the file says, but its author may not have meant.
+    package var doubts: [String] = []
 
     package init() {}
 

@@ -103,6 +103,14 @@ package struct TableReading: Sendable {
         {
             throw refusal(other.number, "\"\(other.text)\" has another currency than row \(first.number)", "convert it")
         }
+        // Three letters could also mark a debit, which the other rows are not.
+        if let coded = rows.first(where: { $0.cell.currency.count > 1 }),
+            let bare = rows.first(where: { $0.cell.currency.isEmpty })
+        {
+            throw refusal(
+                bare.number, "\"\(bare.text)\" lacks the \(coded.cell.currency) of row \(coded.number)",
+                "write the currency code in all rows or in none")
+        }
         let (mark, reason) = try decimalMark(of: rows)
         let amounts = try rows.map { row throws(Failure) in
             guard let amount = row.cell.amount(with: mark) else {

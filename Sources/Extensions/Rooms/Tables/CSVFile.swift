@@ -32,13 +32,29 @@ package struct CSVFile: Sendable {
                 if let row = top.first(where: { $0.count > max(1, widest.count) }) { widest = row }
                 continue
             }
-            return try reading.table(
-                of: try await bfv.rows(of: text, delimiter: delimiter, limit: .max), header: header)
+            let csv = try await bfv.rows(of: text, delimiter: delimiter, limit: .max)
+            var table = try reading.table(of: csv, header: header)
+            table.doubts = Self.swallowedRows(in: csv.rows, below: header, delimiter: delimiter)
+            return table
         }
         throw Failure(
             .usage, "no row has the columns \(reading.categoryColumn) and \(reading.amountColumn)",
             hint: widest.isEmpty
                 ? "the file needs a header, with commas, semicolons or tabs between its columns"
                 : "the header seems to be: \(widest.joined(separator: ", ").plain(sizeMax: 300))")
+    }
+
+    /// Two stray quotation marks turn the rows between them into one cell.
+    private static func swallowedRows(in rows: [[String]], below header: Int, delimiter: UInt8) -> [String] {
+        let separators = rows[header].count - 1
+        let doubtful = rows.indices.dropFirst(header + 1).lazy.filter { row in
+            rows[row].contains { cell in
+                cell.utf8.split { $0 == 0x0A || $0 == 0x0D }.dropFirst()
+                    .contains { $0.count { $0 == delimiter } >= separators }
+            }
+        }
+        return doubtful.prefix(3).map {
+            "row \($0 + 1): a cell in quotation marks has lines that look like rows, and they are not counted"
+        }
     }
 }

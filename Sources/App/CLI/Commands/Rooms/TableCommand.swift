@@ -117,10 +117,19 @@ enum TableCommand: Command {
         let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: CSVFile.sizeMax)
         do {
             let csv = try CSVFile(bytes)
-            if csv.isWindows1252 { session.output.warning("\(file) is not UTF-8, and is read as Windows-1252") }
-            return try await QuloudNode.table(in: csv, reading, configuration)
+            if csv.isWindows1252 { session.warn("\(file) is not UTF-8, and is read as Windows-1252") }
+            let table = try await QuloudNode.table(in: csv, reading, configuration)
+            for doubt in table.doubts { session.warn("\(file): \(doubt)") }
+            return table
         } catch let failure as Failure {
             throw Failure(failure.kind, "\(file): \(failure.message)", hint: failure.hint)
         }
+    }
+}
+
+extension Session {
+    /// Also with `--json`, because a script must not miss a guess about its data.
+    fileprivate func warn(_ text: String) {
+        EventReporter(output, entries: { _ in }).show(.note(NoteReport(isWarning: true, text: text)))
     }
 }
