@@ -12,11 +12,13 @@ package struct BFVKeys: WireValue {
     package var relinearisation: Blob
     /// See `PublishedKey`.
     package var sample = Blob([])
+    /// Tells under which root of the owner they were made.
+    package var root = Bytes32()
 
     package var hash: Bytes32 { key.digest }
 
     package func write(to writer: inout WireWriter) {
-        writer.put(code: Self.version, parameters, secret, key, relinearisation, sample)
+        writer.put(code: Self.version, parameters, secret, key, relinearisation, sample, root)
     }
 }
 
@@ -25,6 +27,6 @@ extension BFVKeys {
         try reader.version(Self.version)
         self.init(
             parameters: try reader.value(), secret: try reader.value(), key: try reader.value(),
-            relinearisation: try reader.value(), sample: try reader.value())
+            relinearisation: try reader.value(), sample: try reader.value(), root: try reader.value())
     }
 }

@@ -15,8 +15,11 @@ package struct KeyKeeper: Sendable {
     /// Makes them on first use. Holders have them on return: what they encrypt must not outlive them.
     package func keys(_ parameters: BFVParameters) async throws -> BFVKeys {
         try await me.memory.keys.inTurn {
-            let known = try await all().last { $0.parameters == parameters }
-            let keys = if let known { known } else { try await me.bfv.keys(parameters) }
+            // An earlier recovery phrase opens the keys that were made under it, so they encrypt nothing new.
+            let root = KDF.derive(from: me.secret, purpose: "bfv-root").logged.digest
+            let known = try await all().last { $0.parameters == parameters && $0.root == root }
+            var keys = if let known { known } else { try await me.bfv.keys(parameters) }
+            keys.root = root
             if known == nil { try await me.store.append([("\(parameters.name)_keys", keys.encoded)], to: Self.log) }
             do {
                 try await me.store.upload(Self.log)
