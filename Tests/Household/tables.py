@@ -137,6 +137,9 @@ class Tables:
         expect(earlier not in [one["id"] for one in self.ada.json("quloud snapshots")], "the old version is forgotten")
         self._query(KINDS[0])
 
+    def latest_passes_over_a_table(self):
+        self.ada.sudo("quloud ls latest").says("films-")
+
     def a_query_works_again_after_an_evaluator_was_killed_in_it(self):
         try:
             with engine_that_hangs(self.ben):
@@ -167,6 +170,7 @@ class Tables:
 
     def the_keys_cannot_be_trimmed(self):
         self.ada.sudo("quloud log trim bfv-keys --before 1s", (1, 2)).says("bfv-keys")
+        self.ada.sudo("quloud log append bfv-keys '{}'", 2).says("bfv-keys")
         expect(report(self.ada, "quloud bfv check")["tables"] == ["expenses"], "the key still fits")
 
     def the_table_outlives_forget_prune_and_new_keys(self):
@@ -183,6 +187,11 @@ class Tables:
             rotating.type(self.ada.words[int(number) - 1]).ends()
         self._query()
 
+    def new_words_get_new_keys_for_new_tables(self):
+        self._write(self.rows)
+        insist(self.ada, PUT)
+        expect(len({key["hash"] for key in report(self.ada, "quloud bfv check")["keys"]}) == 2, "there is a second key")
+
     def a_new_machine_queries_with_the_24_words(self):
         self.ada = circle.replace(self.hub, self.ada)
         circle.give_engine(self.ada)
@@ -191,7 +200,13 @@ class Tables:
         self._query(KINDS[1])
 
     def a_dropped_table_frees_its_space(self):
+        self._write(self.rows)
+        forgotten = report(self.ada, "quloud table list")["snapshot"]
+        insist(self.ada, PUT.replace("put expenses", "put other") + " --at hub ben")
+        self.ada.sudo(f"quloud snapshots unpin {forgotten}")
+        self.ada.sudo(f"quloud forget {forgotten}")
         self.ada.sudo("quloud table drop expenses")
+        self.ada.sudo("quloud table drop other")
         expect(self.ada.json("quloud table list") == self.ada.json("quloud shares") == [], "table and share are gone")
         self.ada.sudo("quloud table query expenses", 10)
         expect(self.ada.json("quloud prune")[0]["chunks"] > 0, "its chunks are released")

@@ -8,10 +8,18 @@ import QuloudSharing
 ///
 /// Each version has its own path, so that a smaller table does not look like a folder that has shrunk.
 struct SnapshotTables: TableFiles {
+    /// Of their own, so that readers of the default vault do not get them.
+    private static let vault = "quloud-tables"
+
     let node: NodeServices
     let emit: Emit
 
-    private func folder(of table: String) -> [UInt8] { Array("/quloud-tables/\(table)/".utf8) }
+    private func folder(of table: String) -> [UInt8] { Array("\(Snapshot.tablesFolder)\(table)/".utf8) }
+
+    /// Names the table's shares. Names are cut to 64 bytes, and a table's may be as long, so its hash is part of it.
+    private func recipient(of table: String) -> String {
+        "evaluators of table \(table.folded.plain(sizeMax: 32)) (\(SHA256.hash(parts: table.folded).hex.prefix(8)))"
+    }
 
     func store(_ table: String, next: @escaping @Sendable () async throws -> [UInt8]?) async throws
         -> (version: String, isProtected: Bool)
@@ -20,7 +28,7 @@ struct SnapshotTables: TableFiles {
         let tree = OneFileTree(at: path, now: try node.owner().context.time.now) { _, count throws(TreeError) in
             try await stream.read(count)
         }
-        var backup = BackupRequest(paths: [], forcesReading: true)
+        var backup = BackupRequest(paths: [], forcesReading: true, vault: Self.vault)
         backup.tags = ["table"]
         do {
             let report = try await backup.run(onFileAt: path, of: tree, isPinned: true, in: node, emit: emit)
@@ -38,7 +46,7 @@ struct SnapshotTables: TableFiles {
                 hint: "run `quloud undelete \(version.prefix(12))`, or put the table again")
         }
         var request = ShareRequest(snapshot: version, paths: [])
-        request.recipient = "evaluators of table \(table)"
+        request.recipient = recipient(of: table)
         let made = try await request.run(in: node, emit: emit)
         return (made.share.id, try ShareCode(words: made.words ?? []).secret.logged)
     }
@@ -53,10 +61,13 @@ struct SnapshotTables: TableFiles {
             snapshot.notes.tags.contains("table") && snapshot.id.description != version
                 && snapshot.roots.allSatisfy { snapshot.base.appending($0).starts(with: folder(of: table)) }
         }
-        guard !old.isEmpty else { return 0 }
-        for share in try await catalog.shares().map(\.record) where old.contains(where: { $0.id == share.snapshot }) {
-            _ = try await EndShareRequest(share: share.id).run(in: node, emit: emit)
+        // A share outlives a snapshot that was forgotten by hand.
+        let shares = try await catalog.shares().map(\.record).filter { share in
+            old.contains { $0.id == share.snapshot }
+                || share.name == recipient(of: table) && share.snapshot.description != version
         }
+        for share in shares { _ = try await EndShareRequest(share: share.id).run(in: node, emit: emit) }
+        guard !old.isEmpty else { return shares.count }
         let ids = old.map(\.id.description)
         _ = try await PinRequest(snapshots: ids, isPinned: false).run(in: node, emit: emit)
         _ = try await ForgetRequest(snapshots: ids).run(in: node, emit: emit)
@@ -65,7 +76,7 @@ struct SnapshotTables: TableFiles {
 
     func open(_ code: Blob) async throws -> Read {
         guard let code = ShareCode(SecretBytes(copying: code.bytes)) else { throw ShareError.unknown }
-        let share = try ReadShare(node.owner().context, code, over: await node.openCatalog())
+        let share = try ReadShare(node.owner().context.withoutWaiting, code, over: await node.openCatalog())
         let (snapshot, browser) = (try await share.find(), share.browser())
         guard let path = snapshot.roots.first else { throw ShareError.empty }
         return { try await browser.read(path, in: snapshot, at: Int64($0.offset), count: $0.count) }

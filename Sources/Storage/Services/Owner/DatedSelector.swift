@@ -56,5 +56,20 @@ struct DatedSelector: Sendable, Equatable {
         return found
     }
 
-    private func own(_ all: [Snapshot]) -> [Snapshot] { set.isEmpty ? all : all.filter { $0.notes.set == set } }
+    private func own(_ all: [Snapshot]) -> [Snapshot] {
+        set.isEmpty ? all.withoutTables : all.filter { $0.notes.set == set }
+    }
+}
+
+extension Snapshot {
+    /// Where the ciphertexts of encrypted tables lie in their snapshots.
+    package static let tablesFolder = "/quloud-tables/"
+}
+
+extension [Snapshot] {
+    /// Nobody means a table's ciphertexts by "latest", unless there is nothing else.
+    var withoutTables: [Snapshot] {
+        let others = filter { !($0.notes.tags.contains("table") && $0.base.starts(with: Snapshot.tablesFolder.utf8)) }
+        return others.isEmpty ? self : others
+    }
 }

@@ -53,7 +53,7 @@ package struct SnapshotChoice: Sendable {
     static func named(
         _ selector: String, among all: [Snapshot], now: Timestamp, listing command: String = "quloud snapshots"
     ) throws(Failure) -> Snapshot {
-        guard let last = all.last else {
+        guard let last = all.withoutTables.last else {
             throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
         }
         if selector == "latest" { return last }

@@ -68,7 +68,7 @@ extension OwnerService {
 
     func newestOfEachSet() async throws -> [Snapshot] {
         var newest: [String: Snapshot] = [:]
-        for snapshot in try await context.catalog.snapshots() { newest[snapshot.notes.set] = snapshot }
+        for snapshot in try await context.catalog.snapshots().withoutTables { newest[snapshot.notes.set] = snapshot }
         return newest.values.sorted { $0.notes.set < $1.notes.set }
     }
 
