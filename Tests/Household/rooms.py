@@ -161,6 +161,10 @@ class Rooms:
         insist(self.carl, "quloud room answer heating answers.toml", 1).says("AlreadyAnswered")
         insist(self.ada, "quloud room close heating", 3).says("TooFewAnswers")
 
+    def the_log_of_a_running_room_cannot_be_trimmed(self):
+        log = "room-" + self._room(self.ada)["room"][:32]
+        self.ada.sudo(f"quloud log trim {log} --before 1s", 2).says("not over yet")
+
     def the_others_answer_from_files(self):
         def answer(member):
             write_answers(member, ANSWERS[member.name])

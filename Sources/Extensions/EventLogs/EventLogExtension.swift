@@ -11,15 +11,17 @@ package struct EventLogExtension: NodeExtension {
 
     /// nil where the node has none; or why they cannot be used.
     let logs: Result<EventLogs, Failure>?
-    /// Logs that another extension depends on. Users can neither trim them nor append to them.
-    package var permanent: Set<String> = []
+    /// Why a user may not trim a log, or append to it, because another extension depends on it.
+    package var objection: @Sendable (_ log: String, _ isTrim: Bool, NodeServices) async throws -> String? = {
+        _, _, _ in nil
+    }
 
     package init(_ logs: Result<EventLogs, Failure>? = nil) { self.logs = logs }
 
-    func requireOfUser(_ log: String, to action: String) throws(Failure) {
-        guard permanent.contains(log) else { return }
+    static func requireOfUser(_ log: String, isTrim: Bool, in node: NodeServices) async throws {
+        guard let reason = try await node.extensions.required(Self.self).objection(log, isTrim, node) else { return }
         throw Failure(
-            .usage, "log \(log) cannot be \(action), because Quloud keeps its own records in it",
+            .usage, "log \(log) cannot be \(isTrim ? "trimmed" : "appended to"), because \(reason)",
             hint: "use another log")
     }
 

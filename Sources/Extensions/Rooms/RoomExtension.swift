@@ -35,9 +35,6 @@ package struct RoomExtension: NodeExtension {
         StageRowsRequest.self, PutTableRequest.self, QueryTableRequest.self, TablesRequest.self, DropTableRequest.self,
     ]
 
-    /// Trimming one of these logs would lose keys, tables or profiles.
-    package static let permanentLogs: Set = [KeyKeeper.log, TableOwner.log, Profiles.log]
-
     private let equipment: Equipment?
     private let state = State()
     let stagedRows = Sessions<[UInt8]>()
@@ -47,6 +44,15 @@ package struct RoomExtension: NodeExtension {
     package var requestHandlers: [QuestionKind: RequestHandler] {
         let handler: RequestHandler = { question, _, _ in try await answer(question) }
         return [.room: handler, .table: handler]
+    }
+
+    /// Why a user may not change a log; nil if it is no log of this extension. Only a room that is over may be trimmed.
+    package func objection(to log: String, isTrim: Bool, in node: NodeServices) async throws -> String? {
+        guard RoomBook.isOfRoom(log) || [KeyKeeper.log, TableOwner.log, Profiles.log].contains(log) else { return nil }
+        guard RoomBook.isOfRoom(log), isTrim else { return "Quloud keeps its own records in it" }
+        let rooms = try await participant(in: node) { _ in }.book.all()
+        let running = rooms.filter { !$0.phase.isOver }.compactMap(\.known).first { RoomBook.log(of: $0.id) == log }
+        return running.map { "room \($0.terms.name) is not over yet, as far as `quloud room list` has learnt" }
     }
 
     /// Peers' steps are answered with these services from now on. nil ends that, and the steps that are under way.
@@ -136,9 +142,12 @@ package struct RoomExtension: NodeExtension {
 
 extension NodeServices {
     /// Carries out an operation of rooms or tables.
-    func taking<Report>(_ emit: @escaping Emit, _ work: (Participant) async throws -> Report) async throws
+    /// - Parameter isLocal: it needs no more than this owner's logs, so a read-only node may carry it out.
+    func taking<Report>(_ emit: @escaping Emit, isLocal: Bool = false, _ work: (Participant) async throws -> Report)
+        async throws
         -> RoomOutcome<Report>
     {
+        if !isLocal { try owner().requireRight() }
         let me = try extensions.required(RoomExtension.self).participant(in: self, emit: emit)
         return try await RoomOutcome { try await work(me) }
     }

@@ -37,7 +37,9 @@ struct OpenExtensions: Sendable {
         extensions.sharing.resume(trustees.read()) { trustees.write($0) }
         let (spool, logs) = await openLogs(configuration.log.rules, directory)
         extensions.eventLogs = EventLogExtension(logs)
-        extensions.eventLogs.permanent = RoomExtension.permanentLogs
+        extensions.eventLogs.objection = { [rooms = extensions.rooms] in
+            try await rooms.objection(to: $0, isTrim: $1, in: $2)
+        }
         return OpenExtensions(list: extensions.list, spool: spool)
     }
 

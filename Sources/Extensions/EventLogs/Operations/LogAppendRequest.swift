@@ -23,7 +23,7 @@ package struct LogAppendRequest: Operation {
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogAppendReport {
-        try node.extensions.required(EventLogExtension.self).requireOfUser(log, to: "appended to")
+        try await EventLogExtension.requireOfUser(log, isTrim: false, in: node)
         let log = try LogName(log)
         guard !events.isEmpty, events.count <= Self.eventsMax else {
             throw Failure(

@@ -15,7 +15,7 @@ package struct LogTrimRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogReport {
         let (owner, name, moment) = (try node.owner(), try LogName(log), Timestamp(milliseconds: before))
-        try node.extensions.required(EventLogExtension.self).requireOfUser(log, to: "trimmed")
+        try await EventLogExtension.requireOfUser(log, isTrim: true, in: node)
         // Nobody means a year that has not come; and nothing brings the events back.
         guard moment <= owner.context.time.now else {
             throw Failure(

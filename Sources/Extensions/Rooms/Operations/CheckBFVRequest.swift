@@ -10,7 +10,7 @@ package struct CheckBFVRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<BFVReport> {
-        try await node.taking(emit) { me in
+        try await node.taking(emit, isLocal: true) { me in
             let (engine, keeper) = (try await me.bfv.selfTest(), KeyKeeper(me))
             let (keys, tables) = (try await keeper.all(), try await TableOwner(me).all())
             for one in keys { try await keeper.check(one) }

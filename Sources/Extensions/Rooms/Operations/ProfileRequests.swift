@@ -32,7 +32,7 @@ package struct ProfilesRequest: Operation {
     package init(withEarlier: Bool) { self.withEarlier = withEarlier }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<[ProfileReport]> {
-        try await node.taking(emit) { me in
+        try await node.taking(emit, isLocal: true) { me in
             Dictionary(grouping: try await Profiles(me).versions(), by: \.name.folded).sorted { $0.key < $1.key }
                 .flatMap { withEarlier ? $0.value : $0.value.suffix(1) }.map(ProfileReport.init)
         }

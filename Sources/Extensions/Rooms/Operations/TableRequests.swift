@@ -115,7 +115,7 @@ package struct TablesRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<[TableReport]> {
-        try await node.taking(emit) { me in
+        try await node.taking(emit, isLocal: true) { me in
             try await TableOwner(me).all().map { TableReport($0.name, $0.record, at: me) }
         }
     }
