@@ -80,3 +80,14 @@ import Testing
         }
     }
 }
+
+struct ChangedCardTests {
+    @Test func aRespondentWithANewCardIsToldWhyItCannotAnswer() async throws {
+        try await Survey.with(.open) { room, village in
+            village.eve.logs.value = village.mia.logs.value
+            village.eve.memory.value = Participant.Memory()
+            let error = await #expect(throws: RoomError.self) { try await room.match(village.eve) }
+            #expect(error?.name == .notCandidate && error?.detail.contains("key rotate --root") == true)
+        }
+    }
+}

@@ -75,24 +75,28 @@ extension RoomError: ExplainedError {
     private var hint: String {
         let setup = party == .local ? "run `quloud bfv setup`" : "ask the \(party.rawValue) to run `quloud bfv setup`"
         return switch name {
-        case .wrongState: "run `quloud room list` to see the room's state"
+        case .wrongState: "`quloud room show ROOM` says what comes next, and who does it"
         case .notCandidate:
-            "`quloud room show NAME` shows whom the room admits, and `quloud profile list` your profiles"
+            "`quloud room show ROOM` shows the room's talliers and its filter"
         case .alreadyConnected: "use one card on one machine; after a move to another machine, wait two minutes"
-        case .alreadyAnswered: "answers are final; `quloud room result NAME` shows the totals after the count"
-        case .notMatched: "only members who joined and meet the criteria take part; see `quloud room show NAME`"
+        case .alreadyAnswered: "answers are final; `quloud room result ROOM` shows the totals after the count"
+        case .notMatched: "only members who joined and meet the criteria take part; see `quloud room show ROOM`"
         case .pinWrong: "run `quloud bfv check`, then join again"
-        case .evaluationRefused: "ask the evaluator to add your name to [tables] evaluate_for, or choose another one"
+        case .evaluationRefused:
+            "the evaluator runs `quloud config set tables.evaluate_for NAME...` with that name among them"
         case .limitExceeded: "try again later, or with less; docs/guide/rooms.md lists the limits"
+        case .signatureInvalid where party == .nobody:
+            "check that you have the right files, and get them again; if it stays, do not rely on this result"
         case .signatureInvalid, .definitionChanged, .criteriaChanged, .profileMalformed, .ballotMalformed,
             .ballotMissing, .decryptionInvalid:
             "do not rely on this result, and tell the others who take part"
         case .challengeDishonest: "do not join this room; nothing about your key was disclosed"
         case .evaluatorsDisagree: "nothing was decrypted; put the table again with other evaluators"
         case .hostAway: "try again when the organiser's node is running; `quloud friends` shows who is online"
-        case .tallierAway: "run `quloud room result NAME` when the talliers' nodes are running"
-        case .evaluatorAway: "try again when they are online, and have your name in [tables] evaluate_for"
-        case .tooFewAnswers: "wait for more answers, or end the room with `quloud room cancel NAME`"
+        case .tallierAway: "run `quloud room result ROOM` when the talliers' nodes are running"
+        case .evaluatorAway:
+            "it must be a member, online, on this release, and have you in [tables] evaluate_for; --at chooses others"
+        case .tooFewAnswers: "wait for more members to take part, or end the room with `quloud room cancel ROOM`"
         case .engineMissing: setup
         case .engineMismatch: "run the same release of Quloud on both nodes, and `quloud bfv setup` on each"
         case .engineFailed: "try again; if it fails again, \(setup)"

@@ -14,11 +14,13 @@ package struct Respondent: Sendable {
         var room = try await finder.refresh(found).current()
         let (id, terms) = (room.founding.id, room.founding.terms)
         try room.phase.require(.enrolling, "join", in: terms.name)
+        try requireSameCard(found)
         let profile = try await Profiles(me).newest(name ?? terms.profile, for: terms)
         if let unmet = terms.filter.unmet(by: profile.declared) {
             throw RoomError(
                 .notCandidate, .local,
-                "the room admits members whose public \(unmet.name) is \(unmet.values.joined(separator: " or "))")
+                "the room admits members whose public \(unmet.name) is \(unmet.values.joined(separator: " or ")); "
+                    + "you declare yours with `quloud profile set \(profile.name) --public \(unmet.name)=VALUE`")
         }
         let declared = terms.filter.map { Attribute($0.name, profile.declared.values(of: $0.name) ?? []) }
         let chosen = try profile.choices(in: terms.schema)
@@ -139,7 +141,15 @@ package struct Respondent: Sendable {
         return try await me.book.change(id) { $0.receipt == nil ? [.receipt(receipt)] : [] }
     }
 
+    /// A seat belongs to a card, and a new recovery phrase makes a new card.
+    private func requireSameCard(_ state: RoomState) throws(RoomError) {
+        try RoomError.require(
+            state.enrolments.first.map { $0.signed.value.card.signingKey == me.card.signingKey } ?? true, .notCandidate,
+            .local, "you joined before `quloud key rotate --root` replaced your card, so you cannot go on in this room")
+    }
+
     private func fitting(_ state: RoomState) throws(RoomError) -> (SeenRoom, RoomState.Enrolled, [Attribute]) {
+        try requireSameCard(state)
         let room = try state.current()
         try room.phase.require(.open, "answer", in: room.founding.terms.name)
         guard let enrolled = state.enrolled else {

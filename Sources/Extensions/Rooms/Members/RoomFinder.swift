@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudSharing
+import Synchronization
 
 /// Finds rooms and their hosts, and keeps what this node knows of them up to date.
 package struct RoomFinder: Sendable {
@@ -10,8 +11,15 @@ package struct RoomFinder: Sendable {
 
     /// The rooms that members host, and the members that did not answer.
     func survey() async throws -> (rooms: [SeenRoom], silent: [NodeID]) {
-        let lists = try await me.each(me.line.members().subtracting([me.node.id])) { [me] node in
-            try await me.ask(node, RoomStep.list, as: .host, isBrief: true) as [RoomView]?
+        let outage = Mutex<FabricError?>(nil)
+        let lists = try await me.each(me.line.members().subtracting([me.node.id])) { [me] node -> [RoomView]? in
+            do {
+                return try await me.ask(node, RoomStep.list, as: .host, isBrief: true) as [RoomView]?
+            } catch let error as FabricError {
+                // Without the broker, members with a direct link still answer.
+                outage.withLock { $0 = error }
+                return nil
+            }
         }
         var (rooms, silent) = ([SeenRoom](), [NodeID]())
         for (node, result) in lists {
@@ -27,6 +35,7 @@ package struct RoomFinder: Sendable {
                 }
             }
         }
+        if silent.count == lists.count, let error = outage.withLock({ $0 }) { throw error }
         return (rooms, silent)
     }
 
@@ -52,10 +61,10 @@ package struct RoomFinder: Sendable {
     }
 
     /// - Parameter isNew: this node may not take part in it yet, so all members are asked.
-    package func room(called name: String, isNew: Bool = false) async throws -> RoomState {
-        if !isNew, let own = try await me.book.all().room(called: name) { return own }
+    package func room(called name: String, isNew: Bool = false, prefersRunning: Bool = true) async throws -> RoomState {
+        if !isNew, let own = try await me.book.all().room(called: name, prefersRunning: prefersRunning) { return own }
         let (rooms, silent) = try await all()
-        if let found = try rooms.room(called: name) { return found }
+        if let found = try rooms.room(called: name, prefersRunning: prefersRunning) { return found }
         try RoomError.require(
             silent.isEmpty, .hostAway, .host,
             "no member that answered hosts a room \(name); no answer from \(silent.map(me.name).joined(separator: ", "))"

@@ -47,7 +47,13 @@ package struct RoomReport: Codable, Sendable, Equatable {
         criteria = room.plan?.criteria.value ?? room.seen?.view.criteria?.value
         (joinUntil, answerUntil) = (terms.joinUntil.map(Int64.init), terms.answerUntil.map(Int64.init))
         (minAnswers, needsPIN, isSealed) = (terms.minimum, terms.needsPIN, terms.isSealed)
-        talliers = proposal.talliers.map(me.name)
+        // A tallier that has recovered its machine is not the node that the definition names.
+        talliers = proposal.talliers.map { node in
+            guard me.line.name(of: node) == nil, let card = known.tallyKeys[node]?.card else {
+                return me.name(of: node)
+            }
+            return "\(card.name) (node \(node.short))"
+        }
         waitingFor = proposal.talliers.filter { known.tallyKeys[$0] == nil }.map(me.name)
         if room.isHosted { roles.append("organiser") }
         if known.tallyKeys[room.tallying?.key.value.node ?? me.node.id] != nil {

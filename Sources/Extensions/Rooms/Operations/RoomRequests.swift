@@ -77,7 +77,7 @@ package struct ChangeRoomRequest: Operation {
             let finder = RoomFinder(me)
             switch action {
             case .show:
-                let found = try await finder.room(called: room, isNew: true)
+                let found = try await finder.room(called: room, isNew: true, prefersRunning: false)
                 return try RoomReport(
                     found.isHosted || found.phase.isOver ? found : await finder.refresh(found), at: me)
             case .tally:

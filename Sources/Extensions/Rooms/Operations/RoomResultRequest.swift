@@ -6,7 +6,7 @@ import QuloudSharing
 /// `quloud room result`. On the host, it first finishes the count.
 package struct RoomResultRequest: Operation {
     package static let name = "room-result"
-    package static let fabricNeed = FabricNeed.ifIncomplete
+    package static let fabricNeed = FabricNeed.always
 
     package var room: String
 
@@ -14,7 +14,7 @@ package struct RoomResultRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomOutcome<RoomResultReport> {
         try await node.taking(emit) { me in
-            let found = try await RoomFinder(me).room(called: room)
+            let found = try await RoomFinder(me).room(called: room, prefersRunning: false)
             guard let id = found.transcript?.id else {
                 var report = try RoomResultReport(await Respondent(me).result(of: found), names: me.name)
                 report.receiptsChecked = found.receipt == nil ? 0 : 1
@@ -32,7 +32,7 @@ package struct RoomResultRequest: Operation {
 /// A part of the proof of `quloud room result --proof`. The command checks that the parts add up to the result's head.
 package struct RoomProofRequest: Operation {
     package static let name = "room-proof"
-    package static let fabricNeed = FabricNeed.ifIncomplete
+    package static let fabricNeed = FabricNeed.always
 
     package struct Part: Codable, Sendable, Equatable {
         package var lines: String
@@ -84,6 +84,8 @@ package struct RoomResultReport: Codable, Sendable, Equatable {
         package var option: String
         /// Of sealed answers, only the organiser has it.
         package var count: Int?
+        /// Of sealed answers, for the organiser: who chose it.
+        package var respondents: [String]?
     }
 
     package struct Text: Codable, Sendable, Equatable {
@@ -136,7 +138,9 @@ package struct RoomResultReport: Codable, Sendable, Equatable {
         for place in questions.indices {
             let given = sealed.compactMap { one in one.answers.map { (name: one.name, answer: $0[place]) } }
             for option in questions[place].options.indices {
-                questions[place].options[option].count = given.count { $0.answer.choices.contains(option) }
+                let names = given.filter { $0.answer.choices.contains(option) }.map(\.name)
+                questions[place].options[option].count = names.count
+                questions[place].options[option].respondents = names
             }
             guard questions[place].options.isEmpty else { continue }
             questions[place].texts = given.filter { !$0.answer.text.isEmpty }.map {

@@ -63,8 +63,9 @@ package struct RoomState: Sendable {
 
 extension [RoomState] {
     /// The room that a name, or the beginning of an id, means; nil if there is none. An organiser's newest room of a name
-    /// hides its earlier ones, and a room that is over is hidden by one that is not.
-    func room(called text: String) throws(Failure) -> RoomState? {
+    /// hides its earlier ones.
+    /// - Parameter prefersRunning: for a step that a room which is over cannot take.
+    package func room(called text: String, prefersRunning: Bool = true) throws(Failure) -> RoomState? {
         var newest: [Bytes32: (state: RoomState, known: Transcript)] = [:]
         for state in self {
             guard let known = state.known else { continue }
@@ -76,7 +77,7 @@ extension [RoomState] {
             else { continue }
             newest[organiser] = (state, known)
         }
-        let running = newest.values.filter { !$0.state.phase.isOver }
+        let running = newest.values.filter { prefersRunning && !$0.state.phase.isOver }
         let found = running.isEmpty ? [(state: RoomState, known: Transcript)](newest.values) : running
         guard found.count <= 1 else {
             let rooms = found.map { "\($0.known.id.hex.prefix(12)) of \($0.known.proposal.organiser.name)" }

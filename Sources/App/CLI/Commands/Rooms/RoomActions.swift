@@ -91,7 +91,10 @@ struct VerifyRoomCommand: Command {
         let transcript = try RoomProof.transcript(
             in: SmallFile.read(session.absolute(file).text, sizeMax: RoomProof.sizeMax))
         if let card, card.signingKey != transcript.proposal.organiser.signingKey {
-            throw RoomError(.signatureInvalid, .host, "the room was not made by the owner of this contact card")
+            throw RoomError(
+                .signatureInvalid, .nobody,
+                "the room was not made with this contact card; a new recovery phrase changes a card, so try the earlier one"
+            )
         }
         for receipt in receipts { try transcript.require(receipt) }
         var report = try RoomResultReport(transcript)

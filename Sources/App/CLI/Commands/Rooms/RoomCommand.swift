@@ -67,7 +67,13 @@ enum RoomCommand {
         switch action {
         case "create":
             guard !arguments.flag("example") else { return RoomExampleCommand() }
-            return CreateRoomCommand(file: try arguments.nextPath("FILE"), talliers: try arguments.names("talliers"))
+            var command = CreateRoomCommand(
+                file: try arguments.nextPath("FILE"), talliers: try arguments.names("talliers"))
+            // In `--talliers ben carl heating.toml`, the first free argument is a tallier.
+            if let last = command.talliers.last, last.hasSuffix(".toml"), !command.file.text.hasSuffix(".toml") {
+                (command.file, command.talliers) = (RawText(last), command.talliers.dropLast() + [command.file.text])
+            }
+            return command
         case "list": return RoomListCommand()
         case "answer": return try answer(&arguments)
         case "result":

@@ -64,7 +64,7 @@ extension RoomReport {
         if let joinUntil { facts.add("join by", time.date(joinUntil)) }
         if let answerUntil { facts.add("answer by", time.date(answerUntil)) }
         if needsPIN { facts.add("PIN", "joining needs the BFV engine") }
-        if !filter.isEmpty { facts.add("filter", filter.conditions) }
+        if !filter.isEmpty { facts.add("filter", "\(filter.conditions) (public)") }
         if !attributes.isEmpty || !filter.isEmpty { facts.add("profile", profile) }
         for one in attributes { facts.add("", "\(one.name): \(one.values.joined(separator: ", "))") }
         facts.add("criteria", criteria?.conditions ?? "hidden; those who joined see them once the room is open")
@@ -79,11 +79,14 @@ extension RoomReport {
 
     /// What a respondent reads before it consents.
     package var consentText: String {
-        let lines = [
-            "\(host) asks: \(title.isEmpty ? name : title)", "The criteria are: \((criteria ?? []).conditions).",
-            "Your profile meets them. If you take part, \(host) and the others who do will learn that.",
-            "Answers: \(privacy).",
-        ]
+        var lines = ["\(host) asks: \(title.isEmpty ? name : title)"]
+        if let criteria, !criteria.isEmpty {
+            lines += [
+                "The criteria are: \(criteria.conditions).",
+                "Your profile meets them. If you take part, \(host) and the others who do will learn that.",
+            ]
+        }
+        lines.append("Answers: \(privacy).")
         return lines.map { SafeText.line($0) + "\n" }.joined()
     }
 
@@ -98,8 +101,10 @@ extension RoomReport {
                 ? "once the room is open, run \(command("answer"))" : "to take part, run \(command("join"))"
         case ("open", true): "those who joined run \(command("answer")); then run \(command("close"))"
         case ("open", false) where roles.contains("joined") || roles.contains("matched"): "run \(command("answer"))"
+        case ("closed", false): "the organiser finishes the count with \(command("result"))"
         case ("closed", true), ("counted", true): "run \(command("result"))"
         case ("counted", false) where roles.contains("answered"): "run \(command("result"))"
+        case ("open", false): "the organiser closes the room, and the talliers count"
         default: nil
         }
     }

@@ -29,7 +29,9 @@ extension RoomResultReport {
         var rows = [["question", "text", "answer", "count", "respondent"]]
         for question in questions {
             let head = [question.id, question.text]
-            rows += question.options.map { head + [$0.option, $0.count.map(String.init) ?? "", ""] }
+            rows += question.options.map {
+                head + [$0.option, $0.count.map(String.init) ?? "", $0.respondents?.joined(separator: ", ") ?? ""]
+            }
             rows += (question.texts ?? []).map { head + [$0.text, "1", $0.respondent] }
         }
         return rows.map { $0.map(CSVText.cell).joined(separator: ",") + "\n" }.joined()
@@ -50,12 +52,15 @@ extension RoomResultReport {
                 + texts.map { "  \(SafeText.line($0.respondent)):\n\(SafeText.lines($0.text, indent: "    | "))\n" }
                 .joined()
         }
-        var table = Table([("  option", .left), ("count", .right), ("share", .right), ("", .left)])
+        var table = Table([("  option", .left), ("count", .right), ("share", .right), ("", .left), ("", .left)])
         let whole = max(1, answers - unreadable.count)
         for option in question.options {
             let count = option.count ?? 0
             let bar = String(repeating: "█", count: (count * Self.barWidth + whole - 1) / whole)
-            table.add(["  " + option.option, HumanText.number(count), HumanText.percent(count, of: whole), bar])
+            table.add([
+                "  " + option.option, HumanText.number(count), HumanText.percent(count, of: whole), bar,
+                option.respondents?.joined(separator: ", ") ?? "",
+            ])
         }
         return heading + table.text
     }

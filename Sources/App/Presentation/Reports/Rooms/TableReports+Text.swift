@@ -4,7 +4,7 @@ import QuloudRooms
 extension TableReport {
     package var text: String {
         var facts = Facts()
-        facts.add(categoryColumn, categories.joined(separator: ", "))
+        facts.add(categoryColumn, categories.listed)
         facts.add(amountColumn, decimals == 0 ? "whole numbers" : HumanText.count(decimals, "decimal"))
         facts.add("evaluators", evaluators.joined(separator: ", "))
         return "table \(table) has \(HumanText.count(rows, "row")), encrypted to \(HumanText.bytes(bytes))\n"
@@ -31,7 +31,7 @@ extension [TableReport] {
             table.add([
                 one.table, HumanText.number(one.rows), HumanText.bytes(one.bytes), time.date(one.putAt),
                 one.evaluators.joined(separator: ", "), one.amountColumn,
-                "\(one.categoryColumn): \(one.categories.joined(separator: ", "))",
+                "\(one.categoryColumn): \(one.categories.listed)",
             ])
         }
         return table.text
@@ -43,7 +43,7 @@ extension TableSumReport {
         var facts = Facts()
         facts.add("count", HumanText.number(count))
         facts.add("sum", sum)
-        facts.add("of", categories.joined(separator: ", "))
+        facts.add("of", categories.listed)
         facts.add("computed by", evaluators.joined(separator: " and ") + ", with equal results")
         return facts.text
     }
@@ -58,4 +58,8 @@ extension BFVReport {
         if !tables.isEmpty { facts.add("tables", "the key fits " + tables.joined(separator: ", ")) }
         return facts.text
     }
+}
+
+extension [String] {
+    fileprivate var listed: String { map { $0.contains(",") ? "\"\($0)\"" : $0 }.joined(separator: ", ") }
 }
