@@ -37,7 +37,6 @@ struct HelpCommand: Command {
         let groups = CommandDefinition.groups.map { row($0.title, $0.commands.map(\.name).joined(separator: " ")) }
         return """
             Usage: quloud COMMAND [arguments] [options]
-
             Everyday commands:
             \(CommandDefinition.everyday.map { row($0.name, $0.summary) }.joined(separator: "\n"))
 
