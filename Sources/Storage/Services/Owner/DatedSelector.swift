@@ -69,7 +69,10 @@ extension Snapshot {
 extension [Snapshot] {
     /// Nobody means a table's ciphertexts by "latest", unless there is nothing else.
     var withoutTables: [Snapshot] {
-        let others = filter { !($0.notes.tags.contains("table") && $0.base.starts(with: Snapshot.tablesFolder.utf8)) }
+        let others = filter { snapshot in
+            !snapshot.notes.tags.contains("table")
+                || !snapshot.roots.allSatisfy { snapshot.base.appending($0).starts(with: Snapshot.tablesFolder.utf8) }
+        }
         return others.isEmpty ? self : others
     }
 }
