@@ -33,7 +33,6 @@ INSTALL = """
     for folder in {folders}; do mount --no-canonicalize --bind $folder /$folder; done
     systemd-sysusers --inline 'r - {user}' 'u ada 1000 - /home/ada' "$(cat /usr/lib/sysusers.d/quloud.conf)"
     systemd-tmpfiles --create quloud.conf
-    install -d -m 755 /etc/quloud
     install -d -m 700 -o ada -g ada /home/ada
 """
 

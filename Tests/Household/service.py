@@ -17,7 +17,10 @@ PROBE = """
 import ctypes, errno, os
 ctypes.CDLL(None, use_errno=True).syscall(437, -100, b"/", 0, 0)
 print(errno.errorcode[ctypes.get_errno()])
-for attempt in lambda: os.chown("/tmp/probed", -1, -1), lambda: os.mkdir("/home/probed"):
+os.mkdir("/etc/quloud/probed")
+os.rmdir("/etc/quloud/probed")
+for attempt in (lambda: os.chown("/tmp/probed", -1, -1), lambda: os.mkdir("/home/probed"),
+                lambda: os.mkdir("/etc/probed")):
     try:
         attempt()
     except OSError as error:
@@ -40,7 +43,8 @@ def story(internet):
         garden.sudo("systemctl reload quloud")
         eventually("the set is backed up", lambda: garden.sudo("quloud backup probe", None).status == 0)
         refused = garden.path("/tmp/probed").read_text().split()
-        expect(refused == ["ENOSYS", "EPERM", "EROFS"], f"openat2, chown and writing to /home are refused: {refused}")
+        expect(refused == ["ENOSYS", "EPERM", "EROFS", "EROFS"],
+               f"openat2, chown and writing to /home and /etc are refused, but not to /etc/quloud: {refused}")
 
     def a_node_that_starts_does_not_wait_for_the_private_address_of_the_host():
         # The list of members names that address, and from another household nothing answers there.

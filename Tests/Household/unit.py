@@ -42,6 +42,7 @@ FIXED = {
 APPLIED = {
     "User", "Group", "ExecStart", "ExecReload", "Environment", "LimitNOFILE", "UMask", "AmbientCapabilities",
     "CapabilityBoundingSet", "ProtectProc", "RestrictAddressFamilies", "SystemCallFilter", "SystemCallErrorNumber",
+    "ReadWritePaths", "ReadOnlyPaths",
 }
 # CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET.
 NAMESPACE_FLAGS = [0x20000] + [1 << bit for bit in range(25, 31)]
@@ -76,6 +77,13 @@ def restrict_files(service):
     for key, folders in ("ProtectSystem", ["/usr", "/boot", "/etc"]), ("ProtectHome", ["/home", "/root"]):
         for folder in filter(os.path.isdir, folders if key in service else []):
             mount("--bind", "-o", "ro", folder, folder)
+    for key, access in ("ReadWritePaths", "rw"), ("ReadOnlyPaths", "ro"):
+        for word in words(service, key):
+            path = word.removeprefix("-")
+            if path == word or os.path.exists(path):
+                mount("--bind", path, path)
+                # A bind mount inherits the flags of its source.
+                mount("-o", f"remount,bind,{access}", path)
     if "ProtectProc" in service:
         mount("-t", "proc", "-o", f"hidepid={service['ProtectProc'][-1]}", "proc", "/proc")
     if "PrivateDevices" in service:
