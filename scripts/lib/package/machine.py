@@ -123,6 +123,12 @@ class Machine:
                     raise
             time.sleep(0.5)
 
+    def uses_any_page_port(self):
+        """For a machine whose setup mode would find the usual port taken by another in the shared network."""
+        folder = self.root / "etc/systemd/system/quloud.service.d"
+        folder.mkdir(exist_ok=True)
+        (folder / "port.conf").write_text("[Service]\nEnvironment=QULOUD_PAGE_LISTEN=127.0.0.1:0\n")
+
     def ends(self):
         """From one moment to the next, with all that runs on it."""
         self.process.kill()

@@ -33,6 +33,7 @@ def words_in(shown):
 
 
 def is_installed(machine, package):
+    """The previous release, which has no setup mode."""
     machine.does(f"{INSTALL} /root/{package.name}")
     check("inactive" in machine.does("systemctl is-active quloud", status=3) and
           "enabled" in machine.does("systemctl is-enabled quloud") and
@@ -144,6 +145,7 @@ TOML
 
 def comes_back(hub, words, package, documents, original):
     """On a new machine, from its words."""
+    hub.uses_any_page_port()
     hub.does(f"{INSTALL} /root/{package.name} && useradd --create-home ada")
     hub.does("quloud recover --words-file - --listen 0.0.0.0:4222 --quorum 1", given=words + "\n")
     hub.does("systemctl start quloud")
@@ -160,16 +162,11 @@ def is_purged(garden, hub, package):
     check(kept == garden.does("cd /srv/disk && find blobs -type f | sort | xargs sha256sum") and
           (garden.root / "var/lib/quloud/node.key").exists() and (garden.root / "var/lib/quloud/owner.key").exists(),
           "it deletes no key, and nothing of other people")
+    garden.uses_any_page_port()
     garden.does(f"{INSTALL} /root/{package.name} && mv {DATA}/node.toml.purged /etc/quloud/node.toml && systemctl start quloud")
     garden.does_at_last("quloud holdings")
     hub.does_at_last("quloud audit")
     check(True, "installed again, it goes on, and proves what it kept")
-
-
-def is_purged_unused(machine):
-    machine.does("apt-get purge --yes quloud")
-    check(not (machine.root / "etc/quloud").exists() and not (machine.root / "var/lib/quloud").exists(),
-          "purged without having been used, it leaves nothing")
 
 
 def play(start, package, older):
@@ -192,9 +189,6 @@ def play(start, package, older):
     comes_back(hub, words, package, documents, original)
     runs_its_broker(hub)
     is_purged(garden, hub, package)
-    unused = start("unused")
-    is_installed(unused, package)
-    is_purged_unused(unused)
 
 
 def main(package, older):

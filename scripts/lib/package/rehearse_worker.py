@@ -54,7 +54,12 @@ def play(hub: Machine, ada: Machine, package: Path, worker: Path) -> None:
     hub.does(SEAL)
     hub.does("systemctl start quloud-worker")
     print("ok: it starts with a sealed one")
+    hub.does("systemctl restart quloud")
+    sandbox = "nsenter --mount --target $(systemctl show --property MainPID --value quloud)"
+    hub.does(f"{sandbox} sh -c 'test -w /etc/quloud/node.toml && test ! -w /etc/quloud/worker.toml'")
+    print("ok: its configuration is read-only to the ordinary node")
 
+    ada.uses_any_page_port()
     ada.does(f"{INSTALL} /root/{package.name} tpm2-tools")
     join(hub, ada, "quloud", "ada")
     ada.does("systemctl start quloud && mkdir /srv/papers && cd /srv/papers && echo GGUF >small.gguf")
