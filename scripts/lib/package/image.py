@@ -9,11 +9,12 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
+from contextlib import contextmanager
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent))
 from machine import PATH, Failed, private_network, run, why_not  # noqa: E402
+from web_client import Browser, eventually, expect, link_in  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 # Those that Docker and Podman leave to root.
@@ -68,29 +69,43 @@ def container(root, network, *words):
     return ["unshare", "--mount", "bash", "-c", CONTAINER, "bash", str(root), str(network), CAPABILITIES, *words]
 
 
-def try_out(root, network, start, health):
-    made = run(*container(root, network, start[0], "init", "--listen", "127.0.0.1:4222", "--quorum", "1"))
-    if "Your recovery phrase:" not in made:
-        raise Failed(f"no words were shown:\n{made}")
-    with open(root.with_suffix(".log"), "wb") as log:
-        node = subprocess.Popen(container(root, network, *start), stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+@contextmanager
+def running(root, network, start, health):
+    """Gives a function that runs a line in the healthy container."""
+    log = root.with_suffix(".log")
+    with open(log, "wb") as file:
+        node = subprocess.Popen(container(root, network, *start), stdout=file, stderr=file, stdin=subprocess.DEVNULL)
+
+    def does(line):
+        children = Path(f"/proc/{node.pid}/task/{node.pid}/children").read_text().split() if node.poll() is None else []
+        if not children:
+            raise Failed("the container is not running")
+        return run("nsenter", "--target", children[0], "--mount", "--pid", "--net", "--root", "--wdns=/",
+                   "env", "-i", f"PATH={PATH}", "sh", "-c", line, seconds=60)
     try:
-        inside = ["nsenter", "--target", "", "--mount", "--pid", "--net", "--root", "--wdns=/", "env", "-i", f"PATH={PATH}", "sh", "-c"]
-        for _ in range(60):
-            time.sleep(0.5)
-            children = Path(f"/proc/{node.pid}/task/{node.pid}/children").read_text().split()
-            inside[2] = children[0] if children else "1"
-            if children and subprocess.run([*inside, health], capture_output=True).returncode == 0:
-                break
-        else:
-            raise Failed(f"the container is not healthy:\n{root.with_suffix('.log').read_text()}")
-        print("ok: the container has a node, which is healthy")
-        who = run(*inside, "stat --format=%U /proc/1 /var/lib/quloud/node.key; grep CapEff /proc/1/status")
-        if "quloud" not in who.split()[1]:
-            raise Failed(f"its files belong to somebody else: {who}")
+        eventually("the container is healthy", lambda: does(health) is not None)
+        yield does
+    except Failed as reason:
+        raise Failed(f"{reason}\n---\n{log.read_text()}") from None
     finally:
         node.kill()
         node.wait()
+
+
+def try_out(root, network, start, health):
+    log = root.with_suffix(".log")
+    with running(root, network, start, health) as does:
+        eventually("the container prints a link", lambda: link_in(log.read_text()))
+        print("ok: the container is healthy in setup mode, and prints a link")
+        browser = Browser(network, log.read_text())
+        browser.creates_a_node()
+        browser.adds_a_set("files", "/usr/share/doc/quloud")
+        does(f"test ! -e /etc/quloud/node.toml.sock && ({health})")
+        strangers = does("find /var/lib/quloud /etc/quloud/node.toml ! -user quloud")
+        expect(not strangers, "the node is healthy, and its files belong to the user quloud", strangers)
+    with running(root, network, start, health):
+        eventually("the session works again", browser.is_signed_in_to_a_node)
+        expect(not link_in(log.read_text()), "after a restart it keeps the session, and prints no link")
 
 
 def main(package):
