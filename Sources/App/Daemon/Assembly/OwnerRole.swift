@@ -55,7 +55,8 @@ struct OwnerRole: Sendable {
             folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
             let all = configuration.backups.map(BackupSet.init)
             let sets = BackupSets(
-                all, commands: ShellCommands(), afterCommands: AfterCommandFile(directory).open(for: all))
+                all, commands: ShellCommands(), afterCommands: AfterCommandFile(directory).open(for: all),
+                failedFiles: FailedFilesFile(directory).open(for: all))
             let service = OwnerService(
                 context, tree: tree, folders: folders, sets: sets, plan: .init(configuration),
                 onlyIf: configuration.limits.onlyIf, extensions: extensions, logger: logger,

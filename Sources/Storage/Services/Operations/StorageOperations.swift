@@ -4,6 +4,7 @@ package enum StorageOperations {
         // Backup
         BackupRequest.self, EstimateRequest.self, AcceptRequest.self, PlanRequest.self, ExportRequest.self,
         ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
+        FailedFilesRequest.self,
         // Restore
         RestoreRequest.self, FilteredRestoreRequest.self, RestorePreviewRequest.self, ListRequest.self,
         FindRequest.self, CompareRequest.self, LookRequest.self,

@@ -13,9 +13,14 @@ package final class BackupSets: Sendable {
     package let all: [BackupSet]
     package let commands: any CommandRunner
     let afterCommands: AfterCommands
+    let failedFiles: FailedFiles
     private let records = Mutex<[String: Record]>([:])
 
-    package init(_ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands()) {
+    package init(
+        _ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands(),
+        failedFiles: FailedFiles = FailedFiles()
+    ) {
+        self.failedFiles = failedFiles
         self.afterCommands = afterCommands
         self.all = all
         self.commands = commands

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import Synchronization
 
 extension OwnerService {
     /// Backs up a set with everything that belongs to it: its commands, and forgetting what its rule does not keep.
@@ -38,7 +39,14 @@ extension OwnerService {
         _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
     ) async throws -> BackupReport {
         let (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
-        var report = try await backUp(task, with: settings, emit: emit)
+        let failed = Mutex(FailedFilesReport())
+        var report = try await backUp(task, with: settings) { event in
+            failed.withLock { $0.add(event) }
+            emit(event)
+        }
+        do { try sets.failedFiles.record(failed.withLock { $0 }, of: set.name) } catch {
+            emit(.note(NoteReport(isWarning: true, text: "cannot keep the list of files that failed: \(error)")))
+        }
         // Older snapshots stay until the new one can take their place, which it cannot from a disk that is carried away.
         guard !context.isExporting, report.spareHolders ?? 0 >= 0 else { return report }
         report.forgotten = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone.count

@@ -26,6 +26,8 @@ package struct PageInvitation: Codable, Sendable, Equatable {
     /// The web UI's address, without the code; nil if it is served only on the Unix socket.
     package var address: String?
     package var socket: String?
+    /// The SHA-256 of the certificate, if the node made it itself.
+    package var fingerprint: String?
     /// A one-time login code.
     package var code: String
     package var goodForSeconds: Double
