@@ -6,7 +6,7 @@ import QuloudSystem
 struct FolderArchive {
     private let tar: TarStream
     /// The name that all members begin with; empty for the root, which is not a member itself.
-    private let name: [UInt8]
+    private var name: [UInt8]
     /// For files whose first name lies outside the folder: the member that holds their content.
     private var standIns: [TreePath: [UInt8]] = [:]
     /// Whether the last entry is a member with content.
@@ -15,6 +15,9 @@ struct FolderArchive {
     private(set) var sockets = 0
 
     init(named name: [UInt8]) throws(Errno) { (tar, self.name) = (try TarStream(), name) }
+
+    /// What follows belongs to another file or folder.
+    mutating func begin(named name: [UInt8]) { (self.name, standIns) = (name, [:]) }
 
     mutating func add(_ page: ContentsPage) throws(Errno) {
         for item in page.items {

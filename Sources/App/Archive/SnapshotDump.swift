@@ -25,6 +25,10 @@ package struct SnapshotDump: Sendable {
                 hint: found.entry.target.map { "it is a symbolic link to \($0); give the path of the target instead" }
                     ?? "use `quloud restore` to restore it")
         }
+        self.init(found, of: node)
+    }
+
+    init(_ found: LookReport, of node: any OperationRunner) {
         (self.node, snapshot, top) = (node, found.snapshot, found.entry)
         shrunk = found.entry.kind == .directory ? found.shrunk ?? [] : []
     }
@@ -69,6 +73,13 @@ package struct SnapshotDump: Sendable {
     private func writeArchive(_ take: Take) async throws -> Int {
         let name = top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? []
         var archive = try FolderArchive(named: Array(name))
+        try await write(into: &archive, take)
+        try archive.finish()
+        try await take(archive.take())
+        return archive.sockets
+    }
+
+    func write(into archive: inout FolderArchive, _ take: Take) async throws {
         var position: ContentsPage.Position?
         repeat {
             let page = try await page(from: position)
@@ -77,9 +88,6 @@ package struct SnapshotDump: Sendable {
             position = page.next
             if !archive.wantsContent { position?.offset = nil }
         } while position != nil
-        try archive.finish()
-        try await take(archive.take())
-        return archive.sockets
     }
 
     private func page(from position: ContentsPage.Position?) async throws -> ContentsPage {
