@@ -35,6 +35,24 @@ extension Certificates {
         }
     }
 
+    /// A new key and its self-signed certificate, in PEM.
+    /// - Parameter alternatives: such as "DNS:nas.local" and "IP:192.168.1.2".
+    package static func forBrowsers(
+        named name: String, alternatives: [String], _ span: Span
+    ) throws(CryptoError) -> (chain: [UInt8], key: [UInt8]) {
+        // Browsers refuse a second certificate with the same issuer and serial number.
+        let serial = RandomSource.bytes(7).reduce(1) { $0 << 8 | Int($1) }
+        var chain: [UInt8]?
+        let key = try written { keyOut in
+            chain = try? written {
+                quloud_write_self_signed(
+                    $0, keyOut, name, alternatives.joined(separator: ","), serial, span.begin, span.end)
+            }
+            return chain == nil ? 0 : 1
+        }
+        return (chain ?? [], key)
+    }
+
     /// The private key of a seed, in PEM.
     package static func key(seed: SecretBytes) throws(CryptoError) -> [UInt8] {
         try written { out in seed.withUnsafeBytes { quloud_write_key(out, $0.bytes) } }

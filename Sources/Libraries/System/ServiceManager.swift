@@ -2,6 +2,8 @@ import Glibc
 
 /// Whoever started this process as a service, if it wants to know how it is.
 package enum ServiceManager {
+    package static var isPresent: Bool { Environment.all()["NOTIFY_SOCKET"] != nil }
+
     /// The service can be asked from now on: what waited for its start goes on. Without such a manager nothing happens.
     /// - Parameter path: the socket that it listens on.
     package static func tellReady(to path: String? = Environment.all()["NOTIFY_SOCKET"]) {

@@ -112,6 +112,30 @@ static inline int quloud_write_certificate(BIO *out, const unsigned char *seed, 
     return done;
 }
 
+// Makes a P-256 key, since browsers take no Ed25519, and writes it and its self-signed certificate in PEM.
+// `alternatives` is a list such as "DNS:nas,IP:10.0.0.2". 1 on success.
+static inline int quloud_write_self_signed(BIO *out, BIO *key_out, const char *name, const char *alternatives,
+                                           long serial, long long begin, long long end) {
+    X509 *certificate = X509_new();
+    EVP_PKEY *key = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+    X509V3_CTX context;
+    X509V3_set_ctx(&context, certificate, certificate, NULL, NULL, 0);
+    int done = certificate != NULL && key != NULL && X509_set_version(certificate, 2) == 1 &&
+               ASN1_INTEGER_set(X509_get_serialNumber(certificate), serial) == 1 &&
+               ASN1_TIME_set(X509_getm_notBefore(certificate), begin) != NULL &&
+               ASN1_TIME_set(X509_getm_notAfter(certificate), end) != NULL &&
+               quloud_set_name(X509_get_subject_name(certificate), name) == 1 &&
+               quloud_set_name(X509_get_issuer_name(certificate), name) == 1 && X509_set_pubkey(certificate, key) == 1 &&
+               quloud_extend(certificate, &context, NID_basic_constraints, "critical,CA:FALSE") &&
+               quloud_extend(certificate, &context, NID_ext_key_usage, "serverAuth") &&
+               quloud_extend(certificate, &context, NID_subject_alt_name, alternatives) &&
+               X509_sign(certificate, key, EVP_sha256()) > 0 && PEM_write_bio_X509(out, certificate) == 1 &&
+               PEM_write_bio_PrivateKey(key_out, key, NULL, NULL, 0, NULL, NULL) == 1;
+    EVP_PKEY_free(key);
+    X509_free(certificate);
+    return done;
+}
+
 // Whether `signature` (r and s) is that of the 32 bytes of `digest` under the P-256 point `point` (x and y). 1 if so.
 static inline int quloud_p256_verify(const unsigned char *signature, const unsigned char *digest,
                                      const unsigned char *point) {
