@@ -10,6 +10,12 @@ func debianLibrary(_ name: String, pkgConfig: String? = nil, package: String) ->
 
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
 // docs/internals/architecture.md tells what lives where.
+let pageScripts = [
+    "activity", "api", "backups", "charts", "dialogs", "dom", "findings", "format", "forms", "friends", "icons",
+    "login", "overview", "page", "phrase", "picker", "restore", "rooms", "saving", "selection", "set-editor",
+    "settings", "setup", "sharing", "state",
+]
+
 let package = Package(
     name: "quloud",
     products: [.executable(name: "quloud", targets: ["quloud"])],
@@ -144,9 +150,11 @@ let package = Package(
         .target(
             name: "QuloudPage",
             dependencies: [
-                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudObjects",
-                "QuloudPresentation", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
-            ], path: "Sources/App/Page", resources: [.embedInCode("Assets/page.css"), .embedInCode("Assets/page.js")]),
+                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
+                "QuloudObjects",
+                "QuloudPresentation", "QuloudRooms", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
+            ], path: "Sources/App/Page", exclude: ["Assets/types.d.ts"],
+            resources: [.embedInCode("Assets/page.css")] + pageScripts.map { .embedInCode("Assets/\($0).js") }),
         .target(
             name: "QuloudDaemon",
             dependencies: [
@@ -242,7 +250,8 @@ let package = Package(
         .testTarget(
             name: "QuloudPageTests",
             dependencies: [
-                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudOwner", "QuloudPage", "QuloudPresentation",
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudOwner", "QuloudPage",
+                "QuloudPresentation",
                 "QuloudServices", "QuloudTestKit",
             ]),
         .testTarget(
@@ -250,7 +259,7 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudFiles", "QuloudHTTP",
                 "QuloudHolder", "QuloudNATS", "QuloudNetwork",
-                "QuloudOwner", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
+                "QuloudOwner", "QuloudPage", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(name: "QuloudForeignBytesTests", dependencies: ["QuloudForeignBytes", "QuloudTestKit"]),
         .testTarget(

@@ -123,7 +123,7 @@ private struct StartingNode: OperationRunner {
         }
     }
 
-    @Test(arguments: ["/", "/api/v1/status", "/metrics"])
+    @Test(arguments: ["/", "/api/v1/overview", "/api/v1/status", "/metrics"])
     func strangersReadStatesAndNoNames(target: String) async throws {
         let (status, text) = await ask(.get, target)
         #expect(status == 200)
@@ -134,10 +134,10 @@ private struct StartingNode: OperationRunner {
         #expect(await ask(.get, target, key: key).text.contains("diary"))
     }
 
-    @Test(arguments: ["/", "/api/v1/status"])
+    @Test(arguments: ["/api/v1/overview", "/api/v1/status"])
     func strangersReadPathsAndNoAddresses(target: String) async throws {
         let text = await ask(.get, target).text
-        #expect(text.contains(target == "/" ? "direct (LAN)" : "\"direct\""))
+        #expect(text.contains("\"direct\""))
         #expect(!text.contains("192.168.77."))
         let key = try #require(access.session(for: access.newCode()))
         #expect(await ask(.get, target, key: key).text.contains("192.168.77."))
@@ -145,9 +145,8 @@ private struct StartingNode: OperationRunner {
 
     @Test func databasesAndLogsAreThere() async throws {
         let key = try #require(access.session(for: access.newCode()))
-        let page = await ask(.get, "/", key: key).text
-        #expect(page.contains("<td>\(Self.secret)</td>"))
-        #expect(page.contains("<tr><td>diary</td><td>7</td>") && page.contains("<td>2, the oldest from "))
+        let page = await ask(.get, "/api/v1/overview", key: key).text
+        #expect(page.contains("\"databases\":[{") && page.contains("\"events\":7,\"name\":\"diary\""))
     }
 
     @Test(arguments: ["backup", "audit", "pause", "resume", "restore", "download", "leave", "unknown"])
@@ -186,7 +185,7 @@ private struct StartingNode: OperationRunner {
 
     @Test func aDoorForOtherMachinesShowsNothing() async throws {
         let closed = PageService.Door(RequestRule(allowsNumbers: true), isClosed: true)
-        for target in ["/", "/api/v1/status", "/changes", "/anything"] {
+        for target in ["/", "/api/v1/status", "/api/v1/overview", "/changes", "/anything"] {
             let request = try #require(HTTPRequest(.get, target, headers: ["host": "192.168.1.2"]))
             let response = await service.answer(request, at: closed)
             #expect(response.status == 401)

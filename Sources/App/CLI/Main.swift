@@ -23,7 +23,11 @@ struct Main {
             do {
                 let session = Session(invocation.options)
                 if invocation.command.worksAsNode { try session.becomeUserOfNode() }
-                try await invocation.command.run(session)
+                if !(invocation.command is NodeCommand), let setup = session.setupContact {
+                    try await setup.visiting { try await invocation.command.run(session) }
+                } else {
+                    try await invocation.command.run(session)
+                }
                 try ResultStream.requireWhole()
                 return 0
             } catch {

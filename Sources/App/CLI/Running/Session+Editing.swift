@@ -39,32 +39,7 @@ extension Session {
     /// Waits until the daemon runs with the file's settings.
     /// - Returns: false if there is no daemon.
     @discardableResult
-    func reload() async throws -> Bool {
-        guard QuloudNode.isRunning(try existingNode().configuration) else { return false }
-        do {
-            _ = try await onceRestarted(ReloadRequest())
-        } catch let failure as Failure where [.notFound, .locked].contains(failure.kind) {
-            // A command has the data directory, or had it.
-            guard QuloudNode.isRestarting(failure) else { return false }
-            throw failure
-        }
-        guard let reason = try await onceRestarted(StatusRequest()).machine.configurationChange?.problem else {
-            return true
-        }
-        throw Failure(.usage, "the daemon cannot start with this change: \(reason)", hint: "correct the value")
-    }
-
-    private func onceRestarted<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
-        let configuration = try existingNode().configuration
-        let end = ContinuousClock.now + .seconds(120)
-        while true {
-            do {
-                return try await QuloudNode.perform(operation, configuration: configuration, logger: .silent) { _ in }
-            } catch  where QuloudNode.isRestarting(error) && ContinuousClock.now < end {
-                try await Task.sleep(for: .milliseconds(200))
-            }
-        }
-    }
+    func reload() async throws -> Bool { try await QuloudNode.reload { try existingNode().configuration } }
 
     /// Words of the command line as the value of `key`, in TOML.
     func toml(_ words: [String], for key: ConfigurationKey) throws(Failure) -> String {

@@ -89,6 +89,9 @@ extension Session {
     /// Where that is.
     func existingFile() throws -> String { try locate() ?? usualFile }
 
+    /// The way to a process that waits for that file to be made.
+    var setupContact: SetupContact? { (try? existingFile()).map(SetupContact.init) }
+
     /// The configuration for a node that may not be there yet, and the file where it is or belongs.
     func nodeToBe(
         overriding overrides: [ConfigurationOverride]

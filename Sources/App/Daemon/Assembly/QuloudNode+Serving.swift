@@ -10,10 +10,12 @@ extension QuloudNode {
     ///
     /// - Throws: `Failure`.
     /// - Parameters:
+    ///   - file: the configuration's, which the web UI edits.
     ///   - requiresBroker: ends at once when the broker is away, instead of waiting for it.
     ///   - load: reads the configuration again, when somebody asks for it.
     package static func run(
-        _ configuration: Configuration, requiresBroker: Bool = false, logger: Logger,
+        _ configuration: Configuration, file: String? = nil, after setup: SetupMode.Handover? = nil,
+        requiresBroker: Bool = false, logger: Logger,
         stop: @escaping @Sendable () async -> Void, load: @escaping @Sendable () throws -> Configuration,
         ready: @escaping @Sendable ([String]) -> Void
     ) async throws {
@@ -29,14 +31,18 @@ extension QuloudNode {
             let hold = try DirectoryHold(directory)
             defer { hold.close() }
             let logger = hold.recording(logger)
-            let access = Access(SystemTime(), SystemEntropy())
+            let setup = setup?.directory == directory.path ? setup : nil
+            let access = setup?.access ?? LoginFile(directory).access(logger)
+            let administration = file.map { PageAdministration(file: $0, directory: directory, load: load) }
+            defer { administration?.cancel() }
             var (reload, before) = (Reload(configuration: configuration, load: load), Configuration?.none)
-            var lastPage: PageHost?
+            var lastPage = setup?.page
             while true {
                 let hasServed = Promise<Void>()
                 let telling = Telling(reload.configuration, in: directory, hold, logger: logger)
-                let page = PageHost(
-                    reload.configuration.page, in: directory, access: access, after: lastPage, logger: logger)
+                let page = await PageHost(
+                    reload.configuration.page, in: directory, access: access, administration: administration,
+                    after: lastPage, logger: logger)
                 lastPage = page
                 do {
                     try await serve(
@@ -77,7 +83,7 @@ extension QuloudNode {
     ) async throws {
         let configuration = reload.configuration
         let stage = DaemonStage(
-            configuration, hold: hold, logger: logger, openPage: page.invite, reload: reload.begin,
+            configuration, hold: hold, logger: logger, openPage: page.invite(), reload: reload.begin,
             isReloading: { reload.next.current != nil })
         let path = DataDirectory(path: configuration.node.dataDirectory).controlSocket
         let control = try ControlServer(path: path, service: stage, logger: logger)

@@ -241,6 +241,11 @@ package struct Configuration: Sendable, Equatable {
         package var tlsCertificateFile = ""
         package var tlsKeyFile = ""
         package var tokenFile = ""
+        package var ownCertificate = false
+
+        /// A certificate that the user names comes first.
+        var hasOwnCertificate: Bool { ownCertificate && tlsCertificateFile.isEmpty }
+        var usesTLS: Bool { ownCertificate || !tlsCertificateFile.isEmpty }
 
         /// Other machines can reach it.
         var isOpenToOthers: Bool { HostAndPort(listen, allowingPortZero: true)?.isLoopback == false }

@@ -1,10 +1,11 @@
 import Glibc
 import QuloudCore
+import QuloudCrypto
 import QuloudFiles
 import QuloudSystem
 
 /// Changes to a configuration file that leave the rest of it as it is. Nothing is written before `save`.
-package struct ConfigurationEdit {
+package struct ConfigurationEdit: Sendable {
     private let file: String
     private let original: [UInt8]
     private var editor: TOMLEditor
@@ -45,6 +46,20 @@ package struct ConfigurationEdit {
     /// The file as it was, without the environment.
     package func before(_ paths: ConfigurationPaths) throws(ConfigurationError) -> Configuration {
         try resolve(original, paths)
+    }
+
+    /// The same with the changes.
+    func after(_ paths: ConfigurationPaths) throws(ConfigurationError) -> Configuration {
+        try resolve(editor.bytes, paths)
+    }
+
+    /// Identifies the contents that the file had.
+    var revision: String { SHA256.hash(original).hex }
+
+    static func changedMeanwhile(_ file: String) -> Failure {
+        Failure(
+            .locked, "\(file) was changed by someone else; nothing was saved",
+            hint: "review the settings, then try again")
     }
 
     private func resolve(_ bytes: [UInt8], _ paths: ConfigurationPaths) throws(ConfigurationError) -> Configuration {
@@ -95,6 +110,10 @@ package struct ConfigurationEdit {
     package func save(_ paths: ConfigurationPaths) throws -> Configuration {
         let configuration = try resolve(editor.bytes, paths)
         defer { withExtendedLifetime(lock) {} }
+        // Text editors ignore the lock.
+        guard try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax) == original else {
+            throw Self.changedMeanwhile(file)
+        }
         try write(editor.bytes)
         return configuration
     }

@@ -270,7 +270,7 @@ extension ConfigurationKey {
             "page", "listen", \.page.listen,
             """
             The address to listen on. If a loopback port is in use, the node picks another one. An address that other \
-            machines can reach requires tls_cert_file, and shows nothing until you sign in.
+            machines can reach requires own_certificate or tls_cert_file, and shows nothing until you sign in.
             """,
             check: ConfigurationCheck.listenAddress),
         .list(
@@ -280,15 +280,21 @@ extension ConfigurationKey {
             the names in its certificate, or that of a reverse proxy.
             """,
             check: ConfigurationCheck.hostName),
+        .flag(
+            "page", "own_certificate", \.page.ownCertificate,
+            """
+            Whether to serve HTTPS with a self-signed certificate that the node makes, unless tls_cert_file is set. \
+            The machine's host name is then accepted too, with and without ".local".
+            """),
         .path(
             "page", "tls_cert_file", \.page.tlsCertificateFile,
-            "The web UI's certificate (PEM). If empty, it uses plain HTTP."),
+            "The web UI's certificate (PEM). Without one, it uses plain HTTP."),
         .path("page", "tls_key_file", \.page.tlsKeyFile, "The private key (PEM) for tls_cert_file. Mode 0600."),
         .path(
             "page", "token_file", \.page.tokenFile,
             """
             A file containing a permanent API token of at least 32 characters, which programs send as "Authorization: \
-            Bearer …". The token gives full access to the web UI. Mode 0600.
+            Bearer …". The token can read and restore all backups, but not change the settings. Mode 0600.
             """
         ),
     ]

@@ -12,8 +12,9 @@ enum ConfigurationRules {
 
     private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {
         let complaints = pair("page", "tls_cert_file", page.tlsCertificateFile, "tls_key_file", page.tlsKeyFile)
-        guard page.enabled, page.isOpenToOthers, page.tlsCertificateFile.isEmpty else { return complaints }
-        let message = "other machines can reach \(page.listen), so tls_cert_file and tls_key_file are required"
+        guard page.enabled, page.isOpenToOthers, !page.usesTLS else { return complaints }
+        let message =
+            "other machines can reach \(page.listen), so set own_certificate = true, or tls_cert_file and tls_key_file"
         return complaints + [("page.listen", "[page] listen: \(message)")]
     }
 

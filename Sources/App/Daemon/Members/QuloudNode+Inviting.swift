@@ -3,6 +3,22 @@ import QuloudDiscovery
 import QuloudServices
 
 extension QuloudNode {
+    /// Joins at `address`, or without one wherever the invitation is open on the local network. Whoever announces the number may be a
+    /// stranger: only one that cannot be reached leads to the next, since a code is good for one guess.
+    package static func join(
+        anyOf address: HostAndPort?, with code: InviteCode, _ configuration: Configuration,
+        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool
+    ) async throws -> Joined {
+        var hosts = if let address { [address] } else { try await hosts(inviting: code.number) }
+        while true {
+            do {
+                return try await join(
+                    hosts.removeFirst(), with: code, configuration, overriding: overriding,
+                    configurationFile: configurationFile, isForRecovery: isForRecovery)
+            } catch let failure as Failure where failure.kind == .fabricUnreachable && !hosts.isEmpty {}
+        }
+    }
+
     /// Where an invitation with this number is open on the local network: addresses to try one after the other.
     ///
     /// - Throws: `Failure`.

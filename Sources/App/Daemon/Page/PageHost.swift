@@ -17,30 +17,44 @@ final class PageHost: Sendable {
 
     private let configuration: Configuration.Page
     private let access: Access
+    private let administration: (any Administration)?
+    private let directory: DataDirectory
     private let logger: Logger
     private let tokens: TokenFile
     private let place: Place?
     private let socket: (path: String, listening: FileDescriptor)?
     private let server = Mutex<PageServer?>(nil)
+    /// Of the node's own certificate.
+    private let fingerprint = Mutex<String?>(nil)
 
     /// - Parameters:
     ///   - access: outlives the node's configuration, so that nobody is shut out by a reload.
     ///   - last: what served the page until then. Its port is never free in between: another user of the machine would take it, and get
     ///     from open pages the keys that they send.
     init(
-        _ configuration: Configuration.Page, in directory: DataDirectory, access: Access, after last: PageHost? = nil,
-        logger: Logger
-    ) {
+        _ configuration: Configuration.Page, in directory: DataDirectory, access: Access,
+        administration: (any Administration)? = nil, hasSocket: Bool = true, after last: PageHost? = nil, logger: Logger
+    ) async {
         (self.configuration, self.access, self.logger) = (configuration, access, logger)
-        tokens = TokenFile(directory)
+        (self.administration, self.directory, tokens) = (administration, directory, TokenFile(directory))
         let kept = configuration.enabled && last?.configuration.listen == configuration.listen ? last?.place : nil
-        // Whoever listens there from now on may be anybody.
-        if last?.place != nil, kept == nil { access.endAll() }
-        guard configuration.enabled else {
-            (place, socket) = (nil, nil)
+        // The same port at another address is only free once the old socket is.
+        if kept == nil { try? last?.place?.listening.close() }
+        place =
+            configuration.enabled
+            ? kept.flatMap { Self.place($0.listening, $0.port, configuration) } ?? Self.place(configuration, logger)
+            : nil
+        let wanted = HostAndPort(configuration.listen, allowingPortZero: true)?.port
+        // Another program may listen where open pages send their keys.
+        if kept == nil, last?.place != nil || configuration.enabled && place?.port != wanted {
+            do { try await access.endAll() } catch {
+                logger.tell(.pageFailed, "cannot end the web UI's sessions", [.error: .string("\(error)")])
+            }
+        }
+        guard configuration.enabled, hasSocket else {
+            socket = nil
             return
         }
-        place = kept.flatMap { Self.place($0.listening, $0.port, configuration) } ?? Self.place(configuration, logger)
         let path = directory.pageSocket
         do {
             socket = (path, try ListeningSocket.local(at: path))
@@ -53,36 +67,45 @@ final class PageHost: Sendable {
     }
 
     /// Lets somebody in; nil where no page is served.
-    var invite: (@Sendable () -> PageInvitation)? {
+    func invite(goodFor span: Duration = Access.codeGoodFor) -> (@Sendable () -> PageInvitation)? {
         guard place != nil || socket != nil else { return nil }
-        return { [access, address = place?.address, path = socket?.path] in
-            PageInvitation(address: address, socket: path, code: access.newCode(), goodFor: Access.codeGoodFor)
+        return { [self] in
+            var invitation = PageInvitation(
+                address: place?.address, socket: socket?.path, code: access.newCode(goodFor: span), goodFor: span)
+            invitation.fingerprint = fingerprint.withLock { $0 }
+            return invitation
         }
     }
 
     /// Begins to answer, with what the node says.
-    func serve(_ node: any OperationRunner) {
-        guard place != nil || socket != nil else { return }
+    /// - Returns: whether it does.
+    @discardableResult
+    func serve(_ node: any OperationRunner, firstRun: (any FirstRun)? = nil) -> Bool {
+        guard place != nil || socket != nil else { return false }
         do {
             let server = PageServer(
                 PageService(
-                    node, access: access, time: SystemTime(), version: QuloudVersion.text, token: try token(),
+                    node, access: access, time: SystemTime(), version: QuloudVersion.text, host: QuloudNode.hostName,
+                    administration: administration, firstRun: firstRun, token: try token(),
                     tokens: { [tokens] in try tokens.read() }))
             self.server.withLock { $0 = server }
             if let socket {
                 try server.listen(on: socket.listening, at: PageService.Door(RequestRule(hosts: configuration.hosts)))
             }
             if let place {
-                let rule = RequestRule(hosts: configuration.hosts, allowsNumbers: configuration.isOpenToOthers)
+                let hosts = configuration.hosts + (configuration.hasOwnCertificate ? OwnCertificate.names : [])
+                let rule = RequestRule(hosts: hosts, allowsNumbers: configuration.isOpenToOthers)
                 try server.listen(
                     on: place.listening, at: PageService.Door(rule, isClosed: configuration.isOpenToOthers),
                     certificate: try certificate())
                 logger.tell(.pageServed, "serving the web UI at \(place.address)", [.address: .string(place.address)])
             }
+            return true
         } catch {
             let failure = Failure(explaining: error)
             let text = [failure.message, failure.hint].compactMap(\.self).joined(separator: ": ")
             logger.tell(.pageFailed, "cannot start the web UI", [.error: .string(text)])
+            return false
         }
     }
 
@@ -141,7 +164,7 @@ final class PageHost: Sendable {
         let isAny = wanted.host == "0.0.0.0" || wanted.host == "::"
         let host =
             configuration.hosts.first ?? (isAny ? NetworkAddress.own ?? QuloudNode.hostName : wanted.bracketedHost)
-        let scheme = configuration.tlsCertificateFile.isEmpty ? "http" : "https"
+        let scheme = configuration.usesTLS ? "https" : "http"
         return Place(
             address: "\(scheme)://\(configuration.isOpenToOthers ? host : wanted.bracketedHost):\(port)/",
             listening: listening, port: port)
@@ -150,6 +173,11 @@ final class PageHost: Sendable {
     // MARK: Secrets
 
     private func certificate() throws -> (chain: String, key: String)? {
+        if configuration.hasOwnCertificate {
+            let own = try OwnCertificate(in: directory, hosts: configuration.hosts)
+            fingerprint.withLock { $0 = Certificates.fingerprint(pem: own.chain)?.hex }
+            return (String(decoding: own.chain, as: UTF8.self), String(decoding: own.key, as: UTF8.self))
+        }
         guard !configuration.tlsCertificateFile.isEmpty else { return nil }
         let chain = try SmallFile.read(configuration.tlsCertificateFile, sizeMax: 1 << 20)
         let key = try SmallFile.readSecret(configuration.tlsKeyFile)

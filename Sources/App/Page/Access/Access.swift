@@ -3,21 +3,23 @@ import QuloudCrypto
 import QuloudServices
 import Synchronization
 
-/// Who was let in. Nothing of it is kept when the process ends.
+/// Who was let in. Sessions that began with a link end with the process; `PasswordLogin` keeps the others.
 ///
 /// `quloud page` shows a code that is good once. The page gives it for a key, keeps that in the browser for this address and port alone, and
 /// sends it with whatever it asks: no cookie, which other servers on this machine would get as well.
 package final class Access: Sendable {
     private enum Purpose: Sendable {
-        case code, session
+        case code
+        case session(since: Duration)
         /// To fetch one thing, by an address that a browser can open.
-        case download(LookRequest)
+        case download([LookRequest])
     }
     private struct Grant {
         let purpose: Purpose
         var end: Duration
     }
 
+    package let login: PasswordLogin
     private let time: any TimeSource
     private let entropy: any Entropy
     /// By the hash of the secret, so that how long a look takes tells nothing about it.
@@ -26,50 +28,66 @@ package final class Access: Sendable {
     package static let codeGoodFor: Duration = .seconds(600)
     /// Since it was last used.
     package static let sessionGoodFor: Duration = .seconds(7 * 86_400)
+    /// For how long after a link was opened its session may set the password without knowing it.
+    package static let resetGoodFor: Duration = .seconds(900)
     static let downloadGoodFor: Duration = .seconds(60)
     private static let grantsMax = 1000
 
-    package init(_ time: any TimeSource, _ entropy: any Entropy) { (self.time, self.entropy) = (time, entropy) }
+    package init(_ time: any TimeSource, _ entropy: any Entropy, login: PasswordLogin? = nil) {
+        (self.time, self.entropy, self.login) = (time, entropy, login ?? PasswordLogin(Credentials(), time, entropy))
+    }
 
-    package func newCode() -> String { add(.code, for: Self.codeGoodFor) }
+    package func newCode(goodFor span: Duration = codeGoodFor) -> String { add(.code, for: span) }
 
     /// nil for a code that is none, was used, or is too old.
     package func session(for code: String) -> String? {
         guard case .code = take(code) else { return nil }
-        return add(.session, for: Self.sessionGoodFor)
+        return add(.session(since: time.uptime), for: Self.sessionGoodFor)
     }
 
     /// Whether the request is from somebody who was let in.
     package func isLetIn(_ request: HTTPRequest) -> Bool {
-        guard let header = request.headers["authorization"], header.hasPrefix("Bearer ") else { return false }
-        let key = Self.hash(String(header.dropFirst(7)))
+        ageOfLink(request) != nil || request.bearer.map(login.hasSession) == true
+    }
+
+    /// How long ago the request's session began with a link; nil if it did not.
+    func ageOfLink(_ request: HTTPRequest) -> Duration? {
+        guard let key = request.bearer.map(Self.hash) else { return nil }
+        let now = time.uptime
         return grants.withLock { grants in
-            guard let grant = grants[key], case .session = grant.purpose, grant.end > time.uptime else { return false }
-            grants[key]?.end = time.uptime + Self.sessionGoodFor
-            return true
+            guard let grant = grants[key], case .session(let since) = grant.purpose, grant.end > now else { return nil }
+            grants[key]?.end = now + Self.sessionGoodFor
+            return now - since
         }
     }
 
     /// Ends the session that the request belongs to.
-    func leave(_ request: HTTPRequest) {
-        let key = Self.hash(String((request.headers["authorization"] ?? "").dropFirst(7)))
-        grants.withLock { _ = $0.removeValue(forKey: key) }
+    func leave(_ request: HTTPRequest) async throws {
+        guard let key = request.bearer else { return }
+        grants.withLock { _ = $0.removeValue(forKey: Self.hash(key)) }
+        try await login.endSession(key)
     }
 
+    /// Ends all links, and the sessions that began with one.
+    func endLinks() { grants.withLock { $0 = [:] } }
+
     /// Nobody is let in any more.
-    package func endAll() { grants.withLock { $0 = [:] } }
+    package func endAll() async throws {
+        endLinks()
+        try await login.endSessions()
+    }
 
-    func ticket(for download: LookRequest) -> String { add(.download(download), for: Self.downloadGoodFor) }
+    func ticket(for download: [LookRequest]) -> String { add(.download(download), for: Self.downloadGoodFor) }
 
-    func download(for ticket: String) -> LookRequest? {
-        guard case .download(let request) = take(ticket) else { return nil }
-        return request
+    func download(for ticket: String) -> [LookRequest]? {
+        guard case .download(let requests) = take(ticket) else { return nil }
+        return requests
     }
 
     // MARK: Secrets
 
     private func add(_ purpose: Purpose, for span: Duration) -> String {
-        let secret = Self.text(entropy.bytes(16))
+        let secret = Self.secret(from: entropy)
         let now = time.uptime
         grants.withLock { grants in
             grants = grants.filter { $0.value.end > now }
@@ -96,10 +114,10 @@ package final class Access: Sendable {
     private static func hash(_ secret: String) -> Bytes32 { SHA256.hash(Array(secret.utf8)) }
 
     /// 128 bits in letters and digits that nobody takes for one another.
-    private static func text(_ bytes: [UInt8]) -> String {
+    static func secret(from entropy: any Entropy) -> String {
         let letters = Array("abcdefghjkmnpqrstuvwxyz023456789")
         var (result, rest, bits) = ("", 0, 0)
-        for byte in bytes {
+        for byte in entropy.bytes(16) {
             (rest, bits) = (rest << 8 | Int(byte), bits + 8)
             while bits >= 5 {
                 bits -= 5

@@ -1,205 +1,148 @@
-// Makes the page act, and keeps it up to date. All HTML comes from the node, which has made it harmless.
-"use strict";
+// Starts the web UI, and shows the view that the address names.
+import { eventsView } from "./activity.js";
+import { ApiError, keepKey, pause, post, problemOf } from "./api.js";
+import { backupsView, setView } from "./backups.js";
+import { button, toasts } from "./dialogs.js";
+import { address, card, fill, h, heading, problemBox, quiet, row } from "./dom.js";
+import { friendsView } from "./friends.js";
+import { icon, mark } from "./icons.js";
+import { gate, signIn, signInForm } from "./login.js";
+import { overviewView } from "./overview.js";
+import { restoreView } from "./restore.js";
+import { answerView, resultView } from "./rooms.js";
+import { setEditor } from "./set-editor.js";
+import { settingsView } from "./settings.js";
+import { setupWizard } from "./setup.js";
+import { sharingView } from "./sharing.js";
+import { access, loadAccess, loadOverview, overview } from "./state.js";
 
-const place = "quloud.key";
-const find = (selector, within = document) => within.querySelector(selector);
-// Kept for this address and port alone, unlike a cookie.
-const key = () => localStorage.getItem(place);
-const headers = () => (key() ? { Authorization: `Bearer ${key()}` } : {});
+/** @type {Map<string, View | LoadingView>} */
+const VIEWS = new Map(Object.entries({
+  overview: overviewView, "overview/events": eventsView, backups: backupsView, "backups/set": setView, "backups/edit": setEditor,
+  restore: restoreView, friends: friendsView, sharing: sharingView, "sharing/answer": answerView, "sharing/result": resultView,
+  settings: settingsView,
+}));
+/** Other users of the node's machine see these, without names of files. */
+const OPEN = ["overview", "backups", "friends"];
+const SECTIONS = /** @type {const} */ (["overview", "backups", "restore", "friends", "sharing", "settings"]);
 
-function tell(text) {
-  const line = document.createElement("span");
-  line.textContent = text;
-  find("#notice").replaceChildren(...(text ? [line] : []));
+const main = h("main");
+const outage = h("div.outage", { role: "alert" });
+let turn = 0;
+
+/** @type {(name: string) => string} */
+function titled(name) {
+  return name[0].toUpperCase() + name.slice(1);
 }
 
-async function ask(address, content) {
-  const options = { headers: headers() };
-  if (content) {
-    Object.assign(options, { method: "POST", body: JSON.stringify(content) });
-    options.headers["Content-Type"] = "application/json";
-  }
-  let answer;
+/** @type {() => void} */
+function showTone() {
+  document.querySelector("link[rel=icon]")?.setAttribute("href", `icon-${overview.tone}.svg`);
+}
+
+/**
+ * `isNew` is a step of navigation, as opposed to fresh content for the same view.
+ * @type {(isNew: boolean) => Promise<void>}
+ */
+async function draw(isNew) {
+  if (!main.isConnected) return;
+  const mine = ++turn;
+  const [, wanted = "", query] = location.hash.match(/^#\/([^?]*)\??(.*)$/) ?? [];
+  const name = VIEWS.has(wanted) ? wanted : "overview";
+  const [section] = name.split("/");
+  for (const link of document.querySelectorAll(".sections a")) link.ariaCurrent = link.getAttribute("href") === address(section) ? "page" : null;
+  if (isNew) for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  main.ariaBusy = "true";
+  let content;
   try {
-    answer = await fetch(address, options);
-  } catch {
-    throw new Error("The node is not responding. Is it running?");
-  }
-  if (answer.ok) return answer;
-  if (answer.status === 401) localStorage.removeItem(place);
-  const { error } = await answer.json().catch(() => ({ error: { message: `HTTP status ${answer.status}`, hint: "" } }));
-  throw new Error(error.hint ? `${error.message}; ${error.hint}` : error.message);
-}
-
-// MARK: Letting in
-
-async function enter(code) {
-  const { key: given } = await (await ask("/api/v1/session", { code })).json();
-  localStorage.setItem(place, given);
-}
-
-function showDoor() {
-  const door = find("#door");
-  if (!key()) return;
-  const leave = document.createElement("button");
-  leave.textContent = "Sign out";
-  leave.title = "End this browser's session";
-  leave.onclick = async () => {
-    await ask("/api/v1/leave", {}).catch(() => {});
-    localStorage.removeItem(place);
-    location.reload();
-  };
-  door.replaceChildren(leave);
-}
-
-// MARK: What is shown
-
-// Puts new parts in the place of old ones that look different. Whoever reads or types in one is not disturbed.
-async function refresh() {
-  const answer = await fetch("/", { headers: headers() }).catch(() => null);
-  if (!answer) return tell("The node is not responding. Is it running?");
-  if (answer.status >= 500) return tell("The node is not ready yet.");
-  if (find("#notice span")?.textContent.startsWith("The node ")) tell("");
-  const next = new DOMParser().parseFromString(await answer.text(), "text/html");
-  const [old, fresh] = [find("main"), find("main", next)];
-  if (key() && fresh.dataset.visitor === "stranger") {
-    // The node was started again, or this browser was away for long.
-    localStorage.removeItem(place);
-    location.reload();
-    return;
-  }
-  const places = (main) => [...main.children].map((part) => part.id).join();
-  if (places(old) !== places(fresh)) {
-    for (const part of old.querySelectorAll("[data-keep]")) find(`#${part.id}`, fresh)?.replaceWith(document.adoptNode(part));
-    old.replaceWith(document.adoptNode(fresh));
-  } else {
-    for (const part of [...fresh.children]) {
-      const there = document.getElementById(part.id);
-      if (there.hasAttribute("data-keep") || there.outerHTML === part.outerHTML) continue;
-      const focus = there.contains(document.activeElement) ? document.activeElement.outerHTML : null;
-      there.replaceWith(document.adoptNode(part));
-      if (focus) [...part.querySelectorAll("button, a, [tabindex]")].find((one) => one.outerHTML === focus)?.focus();
-    }
-  }
-  document.title = next.title;
-  find("link[rel=icon]").href = find("link[rel=icon]", next).getAttribute("href");
-  const browser = find("#browser[data-from]");
-  if (browser) open(browser.dataset.from, browser);
-}
-
-let opened = 0;
-async function open(address, browser = find("#browser")) {
-  const mine = ++opened;
-  browser.removeAttribute("data-from");
-  browser.setAttribute("aria-busy", "true");
-  try {
-    const text = await (await ask(address)).text();
-    // Holders may be slow: somebody has gone on to something else meanwhile.
-    if (mine !== opened) return;
-    const typed = document.activeElement.id === "pattern" ? document.activeElement : null;
-    browser.replaceChildren(...new DOMParser().parseFromString(text, "text/html").body.childNodes);
-    if (typed) goOn(typed, find("#pattern", browser));
-    tell("");
+    const isAllowed = access.isSignedIn || OPEN.includes(name);
+    content = isAllowed ? await VIEWS.get(name)?.(new URLSearchParams(query)) : [heading(titled(section), null), card("Sign in", signInForm())];
   } catch (error) {
-    if (mine !== opened) return;
-    if (find(".quiet", browser)) browser.replaceChildren();
-    tell(error.message);
+    content = [heading(titled(section), null), problemBox(problemOf(error)), row(h("a.button", { href: address(name === section ? "overview" : section) }, "Back"))];
   }
-  browser.removeAttribute("aria-busy");
+  if (mine !== turn) return;
+  // Someone who steps through the snapshots with the keyboard stays in that list.
+  const control = document.activeElement instanceof HTMLSelectElement && document.activeElement.name;
+  fill(main, content);
+  main.ariaBusy = null;
+  document.title = `${titled(section)} – ${overview.host} – Quloud`;
+  if (!isNew) return;
+  const next = (control && main.querySelector(`select[name="${CSS.escape(control)}"]`)) || main.querySelector("h1");
+  if (next instanceof HTMLElement) next.focus();
+  scrollTo(0, 0);
 }
 
-// Whoever typed while the files came goes on typing.
-function goOn(typed, field) {
-  field.value = typed.value;
-  field.focus();
-  field.setSelectionRange(typed.selectionStart, typed.selectionEnd);
-}
-
-// MARK: What is done
-
-async function act(button, what, content, said) {
-  button.disabled = true;
-  try {
-    await ask(`/api/v1/${what}`, content);
-    tell(said);
-    await refresh();
-  } catch (error) {
-    tell(error.message);
-  }
-  button.disabled = false;
-}
-
-const said = {
-  backup: "Backup started.", audit: "Audit started.", pause: "Background work paused.",
-  resume: "Background work resumed.", veto: "Key request vetoed.",
-};
-
-document.addEventListener("click", async (event) => {
-  const one = event.target.closest("[data-do], [data-from], [data-download], [data-restore]");
-  if (!one || one.matches("form, #browser")) return;
-  const { do: what, from, download, restore, snapshot, set, seconds, name, request } = one.dataset;
-  if (from) {
-    event.preventDefault();
-    open(from);
-  } else if (what) {
-    act(one, what, set ? { set } : request ? { request } : { seconds: Number(seconds) }, said[what]);
-  } else if (download) {
-    try {
-      location.assign((await (await ask("/api/v1/download", { snapshot, path: download })).json()).address);
-    } catch (error) {
-      tell(error.message);
-    }
-  } else if (restore) {
-    const dialog = find("#restore");
-    find("#restore-name").textContent = name;
-    dialog.returnValue = "";
-    dialog.onclose = () => {
-      const target = find("#target").value;
-      if (dialog.returnValue === "restore") {
-        act(one, "restore", { snapshot, path: restore, target }, `Restoring ${name} to ${target}.`);
-      }
-    };
-    dialog.showModal();
-  }
-});
-
-document.addEventListener("submit", (event) => {
-  const { from } = event.target.dataset;
-  if (!from) return;
-  event.preventDefault();
-  open(`${from}?${new URLSearchParams(new FormData(event.target))}`);
-});
-
-document.addEventListener("change", (event) => {
-  if (event.target.matches("[data-now]")) event.target.form.requestSubmit();
-});
-
-// MARK: Beginning
-
-// Nothing is asked of the node while nobody looks.
-let changes, waits;
-function watch() {
-  changes?.close();
-  if (document.hidden) return;
-  changes = new EventSource("/changes");
-  changes.onmessage = changes.onerror = () => {
-    clearTimeout(waits);
-    waits = setTimeout(refresh, 100);
+/** @type {() => Child} */
+function frame() {
+  const signOut = async () => {
+    await post("leave");
+    keepKey(null);
+    await begin();
   };
+  const links = SECTIONS.map((name) => h("a", { href: address(name) }, icon(name), h("span", {}, titled(name))));
+  return h("div.frame", {},
+    button("Skip to the content", () => main.querySelector("h1")?.focus(), { class: "skip" }),
+    h("header.side", {}, mark(), h("nav.sections", { "aria-label": "Sections" }, links),
+      h("div.who", {}, quiet(overview.host), access.isSignedIn && button([icon("leave"), "Sign out"], signOut, { class: "link" }))),
+    h("div.content", {}, outage, main));
 }
 
-async function begin() {
+/** @type {() => Promise<Child>} */
+async function firstPage() {
   const code = new URLSearchParams(location.hash.slice(1)).get("code");
+  let problem;
   if (code) {
-    // It was never sent in an address, and does not stay in the history.
+    // The code is never sent in an address, and does not stay in the history.
     history.replaceState(null, "", location.pathname);
-    await enter(code).catch((error) => tell(error.message));
+    problem = await signIn({ code }).then(() => undefined, problemOf);
   }
-  showDoor();
-  if (key()) await refresh();
-  watch();
+  await loadAccess();
+  if (!access.isSignedIn && (problem || !access.showsStatus)) return gate("Sign in", signInForm(problem));
+  if (!access.isSetUp) return setupWizard();
+  await loadOverview();
+  showTone();
+  return frame();
 }
 
-addEventListener("hashchange", () => location.hash.startsWith("#code=") && location.reload());
-document.addEventListener("visibilitychange", watch);
-begin();
+/** @type {() => Promise<void>} */
+async function begin() {
+  const content = await firstPage().catch((error) => gate("Quloud is not ready", problemBox(problemOf(error)), row(button("Try again", begin))));
+  fill(document.body, content, toasts);
+  await draw(true);
+}
+
+/**
+ * Nothing is asked of the node while nobody looks.
+ * @type {() => Promise<void>}
+ */
+async function poll() {
+  for (let failures = 0; ; await pause(2000)) {
+    if (document.hidden || !main.isConnected) continue;
+    try {
+      await loadOverview(false);
+      showTone();
+      fill(outage);
+      // A restart ends the sessions that began with a link.
+      if (failures) await checkSession();
+      failures = 0;
+    } catch (error) {
+      // One failure is most likely a reload.
+      if (++failures < 2) continue;
+      const isStarting = error instanceof ApiError && error.isStarting;
+      fill(outage, h("p", {}, isStarting ? "The node is starting." : "The node is not responding.", " What you see may be out of date."));
+    }
+  }
+}
+
+/** @type {() => Promise<void>} */
+async function checkSession() {
+  const was = access.isSignedIn;
+  await loadAccess();
+  if (was && !access.isSignedIn) await begin();
+}
+
+addEventListener("hashchange", () => (location.hash.startsWith("#code=") ? begin() : draw(true)));
+addEventListener("redraw", () => draw(false));
+addEventListener("restart", begin);
+addEventListener("signedout", checkSession);
+begin().then(poll);

@@ -1,8 +1,20 @@
 import QuloudCore
+import QuloudServices
 
-/// What is around the content of every page.
+/// The one HTML document. Its script draws the views; without a script it shows the headline and the findings.
 enum PageFrame {
-    static func html(title: String, tone: String, for visitor: Visitor, _ content: HTML) -> HTML {
+    static func html(_ state: OverviewState) -> HTML {
+        let findings = state.status.findings.filter { $0.severity > .good }.map { finding -> HTML in
+            "<li>\(finding.text.sentence.withCode) \(finding.hint.sentence.withCode)</li>"
+        }
+        return html("<h1>\(state.headline)</h1>\n<ul>\(findings)</ul>")
+    }
+
+    /// For a listener that shows nothing to strangers.
+    static var closed: HTML { html("<h1>Sign in to see this node.</h1>") }
+
+    /// Addresses are relative, so that a reverse proxy can serve it below any path.
+    private static func html(_ content: HTML) -> HTML {
         """
         <!DOCTYPE html>
         <html lang="en">
@@ -10,20 +22,16 @@ enum PageFrame {
         <meta charset="utf-8">
         <meta name="viewport" content="width=device-width, initial-scale=1">
         <meta name="color-scheme" content="light dark">
-        <title>\(title)</title>
-        <link rel="icon" href="/icon-\(tone).svg" type="image/svg+xml">
-        <link rel="stylesheet" href="/page.css">
-        <script src="/page.js" defer></script>
+        <title>Quloud</title>
+        <link rel="icon" href="icon-note.svg" type="image/svg+xml">
+        <link rel="stylesheet" href="page.css">
+        <script src="page.js" type="module"></script>
         </head>
         <body>
-        <header><a class="mark" href="/">Quloud</a>
-        <p id="door" data-keep><span class="needs-script">To browse files and run backups, sign in with the link that \
-        <code>quloud page</code> prints.</span></p></header>
-        <p id="notice" role="status" aria-live="polite" data-keep></p>
-        <main data-visitor="\(visitor.rawValue)">
+        <main class="static">
         \(content)
+        <noscript><p>The rest of the web UI needs JavaScript.</p></noscript>
         </main>
-        <footer><p>Served by this node. Status as JSON: <a href="/api/v1/status">/api/v1/status</a></p></footer>
         </body>
         </html>
 
@@ -39,14 +47,26 @@ enum PageFrame {
 
         """
     }
+}
 
-    /// For a listener that shows nothing to strangers.
-    static var closed: HTML {
-        html(
-            title: "Quloud", tone: "note", for: .stranger,
-            """
-            <section id="now" class="note"><h1 id="headline">Sign in to see this node.</h1>
-            <p>Run <code>quloud page</code> on the node's machine and open the link that it prints.</p></section>
-            """)
+extension String {
+    /// As messages are written, small and without an end, made a sentence. Commands stay as they are typed.
+    fileprivate var sentence: String {
+        guard let last, !hasPrefix("quloud ") else { return self }
+        // A name such as nats-server stays as it is.
+        let isWord = prefix { $0 != " " }.allSatisfy(\.isLetter)
+        return (isWord ? prefix(1).uppercased() : String(prefix(1))) + dropFirst()
+            + (last.isLetter || last.isNumber || last == ")" || last == "`" ? "." : "")
+    }
+
+    /// Escaped, with the commands that a message puts between backticks marked as code.
+    fileprivate var withCode: HTML {
+        let parts = split(separator: "`" as Character, omittingEmptySubsequences: false).map { String($0) }
+        guard !parts.count.isMultiple(of: 2) else { return "\(self)" }
+        let marked = parts.enumerated().map { index, part -> HTML in
+            if index.isMultiple(of: 2) { return "\(part)" }
+            return "<code>\(part)</code>"
+        }
+        return "\(marked)"
     }
 }

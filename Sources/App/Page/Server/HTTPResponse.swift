@@ -28,8 +28,8 @@ package struct HTTPResponse: Sendable {
     }
 
     /// What went wrong, and what to do.
-    package static func failure(_ status: Int, _ failure: Failure) -> Self {
-        json(ErrorReport(error: .init(message: failure.message, hint: failure.hint ?? "")), status: status)
+    package static func failure(_ status: Int, _ failure: Failure, code: String? = nil) -> Self {
+        json(ErrorReport(error: .init(message: failure.message, hint: failure.hint ?? "", code: code)), status: status)
     }
 
     /// The status that fits what failed.
@@ -50,6 +50,7 @@ private struct ErrorReport: Encodable {
     struct Reason: Encodable {
         let message: String
         let hint: String
+        let code: String?
     }
     let error: Reason
 }

@@ -159,7 +159,7 @@ struct DataAPI: Sendable {
     }
 
     private func restore() async throws -> DatabaseRestoreReport {
-        let wanted = try API.read(Restore.self, of: request)
+        let wanted = try request.json(Restore.self)
         guard wanted.target.hasPrefix("/") else {
             throw Failure(.usage, "the target must be an absolute path on the node's machine")
         }

@@ -8,6 +8,8 @@ final class Jobs: Sendable {
     struct Job: Sendable {
         let number: Int
         let title: String
+        let operation: String
+        let warnings = WarningList()
         var note = ""
         /// The status shows how far it is.
         var isShownElsewhere = false
@@ -17,7 +19,8 @@ final class Jobs: Sendable {
         let at: Int64
         let text: String
         var hint = ""
-        var tone = "good"
+        /// nil if all went well.
+        var problem: Failure.Kind?
     }
     private struct State {
         var jobs: [Job] = []
@@ -35,17 +38,21 @@ final class Jobs: Sendable {
 
     var all: [Job] { state.withLock { $0.jobs } }
 
+    func isRunning(_ type: (some Operation).Type) -> Bool {
+        all.contains { $0.operation == type.name && $0.outcome == nil }
+    }
+
     /// Has the node do it, and returns at once.
     /// - Parameter text: what came of it, in one sentence.
     func begin<Wanted: Operation>(
         _ title: String, _ operation: Wanted,
-        text: @escaping @Sendable (Wanted.Report) -> (String, shortfall: Failure?)
+        text: @escaping @Sendable (Wanted.Report) async throws -> (String, shortfall: Failure?)
     ) throws(Failure) -> Int {
         let number: Int? = state.withLock { state in
             guard state.tasks.count < Self.runningMax else { return nil }
             let number = state.next
             state.next += 1
-            state.jobs.append(Job(number: number, title: title))
+            state.jobs.append(Job(number: number, title: title, operation: Wanted.name))
             state.tasks[number] = Task { [self] in
                 let outcome = await outcome(of: operation, number, text)
                 end(number, outcome)
@@ -65,24 +72,25 @@ final class Jobs: Sendable {
     }
 
     private func outcome<Wanted: Operation>(
-        of operation: Wanted, _ number: Int, _ text: (Wanted.Report) -> (String, shortfall: Failure?)
+        of operation: Wanted, _ number: Int, _ text: (Wanted.Report) async throws -> (String, shortfall: Failure?)
     ) async -> Outcome {
         do {
             let report = try await node.perform(operation) { [self] in hear($0, of: number) }
-            let (text, shortfall) = text(report)
+            let (text, shortfall) = try await text(report)
             guard let shortfall else { return Outcome(at: TimeText.current.now, text: text) }
             return Outcome(
                 at: TimeText.current.now, text: "\(text); \(shortfall.message)", hint: shortfall.hint ?? "",
-                tone: "attention")
+                problem: shortfall.kind)
         } catch {
             let failure = Failure(explaining: error)
-            return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", tone: "attention")
+            return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", problem: .failed)
         }
     }
 
     private func hear(_ event: OperationEvent, of number: Int) {
         state.withLock { state in
             guard let index = state.jobs.firstIndex(where: { $0.number == number }) else { return }
+            state.jobs[index].warnings.add(event)
             switch event {
             case .progress: state.jobs[index].isShownElsewhere = true
             case .note(let note): state.jobs[index].note = note.text

@@ -10,7 +10,6 @@ final class Overlook: Sendable {
     let jobs: Jobs
     private let ages: AgesWatch
     private let recent = Mutex<(report: OverviewReport, at: Duration)?>(nil)
-    private static let eventsMax = 12
     /// For how long an answer does; longer while the node waits for its broker, and opens its databases for each question.
     private static func patience(_ report: OverviewReport) -> Duration {
         report.status.waiting == nil ? .milliseconds(500) : .seconds(10)
@@ -42,19 +41,18 @@ final class Overlook: Sendable {
         await jobs.stop()
     }
 
-    func page(for visitor: Visitor) async throws -> HTML {
+    func state(for visitor: Visitor, host: String, version: String) async throws -> OverviewState {
         let moment = TimeText.current
         var report = try await report(for: visitor, moment)
-        let work = report.status.owner?.work ?? []
         // Where there are millions of copies they come later, by themselves.
         report.friends = try await friends(within: .milliseconds(150))
-        guard visitor == .letIn else {
-            return OverviewPage(report, work.map(WorkLine.init), for: visitor, moment).html
-        }
-        let events = try await node.perform(EventsRequest(limit: Self.eventsMax)) { _ in }
-        return OverviewPage(report, work.map(WorkLine.init) + asked(moment), events, for: visitor, moment)
-            .html
+        var state = OverviewState(report, host: host, version: version, moment)
+        if visitor == .letIn { state.jobs = jobs.all.map(JobState.init) }
+        return state
     }
+
+    /// After an action, whose effect the next answer has to show.
+    func forget() { recent.withLock { $0 = nil } }
 
     private func read() async throws -> OverviewReport {
         let now = time.uptime
@@ -62,18 +60,5 @@ final class Overlook: Sendable {
         let report = try await node.perform(OverviewRequest()) { _ in }
         recent.withLock { $0 = (report, now) }
         return report
-    }
-
-    /// What somebody had done from here, the newest first.
-    private func asked(_ moment: TimeText) -> [WorkLine] {
-        jobs.all.reversed().compactMap { job in
-            guard let outcome = job.outcome else {
-                guard !job.isShownElsewhere else { return nil }
-                return WorkLine(title: job.title, text: job.note.isEmpty ? "Starting…" : job.note.sentence)
-            }
-            return WorkLine(
-                title: "\(job.title), \(moment.words(outcome.at))", text: outcome.text.sentence, tone: outcome.tone,
-                hint: outcome.hint, isUnderWay: false)
-        }
     }
 }

@@ -67,12 +67,32 @@ extension PageService {
         return (found.withLock { $0 }, report)
     }
 
-    /// A file as it was, or a folder as a tar archive, always to be saved and never to be shown: it may be a web page.
+    /// Each version of one path, the oldest first.
+    func versions(of path: RawText) async throws -> [EntryReport] {
+        let name = path.bytes.split(separator: UInt8(ascii: "/")).last ?? []
+        // The pattern may match more than the name; the path decides.
+        let pattern = name.map { "*[]\\! ".utf8.contains($0) ? UInt8(ascii: "?") : $0 }
+        let found = Mutex<[EntryReport]>([])
+        _ = try await node.perform(FindRequest(patterns: [RawText(bytes: pattern)])) { event in
+            guard case .entries(let more) = event else { return }
+            found.withLock { $0 += more.filter { $0.path == path } }
+        }
+        return found.withLock { $0 }
+    }
+
+    /// A file as it was, or a folder or several paths as a tar archive, always to be saved and never to be shown: it may be a web page.
     func download(_ ticket: String) async throws -> HTTPResponse {
-        guard let request = access.download(for: ticket) else {
+        guard let requests = access.download(for: ticket), let request = requests.first else {
             throw Failure(
                 .notFound, "this download link has expired or was already used",
                 hint: "click Download again in the web UI")
+        }
+        guard requests.count == 1 else {
+            let bundle = try await SnapshotBundle(requests, of: node)
+            return HTTPResponse(
+                "application/x-tar",
+                .stream(size: nil) { stream in try await bundle.write { try await stream.write($0) } },
+                headers: ["Content-Disposition": "attachment; filename=restored.tar"])
         }
         let dump = try await SnapshotDump(request, of: node)
         let last = Array(dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...])

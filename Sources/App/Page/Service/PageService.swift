@@ -19,6 +19,11 @@ package struct PageService: Sendable {
     let overlook: Overlook
     let time: any TimeSource
     private let version: String
+    private let host: String
+    /// nil in setup mode.
+    let administration: (any Administration)?
+    /// Only in setup mode.
+    let firstRun: (any FirstRun)?
     /// Of programs that always may.
     let token: Bytes32?
     /// The limited tokens, as they are now. It may block.
@@ -26,9 +31,11 @@ package struct PageService: Sendable {
 
     /// - Parameter version: of the program.
     package init(
-        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, token: Bytes32? = nil,
+        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, host: String = "",
+        administration: (any Administration)? = nil, firstRun: (any FirstRun)? = nil, token: Bytes32? = nil,
         tokens: @escaping @Sendable () throws -> [AccessToken] = { [] }
     ) {
+        (self.host, self.administration, self.firstRun) = (host, administration, firstRun)
         self.tokens = tokens
         (self.node, self.access, self.time, self.version, self.token) = (node, access, time, version, token)
         overlook = Overlook(node, Jobs(node), time)
@@ -41,6 +48,8 @@ package struct PageService: Sendable {
         } else {
             do {
                 response = try await route(request, at: door)
+            } catch let refusal as Refusal {
+                response = refusal.response
             } catch {
                 response = Self.refusal(Failure(explaining: error), of: request)
             }
@@ -76,7 +85,12 @@ package struct PageService: Sendable {
         }
         guard request.method != .put else { return Self.nothing }
         if request.method != .post, place.count == 1, let asset = PageAssets.named(place[0]) { return asset }
-        if request.method == .post, place == ["api", "v1", "session"] { return try API.letIn(request, access) }
+        let call = Call(request: request, service: self)
+        if request.method == .post, place == ["api", "v1", "session"] { return try await SignIn.open(call) }
+        if request.method != .post, place == ["api", "v1", "access"] {
+            return try await SignIn.state(call, isClosed: door.isClosed)
+        }
+        if firstRun != nil, place.isEmpty { return .html(PageFrame.closed) }
         // Whoever has the address got it a moment ago, from somebody who was let in.
         if request.method == .get, place.first == "download", place.count == 2 { return try await download(place[1]) }
         let isLetIn = hasFullAccess(request)
@@ -89,13 +103,18 @@ package struct PageService: Sendable {
         }
         guard isLetIn else { return API.knows(place) || Self.parts.contains(place) ? notLetIn : Self.nothing }
         if request.method != .post, Self.parts.contains(place) { return .html(try await files(request)) }
-        return try await API(service: self).answer(request) ?? Self.nothing
+        defer { if request.method == .post { overlook.forget() } }
+        return try await API.answer(call) ?? Self.nothing
     }
 
     func hasFullAccess(_ request: HTTPRequest) -> Bool {
         access.isLetIn(request) || request.bearer.map { SHA256.hash(Array($0.utf8)) == token } ?? false
     }
 
+    package static let notSetUp = Failure(
+        .notFound, "this node is not set up yet", hint: "open the link that `quloud page` prints")
+
+    /// HTML fragments that the web UI of the second release fetched. Routes are never removed.
     private static let parts = [["files"], ["search"]]
 
     private static let nothing = HTTPResponse.failure(
@@ -106,7 +125,8 @@ package struct PageService: Sendable {
 
     private func forEverybody(_ place: [String], _ visitor: Visitor) async throws -> HTTPResponse? {
         switch place {
-        case []: return .html(try await overlook.page(for: visitor))
+        case []: return .html(PageFrame.html(try await state(for: visitor)))
+        case ["api", "v1", "overview"]: return .json(try await state(for: visitor))
         case ["changes"]: return changes
         case ["metrics"]:
             let text = try await overlook.report(for: visitor, .current).status.metrics(version: version)
@@ -117,14 +137,18 @@ package struct PageService: Sendable {
         }
     }
 
+    private func state(for visitor: Visitor) async throws -> OverviewState {
+        try await overlook.state(for: visitor, host: host, version: version)
+    }
+
     /// An event whenever the page would look different; what is different, a browser asks for.
     private var changes: HTTPResponse {
         HTTPResponse(
             "text/event-stream",
-            .stream(size: nil) { [overlook, time] stream in
-                var last: HTML?
+            .stream(size: nil) { stream in
+                var last: String?
                 while true {
-                    let page = try? await overlook.page(for: .letIn)
+                    let page = try? await state(for: .letIn).digest
                     // A comment now and then tells whether somebody is there still.
                     try await stream.write(Array((page == last ? ":\n\n" : "data: changed\n\n").utf8))
                     last = page

@@ -40,6 +40,9 @@ package struct QRCode: Sendable {
         }.joined()
     }
 
+    /// Each row as "1" for a dark module and "0" for a light one, without the margin.
+    package var rows: [String] { (0..<width).map { row in String((0..<width).map { isDark(row, $0) ? "1" : "0" }) } }
+
     /// One path, a unit for a module.
     package var svg: String {
         var path = ""

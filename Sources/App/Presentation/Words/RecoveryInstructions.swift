@@ -78,6 +78,26 @@ package struct RecoveryInstructions: Sendable, Equatable {
             + steps.map { $0.text + "\n" + ($0.command.map { "    \(SafeText.line($0))\n" } ?? "") }.joined()
     }
 
+    /// The same with the setup wizard; empty where only the commands can do it.
+    package var browserSteps: [String] {
+        let open = "Install Quloud on another machine, open its setup link, and choose “Recover a lost machine”."
+        switch route {
+        case .host(let listen):
+            let port = listen.split(separator: ":").last ?? ""
+            return [
+                open, "Point the address that your friends use at the new machine.",
+                "Choose “It started the network”, with port \(port), and enter the phrase.",
+            ]
+        case .member(let address, let name):
+            return [
+                open, "Ask your friend at \(address) for an invitation that replaces \(name ?? "this machine").",
+                "Choose “It had joined a friend”, and enter the invitation and the phrase.",
+            ]
+        case .undecided: return [open]
+        case .broker: return []
+        }
+    }
+
     var html: String {
         "<p>\(Self.opening)</p>\n"
             + steps.map { step in

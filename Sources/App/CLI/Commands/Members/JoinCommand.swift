@@ -89,7 +89,9 @@ struct JoinCommand: Command {
         // An invitation is good once: what can be wrong here is looked at before.
         let words = try await recovery?.askForWords(session) ?? []
         let found = try session.nodeToBe(overriding: node.overrides)
-        let joined = try await join(found.configuration, in: found.file)
+        let joined = try await QuloudNode.join(
+            anyOf: address, with: code, found.configuration, overriding: node.overrides, configurationFile: found.file,
+            isForRecovery: recovery != nil)
         // Unlike the other options, this one also applies to an existing node.
         if node.mapsPorts { try ConfigurationEdit.set(InitCommand(mapsPorts: true).overrides, in: found.file) }
         if let recovery {
@@ -111,19 +113,5 @@ struct JoinCommand: Command {
         // A node that runs goes over to the new broker.
         try await session.reload()
         await PhraseCheck.run(joined.words, session)
-    }
-
-    /// Whoever announces the number may be a stranger: only one that cannot be reached leads to the next, since a code is good for one
-    /// guess.
-    private func join(_ configuration: Configuration, in file: String) async throws -> Joined {
-        var hosts = if let address { [address] } else { try await QuloudNode.hosts(inviting: code.number) }
-        while true {
-            let host = hosts.removeFirst()
-            do {
-                return try await QuloudNode.join(
-                    host, with: code, configuration, overriding: node.overrides, configurationFile: file,
-                    isForRecovery: recovery != nil)
-            } catch let failure as Failure where failure.kind == .fabricUnreachable && !hosts.isEmpty {}
-        }
     }
 }

@@ -22,12 +22,16 @@ struct NodeCommand: Command {
             configuration, like `quloud reload`. If the broker is unreachable at startup, the daemon logs that
             and waits.
 
+            Without a configuration, it starts in setup mode: it serves a setup wizard on port 7856 of all
+            addresses (or at QULOUD_PAGE_LISTEN), and prints a one-time link to it.
+
             drain       ask peers to move their data off the running node. They upload it elsewhere, and
                         release the copies here once the new ones are verified
             retire      delete the data that the running node stores for peers, once they no longer need it
 
             Options:
-              --require-broker    exit with status 20 if the broker is unreachable at startup
+              --require-broker    exit with status 20 if the broker is unreachable at startup, and with 10
+                                  if there is no configuration
               --by DURATION       drain: how long peers have to move their data (default: 14d)
               --cancel            drain: stop draining and return to normal service
               --force             retire: delete everything now, including the trash and data that peers
@@ -59,22 +63,35 @@ struct NodeCommand: Command {
 
 extension NodeCommand {
     func run(_ session: Session) async throws {
+        let setup = try requiresBroker ? nil : session.setupMode()
+        let firstLogger = session.nodeLogger(try setup?.log ?? session.existingNode().configuration.log)
+        let signals = await Signals.listen()
+        let stopped = Promise<Void>()
+        // Goes on while the node stops, for the second signal.
+        let listener = Task {
+            for await signal in signals.stops {
+                if stopped.current != nil { Signals.exitInterrupted() }
+                firstLogger.tell(.nodeSignalled, "signal received", [.signal: .integer(Int(signal.number))])
+                stopped.fulfil(.success(()))
+            }
+        }
+        // Releasing the signals would give them back to their default action.
+        defer { withExtendedLifetime(signals) { listener.cancel() } }
+        guard let setup else { return try await serve(session, after: nil, firstLogger, until: stopped) }
+        let handover = try await setup.run(logger: firstLogger, isStopped: { stopped.current != nil }) {
+            session.showSetup($0, firstLogger)
+        }
+        guard let handover else { return }
+        let logger = session.nodeLogger(try session.existingNode().configuration.log)
+        try await serve(session, after: handover, logger, until: stopped)
+    }
+
+    private func serve(
+        _ session: Session, after handover: SetupMode.Handover?, _ logger: Logger, until stopped: Promise<Void>
+    ) async throws {
         let configuration = try session.existingNode().configuration
         for warning in configuration.warnings { session.output.side("warning: \(warning)") }
         ProcessPriority.set(nice: configuration.limits.nice, disk: configuration.limits.disk.priority)
-        let logger = session.nodeLogger(configuration.log)
-        let signals = await Signals.listen()
-        let (stop, stopping) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingOldest(1))
-        // Goes on while the node stops, for the second signal.
-        let listener = Task {
-            var isStopping = false
-            for await signal in signals.stops {
-                if isStopping { Signals.exitInterrupted() }
-                isStopping = true
-                logger.tell(.nodeSignalled, "signal received", [.signal: .integer(Int(signal.number))])
-                stopping.yield()
-            }
-        }
         // As service managers ask for it.
         let reload = SignalHandler(SIGHUP) {
             Task {
@@ -90,10 +107,11 @@ extension NodeCommand {
             }
         }
         defer { withExtendedLifetime(reload) {} }
-        // Releasing the signals would give them back to their default action.
-        defer { withExtendedLifetime(signals) { listener.cancel() } }
-        try await QuloudNode.run(configuration, requiresBroker: requiresBroker, logger: logger) {
-            for await _ in stop { return }
+        try await QuloudNode.run(
+            configuration, file: try session.existingFile(), after: handover, requiresBroker: requiresBroker,
+            logger: logger
+        ) {
+            _ = try? await stopped.value()
         } load: {
             try session.existingNode().configuration
         } ready: { lines in
@@ -103,6 +121,27 @@ extension NodeCommand {
 }
 
 extension Session {
+    /// nil if there is a node to run, or an error to report.
+    fileprivate func setupMode() throws -> SetupMode? {
+        let file = try existingFile()
+        guard FileAccess.exists(file) else {
+            let mode = try SetupMode(file: file, environment: environment, paths: paths)
+            // Then the path is more likely mistyped than meant for a second node.
+            return mode.findsKeys && file != usualFile ? nil : mode
+        }
+        // The environment may be valid only together with the file.
+        let mode = try? SetupMode(file: file, environment: environment, paths: paths)
+        return mode?.isNeeded == true ? mode : nil
+    }
+
+    /// A service's output goes to the journal, which is no place for the link.
+    fileprivate func showSetup(_ invitation: PageInvitation?, _ logger: Logger) {
+        guard let invitation, !ServiceManager.isPresent else {
+            return showReady(["This node is not set up yet. Run `quloud page` for a link to the setup wizard."], logger)
+        }
+        showReady(["This node is not set up yet. Open the link below in a browser.", invitation.text], logger)
+    }
+
     /// As configured, with less or more when the command line says so.
     fileprivate func nodeLogger(_ log: Configuration.Log) -> Logger {
         var log = log

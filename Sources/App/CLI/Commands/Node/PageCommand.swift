@@ -11,12 +11,12 @@ struct PageCommand: Command {
         help: """
             Usage: quloud page [options]
 
-            The running node serves a web UI that shows its status, each peer's daily record, and how recently
-            copies were verified. Any user of this machine can view that. The link that this command prints
-            signs in one browser, which can then also start backups and audits, pause the node, and browse,
-            download or restore snapshots. The link works once, within ten minutes.
+            Prints a link that signs one browser in to the web UI. It works once, within ten minutes. Use it to
+            set the first password, or to replace a forgotten one. While the node is not set up, the link leads
+            to the setup wizard, and is valid for a day.
 
-            To open it from another machine, forward the port: `ssh -L 7856:127.0.0.1:7856 nas.example`
+            If the web UI listens only on this machine, forward its port to yours:
+            `ssh -L 7856:127.0.0.1:7856 nas.example`
 
             Examples:
               quloud page
@@ -27,7 +27,10 @@ struct PageCommand: Command {
 
 extension PageCommand {
     func run(_ session: Session) async throws {
-        let report = try await session.perform(OpenPageRequest())
+        let report =
+            if let setup = session.setupContact, setup.isServed { try await setup.invitation() } else {
+                try await session.perform(OpenPageRequest())
+            }
         session.output.result(report, text: session.options.quiet ? report.link : report.text)
     }
 }

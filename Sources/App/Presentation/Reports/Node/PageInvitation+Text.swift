@@ -6,9 +6,17 @@ extension PageInvitation {
 
     package var text: String {
         let span = HumanText.duration(Duration(reported: goodForSeconds))
-        let limit =
-            "This link signs in one browser and expires in \(span). "
-            + "Without the part after #, the web UI shows only the status."
+        let limit = "This link signs in one browser and expires in \(span)."
+        // An installation ends with this text, and so with the link.
+        if let fingerprint {
+            return """
+                The browser will warn about the certificate, which this node made itself. Its SHA-256 fingerprint is
+                \(fingerprint)
+                \(limit)
+
+                \(link)
+                """
+        }
         guard address == nil, let socket else { return "\(link)\n\n\(limit)" }
         return """
             The web UI listens only on a Unix socket. On your own machine, run this with the node's host name as HOST:

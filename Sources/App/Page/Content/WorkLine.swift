@@ -1,17 +1,13 @@
 import QuloudPresentation
 import QuloudServices
 
-/// Something that the node works at, or that somebody had it do.
-struct WorkLine: Sendable, Equatable {
+/// Something that the node works at.
+struct WorkLine: Encodable, Sendable, Equatable {
     var title: String
-    /// How far it is, or what came of it.
+    /// How far it is.
     var text: String
-    /// 0 to 1; nil when nobody can tell, or it has ended.
+    /// 0 to 1; nil when nobody can tell.
     var share: Double?
-    var tone = "good"
-    /// What to do about it.
-    var hint = ""
-    var isUnderWay = true
 }
 
 extension WorkLine {
@@ -47,33 +43,5 @@ extension WorkReport {
         if let secondsLeft { parts.append("\(HumanText.duration(Duration(reported: secondsLeft))) left") }
         if progress.problems > 0 { parts.append(HumanText.count(progress.problems, "problem")) }
         return parts.joined(separator: ", ")
-    }
-}
-
-struct WorkPart {
-    let work: [WorkLine]
-
-    var html: HTML {
-        let content: HTML =
-            work.isEmpty ? "<p class=\"quiet\">Nothing is running.</p>" : "<ul class=\"work\">\(work.map(line))</ul>"
-        return """
-            <section id="work" aria-labelledby="work-title"><h2 id="work-title">Activity</h2>
-            \(content)</section>
-            """
-    }
-
-    private func line(_ work: WorkLine) -> HTML {
-        // Whole numbers: a page that changes without anything to see would be sent for nothing.
-        let bar: HTML? =
-            work.isUnderWay
-            ? work.share.map {
-                "<progress max=\"100\" value=\"\(Int($0 * 100))\" aria-label=\"\(work.title)\"></progress>"
-            }
-                ?? "<progress aria-label=\"\(work.title)\"></progress>"
-            : nil
-        let hint: HTML? = work.hint.isEmpty ? nil : "<p class=\"hint\">\(work.hint.sentence.withCode)</p>"
-        return """
-            <li class="\(work.tone)"><h3>\(work.title)</h3>\(bar)<p>\(work.text.withCode)</p>\(hint)</li>
-            """
     }
 }

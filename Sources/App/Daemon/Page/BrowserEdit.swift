@@ -1,0 +1,82 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudPage
+import QuloudSystem
+
+/// Turns a change from the web UI into edits of the configuration file. It blocks.
+struct BrowserEdit {
+    let paths: ConfigurationPaths
+    let directory: DataDirectory
+
+    /// Where the token of a channel is kept.
+    func secretFile(ofChannel name: String) -> String {
+        directory.path + "/notify-\(SHA256.hash(Array(name.utf8)).hex.prefix(16)).secret"
+    }
+
+    func make(_ change: SettingsChange, in edit: inout ConfigurationEdit) throws {
+        let before = try edit.before(paths)
+        switch change {
+        case .values(let values):
+            for (key, toml) in try BrowserKeys.toml(values, among: BrowserKeys.general) { try edit.set(key, to: toml) }
+        case .addSet(let name, let values):
+            guard !before.backups.contains(where: { $0.name == name }) else {
+                throw Failure(.usage, "a backup set named \(name) already exists", hint: "choose another name")
+            }
+            let toml = try BrowserKeys.toml(values, among: BrowserKeys.set)
+            try requireUsable(values["paths"] ?? [])
+            edit.append(try section(name, toml, ConfigurationKey.backupKeys))
+        case .editSet(let name, let values):
+            let index = try index(of: name, among: before.backups.map(\.name), "backup set")
+            let toml = try BrowserKeys.toml(values, among: BrowserKeys.set)
+            try requireUsable((values["paths"] ?? []).filter { !before.backups[index].paths.contains($0) })
+            for (key, value) in toml { try edit.set(key, at: index, to: value) }
+        case .removeSet(let name):
+            try edit.remove(
+                ConfigurationKey.backup, at: try index(of: name, among: before.backups.map(\.name), "backup set"))
+        case .addChannel(let name, let values, let secret):
+            guard !before.notifies.contains(where: { $0.title == name }) else {
+                throw Failure(.usage, "a channel named \(name) already exists", hint: "choose another name")
+            }
+            var toml = try BrowserKeys.toml(values, among: BrowserKeys.channel)
+            if secret != nil {
+                let key = try ConfigurationKey.find("secret_file", among: ConfigurationKey.notifyKeys)
+                toml.append((key, TOMLText.quote(secretFile(ofChannel: name))))
+            }
+            edit.append(try section(name, toml, ConfigurationKey.notifyKeys))
+        case .removeChannel(let name):
+            try edit.remove(
+                ConfigurationKey.notify, at: try index(of: name, among: before.notifies.map(\.title), "channel"))
+        }
+    }
+
+    private func section(
+        _ name: String, _ values: [(key: ConfigurationKey, toml: String?)], _ keys: [ConfigurationKey]
+    ) throws(Failure) -> [(key: ConfigurationKey, toml: String)] {
+        let key = try ConfigurationKey.find("name", among: keys)
+        return [(key, try key.toml(from: [name]) { $0 })] + values.compactMap { key, toml in toml.map { (key, $0) } }
+    }
+
+    private func index(of name: String, among names: [String], _ kind: String) throws(Failure) -> Int {
+        guard let index = names.firstIndex(of: name) else {
+            throw Failure(.notFound, "there is no \(kind) named \(name)", hint: "reload the page")
+        }
+        return index
+    }
+
+    /// A backup of the data directory would hand out the keys without the password.
+    private func requireUsable(_ folders: [String]) throws(Failure) {
+        let own = MachineFolders.resolve(Array(directory.path.utf8))
+        for path in folders {
+            guard FileAccess.exists(path) else {
+                throw Failure(
+                    .notFound, "\(path) does not exist, or is not accessible",
+                    hint: "check the path, or mount its disk first")
+            }
+            guard !MachineFolders.resolve(Array(path.utf8)).isAt(orBelow: own) else {
+                throw Failure(
+                    .usage, "\(path) belongs to the node, and cannot be backed up",
+                    hint: "the recovery phrase brings the node's own data back")
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+// What the node is doing, and what it has done.
+import { get } from "./api.js";
+import { address, badge, card, h, heading, more, prose, quiet, table } from "./dom.js";
+import { bytes, count, date, relative } from "./format.js";
+import { later, live, overview } from "./state.js";
+
+/** @type {(title: string, text: Child, share?: number) => HTMLElement} */
+function running(title, text, share) {
+  // Whole numbers, so that the part is only drawn again for a change that shows.
+  const value = share === undefined ? undefined : Math.floor(share * 100);
+  return h("li", {}, h("h3", {}, title), h("progress", { max: 100, value, "aria-label": title }), quiet(text));
+}
+
+/** @type {(job: Job) => HTMLElement} */
+function finished({ title, text, hint, hasProblem, isPartial, warnings, finishedAt = 0 }) {
+  return h("li", {},
+    h("h3", {}, title, " ", isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(finishedAt, overview.now))),
+    h("p.lines", {}, prose(text)), hint && h("p.hint", {}, prose(hint)),
+    warnings.length > 0 && more(`${count(warnings.length, "warning")} from ${title}`, h("ul.list", {}, warnings.map((line) => h("li", {}, line)))));
+}
+
+/**
+ * Work in progress, and the results of what was started here. `about` narrows it by title.
+ * @type {(about?: (title: string) => boolean) => Child}
+ */
+export function workCard(about = () => true) {
+  const jobs = overview.jobs.filter((job) => about(job.title)).toReversed();
+  const items = [
+    ...overview.work.filter((work) => about(work.title)).map((work) => running(work.title, work.text, work.share)),
+    ...jobs.filter((job) => !job.isDone && !job.hasProgress).map((job) => running(job.title, job.text ? prose(job.text) : "Starting…")),
+    ...jobs.filter((job) => job.isDone).slice(0, 3).map(finished),
+  ];
+  return items.length > 0 && card("Activity", h("ul.list.work", {}, items));
+}
+
+/** @type {(limit: number) => Promise<Child>} */
+async function eventList(limit) {
+  /** @type {NodeEvent[]} */
+  const events = await get("events", { limit: String(limit) });
+  if (!events.length) return quiet("Nothing has happened yet.");
+  return h("ul.list.events", {}, events.map(({ time, severity, text, fields }) => {
+    const details = [fields.subject, fields.reason, fields.error].filter((one) => typeof one === "string" && !text.includes(one));
+    const level = severity === "error" ? badge("loss", "Error") : severity === "warning" && badge("attention", "Warning");
+    return h("li", {}, h("time.quiet", { title: date(time) }, relative(time, overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
+  }));
+}
+
+/** @type {() => Child} */
+export function recentEvents() {
+  return card("Recent events", later(() => eventList(5)), h("a", { href: address("overview/events") }, "All events"));
+}
+
+/** @type {View} */
+export function eventsView() {
+  return [heading("Events", "The newest 300 events at this node."), live(() => workCard()), h("section.card", {}, later(() => eventList(300)))];
+}
+
+/** @type {() => Child} */
+export function databasesAndLogs() {
+  const { databases, logs, now } = overview;
+  return [
+    databases.length > 0 && card("Databases", table(["Database", "Size", "Backed up", "Restore test"], databases.map((one) => [
+      one.path, bytes(one.bytes), relative(one.takenAt, now), one.problem ?? (one.drilledAt ? relative(one.drilledAt, now) : "not yet")]))),
+    logs.length > 0 && card("Event logs", table(["Log", "Events", "Not uploaded yet"], logs.map((one) => [one.name, one.events, one.waiting]))),
+  ];
+}

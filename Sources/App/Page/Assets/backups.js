@@ -1,0 +1,135 @@
+// The backup sets, and the history of each.
+import { databasesAndLogs, workCard } from "./activity.js";
+import { get } from "./api.js";
+import { growthChart } from "./charts.js";
+import { act, ask, button, showOutcome, toast } from "./dialogs.js";
+import { address, badge, card, facts, fill, h, heading, problemBox, quiet, row, table } from "./dom.js";
+import { backUpButton } from "./findings.js";
+import { bytes, count, date, relative } from "./format.js";
+import { emptyState, icon } from "./icons.js";
+import { access, later, live, overview, redraw } from "./state.js";
+
+/** @type {(set: SetState) => Safety | undefined} */
+function safetyOf(set) {
+  return overview.status.owner?.recoverability?.items.find((item) => item.kind === "set" && item.name === set.name);
+}
+
+/** @type {(set: SetState) => HTMLElement} */
+function stateBadge(set) {
+  const safety = safetyOf(set);
+  if (set.isRunning) return badge("note", "Running");
+  if (set.problem) return badge("attention", "Failed");
+  if (!set.lastAt) return badge("note", "Not backed up yet");
+  if (safety && !safety.isRestorable) return badge("loss", "Cannot be restored now");
+  if (set.missed) return badge("attention", "Files missing");
+  const isFlagged = overview.status.findings.some((one) => one.about === set.name && one.severity > 1);
+  return isFlagged || !safety?.survivesMachineLoss ? badge("attention", "Needs attention") : badge("good", "Restorable");
+}
+
+/** @type {(set: SetState) => HTMLElement} */
+function setFacts(set) {
+  const [{ now }, spare] = [overview, safetyOf(set)?.spareHolders];
+  return facts([
+    ["Last backup", set.lastAt ? relative(set.lastAt, now) : "never"],
+    ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
+    set.bytes !== undefined && ["Size", bytes(set.bytes)],
+    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "friend")}` : "this machine"],
+    ["Schedule", set.schedule ?? "none"],
+    ["Keeps", set.keeps ?? "all snapshots"],
+  ]);
+}
+
+/** @type {(set: SetState) => HTMLElement} */
+function setCard(set) {
+  const link = h("a", { href: address("backups/set", { name: set.name }) }, set.name);
+  return h("section.card", { "aria-label": set.name },
+    h("header", {}, h("h2", {}, link, " ", stateBadge(set)), access.isSignedIn && row(!set.isRunning && backUpButton(set.name),
+      h("a.button", { href: address("backups/set", { name: set.name }), "aria-label": `History of ${set.name}` }, "History"))),
+    set.problem && problemBox({ message: set.problem, hint: "" }), setFacts(set));
+}
+
+/** @type {View} */
+export function backupsView() {
+  const add = () => access.isSignedIn && h("a.button.primary", { href: address("backups/edit") }, icon("add"), "Add a set");
+  if (!overview.status.owner) return [heading("Backups", null), emptyState("backups", "This node only stores for others", "It has no backups of its own.")];
+  return [heading("Backups", "A set is a group of folders with a schedule.", add()), live(() => {
+    const { sets = [], snapshots = 0 } = overview.status.owner ?? {};
+    const others = snapshots - sets.reduce((sum, set) => sum + set.snapshots, 0);
+    return [
+      workCard((title) => title.startsWith("Back")),
+      sets.length ? sets.map(setCard) : emptyState("backups", "No backup sets yet", "Choose the folders that matter, and when to back them up."),
+      others > 0 && access.isSignedIn && quiet(h("a", { href: address("backups/set") }, `${count(others, "snapshot")} outside these sets`)),
+      databasesAndLogs(),
+    ];
+  })];
+}
+
+/** @type {(name: string) => Promise<Child>} */
+async function failedFiles(name) {
+  /** @type {{ files: { path: string, reason: string }[], unlisted: number }} */
+  const { files, unlisted } = await get("failed-files", { set: name });
+  return [
+    files.length ? table(["File", "Reason"], files.map((file) => [file.path, file.reason])) : quiet("The next backup will list them."),
+    unlisted > 0 && quiet(`${count(unlisted, "more file")} failed, too.`),
+  ];
+}
+
+/** @type {(snapshot: Snapshot) => Promise<void>} */
+async function forget({ id, createdAt, files }) {
+  const text = `The snapshot of ${date(createdAt)} has ${count(files, "file")}. Those that are in no other snapshot will be deleted from your friends' machines.`;
+  /** @type {Outcome} */
+  const outcome = await ask("Forget this snapshot?", h("p", {}, text), "Forget", () => act("forget", { snapshots: [id] }));
+  if (outcome.problem) showOutcome("Forgotten", outcome);
+  else toast(outcome.text);
+  redraw();
+}
+
+/** @type {(snapshot: Snapshot) => Child[]} */
+function historyRow(snapshot) {
+  const { id, createdAt, files, problems, isPinned, label } = snapshot;
+  const when = date(createdAt);
+  const pin = () => act("pin", { snapshots: [id], isPinned: !isPinned }).then(redraw);
+  return [
+    [h("a", { href: address("restore", { snapshot: id }) }, when), label && ` ${label}`, " ", isPinned && badge("note", "Pinned"),
+      problems > 0 && badge("attention", count(problems, "problem"))],
+    files.toLocaleString("en"), bytes(snapshot.bytes),
+    row(button(isPinned ? "Unpin" : "Pin", pin, { "aria-label": `${isPinned ? "Unpin" : "Pin"} ${when}`, title: "Retention never forgets a pinned snapshot" }),
+      !isPinned && button("Forget", () => forget(snapshot), { "aria-label": `Forget ${when}` })),
+  ];
+}
+
+/** @type {(snapshots: Snapshot[]) => HTMLElement} */
+function history(snapshots) {
+  const box = h("div.stack");
+  /** @type {(limit: number) => void} */
+  const draw = (limit) => fill(box, table(["Snapshot", "Files", "Size", ""], snapshots.slice(-limit).toReversed().map(historyRow)),
+    snapshots.length > limit && row(button(`Show all ${snapshots.length}`, () => draw(snapshots.length))));
+  draw(15);
+  return box;
+}
+
+/** @type {View} */
+export function setView(query) {
+  const name = query.get("name");
+  const sets = () => overview.status.owner?.sets ?? [];
+  const current = () => sets().find((set) => set.name === name);
+  const edit = name !== null && current() && h("a.button", { href: address("backups/edit", { name }) }, "Edit");
+  let known = current()?.lastAt;
+  return [
+    heading(name ?? "Other snapshots", !name && "Made with the backup command, or by sets that were removed.", name !== null && current() && backUpButton(name), edit),
+    live(() => {
+      const set = current();
+      if (set?.lastAt !== known) setTimeout(redraw);
+      known = set?.lastAt;
+      return set && [workCard((title) => title.endsWith(` ${set.name}`)), h("section.card", {}, h("div", {}, stateBadge(set)), set.problem && problemBox({ message: set.problem, hint: "" }), setFacts(set))];
+    }),
+    name && current()?.missed && card("Files that the last backup could not save", later(() => failedFiles(name))),
+    later(async () => {
+      /** @type {Snapshot[]} */
+      const all = await get("snapshots");
+      const own = all.filter((one) => (name ? one.set === name : !sets().some((set) => set.name === one.set)));
+      if (!own.length) return emptyState("restore", "No snapshots yet", "Each backup adds one here.");
+      return [name && own.length > 1 && card("Growth", growthChart(own)), card("History", history(own))];
+    }),
+  ];
+}

@@ -1,0 +1,86 @@
+// Each finding with the buttons that deal with it.
+import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
+import { address, h, prose, row } from "./dom.js";
+import { icon } from "./icons.js";
+import { applied } from "./saving.js";
+import { access, loadOverview } from "./state.js";
+
+/** @typedef {(about: string) => Child} Remedy */
+
+/** @type {(label: string, view: string, key?: string) => Remedy} */
+const link = (label, view, key) => (about) => h("a.button", { href: address(view, key && about ? { [key]: about } : {}) }, label);
+/** @type {(label: string, route: string, said: string) => Remedy} */
+const work = (label, route, said) => () => button(label, () => start(route, {}, said));
+
+/** @type {(set: string) => HTMLElement} */
+export function backUpButton(set) {
+  return button("Back up now", () => start("backup", { set }, `the backup of ${set} has started`), { "aria-label": `Back up ${set} now` });
+}
+
+/** @type {(request: string) => HTMLElement} */
+export function vetoButton(request) {
+  return button("Veto", () => start("veto", { request }, "the request was vetoed"));
+}
+
+export const audit = work("Audit now", "audit", "the audit has started");
+export const drill = work("Test a restore", "drill", "the restore drill has started");
+export const resume = work("Resume", "resume", "background work has resumed");
+const heal = work("Repair now", "heal", "the repair has started");
+const [friends, settings, sharing] = [link("Open Friends", "friends"), link("Open Settings", "settings"), link("Open Sharing", "sharing")];
+
+/** @type {Remedy} */
+const accept = (set) => button("This is intended", async () => {
+  const text = `Retention may then forget the last complete snapshot of ${set}, and with it the files that are gone.`;
+  await showOutcome("Accepted", await ask("Accept the smaller folder?", h("p", {}, text), "Accept", () => act("accept", { set })));
+  await loadOverview();
+});
+
+/** @type {Remedy} */
+const reload = () => button("Apply the file", async () => {
+  await act("reload");
+  await applied();
+  toast("the node runs with the file's settings");
+});
+
+/**
+ * Findings that are missing here need something that no button does, such as a look at a disk or a clock.
+ * @type {[names: string, ...remedies: Remedy[]][]}
+ */
+const REMEDIES = [
+  ["backup_failed", backUpButton, link("Edit the set", "backups/edit", "name")],
+  ["backup_late set_unsaved", backUpButton],
+  ["backup_partial", link("Show the files", "backups/set", "name")],
+  ["command_failed", link("Open the set", "backups/set", "name")],
+  ["keep_ambiguous", link("Edit the set", "backups/edit", "name")],
+  ["nothing_backed_up no_snapshot backups_old", link("Open Backups", "backups")],
+  ["source_shrunk", link("Restore files", "restore"), accept],
+  ["chunks_lost snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
+  ["chunks_below_quorum not_restorable site_only redundancy_weak holder_full", heal, friends],
+  ["replicas_suspect replicas_unproved", audit],
+  ["drill_old", drill],
+  ["drill_failed", heal, drill],
+  ["holder_silent holder_leaving holder_avoided friend_missed grant_full node_leaving version_incompatible", friends],
+  ["store_full disk_full messages_stuck port_unmapped", settings],
+  ["key_asked", vetoButton],
+  ["key_unobtainable key_released", sharing],
+  ["configuration_changed", reload],
+  ["paused", resume],
+];
+
+/** @type {[Tone, string][]} */
+const SEVERITIES = [["good", "Good"], ["note", "Note"], ["attention", "Attention"], ["loss", "Loss"]];
+
+/** @type {(tone: Tone, text: Child, hint: Child, ...buttons: Child[]) => HTMLElement} */
+export function findingLine(tone, text, hint, ...buttons) {
+  const name = SEVERITIES.find(([one]) => one === tone)?.[1];
+  return h(`li.${tone}`, {}, icon(tone), h("div", {}, h("p", {}, h("span.spoken", {}, `${name}: `), text), hint ? h("p.hint", {}, hint) : null), row(buttons));
+}
+
+/** @type {(finding: Finding) => HTMLElement} */
+export function findingView({ severity, name, about, text, hint }) {
+  const [, ...remedies] = REMEDIES.find(([names]) => names.split(" ").includes(name ?? "")) ?? [""];
+  const buttons = access.isSignedIn ? remedies.map((remedy) => remedy(about)) : [];
+  // A hint that is only the command behind the button would say the same twice.
+  const isSaid = buttons.length > 0 && /^(quloud |run `quloud|to refuse, run)/.test(hint);
+  return findingLine(SEVERITIES[severity][0], prose(text, about), hint && !isSaid && prose(hint), buttons);
+}

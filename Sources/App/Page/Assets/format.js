@@ -1,0 +1,60 @@
+// Numbers and times, in the units that the commands use.
+
+/** @type {(number: number) => string} */
+export function bytes(number) {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, Math.abs(number))) / 10));
+  const value = number / 1024 ** power;
+  return `${value.toFixed(power === 0 || value >= 100 ? 0 : value >= 10 ? 1 : 2)}\u00a0${units[power]}`;
+}
+
+/** @type {(number: number, one: string, many?: string) => string} */
+export function count(number, one, many = `${one}s`) {
+  return `${number.toLocaleString("en")} ${number === 1 ? one : many}`;
+}
+
+// Making a formatter is slow, and a history has hundreds of dates.
+const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+const DAY = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
+const RELATIVE = new Intl.RelativeTimeFormat("en");
+
+/** @type {(time: number) => string} */
+export function date(time) {
+  // A file may claim a time beyond what browsers can show.
+  return Math.abs(time) < 8e15 ? DATE.format(time) : "unknown";
+}
+
+/** @type {(time: number) => string} */
+export function day(time) {
+  return DAY.format(time);
+}
+
+/**
+ * `now` is the node's clock, which may differ from the browser's.
+ * @type {(time: number, now: number) => string}
+ */
+export function relative(time, now) {
+  const minutes = (time - now) / 60_000;
+  if (Math.abs(minutes) < 1) return minutes > 0 ? "in a moment" : "just now";
+  if (Math.abs(minutes) < 90) return RELATIVE.format(Math.round(minutes), "minute");
+  if (Math.abs(minutes) < 36 * 60) return RELATIVE.format(Math.round(minutes / 60), "hour");
+  return RELATIVE.format(Math.round(minutes / 1440), "day");
+}
+
+/** @type {(friend: Friend) => string} */
+export function friendName(friend) {
+  return friend.name ?? (friend.label || friend.node.slice(0, 12));
+}
+
+/** @type {(path: string) => string} */
+export function baseName(path) {
+  return path.split("/").findLast(Boolean) ?? "/";
+}
+
+/**
+ * The lines of a text area that are not empty.
+ * @type {(text: string) => string[]}
+ */
+export function lines(text) {
+  return text.split("\n").map((line) => line.trim()).filter(Boolean);
+}

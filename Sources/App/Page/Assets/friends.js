@@ -1,0 +1,151 @@
+// The other machines: invitations, quotas, and how well each keeps your data.
+import { workCard } from "./activity.js";
+import { get, pause } from "./api.js";
+import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
+import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
+import { badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
+import { bytes, date, friendName, relative } from "./format.js";
+import { choice, input, option } from "./forms.js";
+import { emptyState, icon } from "./icons.js";
+import { access, live, loadOverview, overview, redraw } from "./state.js";
+
+const DAY = 86_400;
+
+/** @type {() => Promise<Members>} */
+function loadMembers() {
+  return get("members");
+}
+
+/**
+ * `replaced` is a member whose machine was lost.
+ * @type {(replaced?: Friend) => Promise<void>}
+ */
+async function invite(replaced) {
+  /** @type {Invitation} */
+  const { report, qr, warnings } = await ask(replaced ? `Replace the machine of ${replaced.name}` : "Invite a friend", [
+    replaced ? h("p", {}, "When the new machine joins, the old one is locked out, and your copies on it are replaced.")
+      : input("Name", "name", { required: true, placeholder: "garden" }, "What you will call their machine."),
+    choice("How will you pass the code on?", "kind", [
+      ["spoken", "By phone or in person", "A short code, valid for ten minutes and one attempt."],
+      ["ticket", "In a message", "A long code, valid for a week. Anyone who has it can join."]]),
+  ], "Invite", (answers) =>
+    act("members/invite", { name: replaced?.name ?? answers.text("name"), isTicket: answers.text("kind") === "ticket", replaces: Boolean(replaced) }));
+  const state = h("div", { role: "status" }, quiet(`Waiting for ${report.name}. The code is valid until ${date(report.expiresAt)}.`));
+  const closed = show(`Invitation for ${report.name}`,
+    h("p", {}, `On the setup page of the other machine, choose “${replaced ? "Recover a lost machine" : "Join a friend"}” and enter:`),
+    copyable(`${report.address} ${report.code}`), qrCode(qr, "The invitation as a QR code"),
+    report.otherAddresses && quiet(`If the address does not work, try ${report.otherAddresses.join(" or ")}.`),
+    warnings.map((warning) => notice("attention", prose(warning))), state);
+  while (state.isConnected) {
+    await pause(1000);
+    const members = await loadMembers().catch(() => null);
+    if (!members || members.invited?.some((one) => one.name === report.name)) continue;
+    const hasJoined = members.friends.some((one) => one.name === report.name && one.node !== replaced?.node);
+    fill(state, hasJoined ? notice("good", `${report.name} has joined.`) : notice("attention", "The code has expired, or was mistyped. Invite again."));
+    break;
+  }
+  await closed;
+  await loadOverview();
+  redraw();
+}
+
+/** @type {(friend: Friend, name: string) => Promise<void>} */
+async function setQuota(friend, name) {
+  await ask(`Quota for ${name}`, [
+    input("Space on this machine", "size", { placeholder: "Default" },
+      `Such as 200 GB. Leave it empty for the default from Settings. ${name} uses ${bytes(friend.keptHereBytes ?? 0)}.`),
+    option("Ask them to move what exceeds it within two weeks", "shrink", {}, "With a quota of 0, this drains all their data from this machine."),
+  ], "Save", (answers) => {
+    const size = answers.text("size") || undefined;
+    return act("members/quota", { name, size, withinSeconds: size && answers.has("shrink") ? 14 * DAY : undefined });
+  });
+  toast("the quota is set");
+  await loadOverview();
+}
+
+/** @type {(name: string) => Promise<void>} */
+async function rename(name) {
+  await ask(`Rename ${name}`, input("New name", "name", { value: name, required: true }), "Rename", (answers) => act("members/rename", { name, newName: answers.text("name") }));
+  await loadOverview();
+}
+
+/** @type {(name: string) => Promise<void>} */
+function remove(name) {
+  return ask(`Remove ${name}?`, [
+    h("p", {}, `Your data is first moved off that machine. Then ${name} is locked out, and cannot reach their own backups here any more.`),
+    option("Remove even if it has the only copy of some of my data", "force"),
+  ], "Remove", (answers) => start("members/remove", { name, force: answers.has("force") }, `removing ${name}`));
+}
+
+/** @type {(name: string) => Promise<void>} */
+async function declareLost(name) {
+  const text = "Your copies on it stop counting, and are replaced on other machines. If it comes back, they count again.";
+  await showOutcome("Declared lost", await ask(`Declare ${name} lost?`, h("p", {}, text), "Declare lost", () => act("members/lost", { name })));
+  await loadOverview();
+}
+
+/** @type {(friend: Friend, isHost: boolean) => HTMLElement} */
+function friendCard(friend, isHost) {
+  const { now, status } = overview;
+  const [title, { name }] = [friendName(friend), friend];
+  const link = status.machine.links?.peers.find((peer) => peer.node === friend.node);
+  /** @type {(label: string, work: () => unknown, style?: string) => HTMLElement} */
+  const action = (label, work, style) => button(label, work, { "aria-label": `${label}: ${title}`, class: style });
+  return h("section.card", { "aria-label": title },
+    h("header", {}, h("h2", {}, title, " ", friend.silentSeconds !== undefined && badge("attention", "Offline"), " ",
+      link && friend.silentSeconds === undefined && badge("note", link.path === "direct" ? `Direct${link.isLocal ? " (LAN)" : ""}` : "Relayed")),
+    access.isSignedIn && name && status.holder && action("Quota", () => setQuota(friend, name))),
+    facts([
+      ["Stores for you", bytes(friend.keepsForUsBytes ?? 0)],
+      friend.keptHereBytes !== undefined && ["You store for them", bytes(friend.keptHereBytes) + (friend.grantBytes === undefined ? "" : ` of ${bytes(friend.grantBytes)}`)],
+      ["Last seen", friend.lastSeen ? relative(Math.min(friend.lastSeen, now), now) : "not yet"],
+    ]),
+    h("div.columns", {}, h("div", {}, h("h3.label", {}, "Availability"), dayStrip(friend.days)), h("div", {}, h("h3.label", {}, "Age of proofs"), ageBar(friend.proofAges))),
+    access.isSignedIn && more(`Manage ${title}`, row(
+      isHost && name && [action("Rename", () => rename(name)), action("Replace machine", () => invite(friend))],
+      status.owner && action("Declare lost", () => declareLost(name ?? friend.node)),
+      isHost && name && action("Remove", () => remove(name), "danger"))));
+}
+
+/** @type {() => Child} */
+function ownStorage() {
+  const { holder } = overview.status;
+  if (!holder) return null;
+  const drain = async () => {
+    const days = input("Days that they have", "days", { type: "number", min: 0, max: 366, value: 14, required: true });
+    await showOutcome("Draining", await ask("Drain this machine?", [h("p", {}, "Your friends are asked to move their data elsewhere. Nothing is deleted before they have."), days],
+      "Drain", (answers) => act("drain", { withinSeconds: Number(answers.text("days")) * DAY })));
+    await loadOverview();
+  };
+  return card("Stored on this machine", [
+    h("progress", { max: Math.max(1, holder.capacityBytes), value: holder.storedBytes, "aria-label": "Space used" }),
+    quiet(`${bytes(holder.storedBytes)} of ${bytes(holder.capacityBytes)}; there is room for ${bytes(holder.freeBytes)} more.`),
+    holder.leavesAt && notice("attention", `Your friends were asked to move their data away by ${date(holder.leavesAt)}.`),
+  ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
+}
+
+/** @type {(members: Members) => Child} */
+function invitations({ invited = [] }) {
+  return invited.length > 0 && card("Open invitations", table(["For", "Valid until", ""], invited.map(({ name, expiresAt }) => [
+    name, date(expiresAt),
+    // Under a member's name, this route would remove the member.
+    !overview.friends.some((friend) => friend.name === name) && button("Withdraw", () => act("members/remove", { name }).then(() => pause(500)).then(redraw), { "aria-label": `Withdraw the invitation for ${name}` })])));
+}
+
+/** @type {LoadingView} */
+export async function friendsView() {
+  // A node on a broker that is run by hand has no list of members.
+  const members = access.isSignedIn ? await loadMembers().catch(() => null) : null;
+  const isHost = Boolean(members && !members.isHere);
+  const lead = members?.isHere ? "Only the machine that started the network can invite and remove friends." : "The machines that store your backups, and whose backups you store.";
+  return [
+    heading("Friends", lead, isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
+    members && invitations(members),
+    live(() => [
+      workCard((title) => title.startsWith("Removal")),
+      overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
+        : emptyState("friends", "No friends yet", "Backups need at least one other machine. Invite a friend's NAS, or a second one of your own."),
+      ownStorage(),
+    ]),
+  ];
+}

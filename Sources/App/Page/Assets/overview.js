@@ -1,0 +1,91 @@
+// Is everything safe, and what is to be done?
+import { recentEvents, workCard } from "./activity.js";
+import { get } from "./api.js";
+import { button, show, start } from "./dialogs.js";
+import { address, card, h, more, notice, quiet, row } from "./dom.js";
+import { audit, drill, findingLine, findingView, resume } from "./findings.js";
+import { bytes, count, date, friendName } from "./format.js";
+import { icon } from "./icons.js";
+import { changePassword, signInForm } from "./login.js";
+import { showPhrase } from "./phrase.js";
+import { access, later, live, overview } from "./state.js";
+
+/** @type {() => Child[]} */
+function nextSteps() {
+  if (!access.isSignedIn) return [];
+  const { friends, status } = overview;
+  const link = (/** @type {string} */ view, /** @type {string} */ label) => h("a.button", { href: address(view) }, label);
+  return [
+    access.isPhraseUnchecked && findingLine("attention", "Your copy of the recovery phrase has not been checked.",
+      "Without it, a lost machine cannot be recovered.", button("Show the phrase", showPhrase)),
+    !access.hasPassword && findingLine("note", "This page has no password yet.",
+      "With one, you stay signed in, and need no link from the terminal.", button("Set a password", changePassword)),
+    !friends.length && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend")),
+    status.owner?.quorum === 1 && friends.length > 1 && status.owner.chunksInPieces === 0 &&
+      findingLine("note", `You have ${friends.length} friends, but keep only one copy of your data.`, null, link("settings", "Raise it in Settings")),
+    status.owner && !status.owner.sets.length && findingLine("note", "No backups are scheduled.", null, link("backups/edit", "Choose folders")),
+  ].filter(Boolean);
+}
+
+/** @type {() => Child} */
+function summary() {
+  const { headline, status: { owner, findings } } = overview;
+  // Green would promise something to a user who has no backups.
+  const tone = overview.tone === "good" && owner && !owner.snapshots ? "note" : overview.tone;
+  const steps = nextSteps();
+  const told = findings.filter((one) => one.severity > 0 && !(steps.length && one.name === "nothing_backed_up")).map(findingView);
+  const pause = button("Pause for 2 hours", () => start("pause", { seconds: 7200 }, "background work is paused"));
+  return [
+    h(`section.hero.${tone}`, {}, icon(tone), h("div", {}, h("h1", { tabindex: -1 }, headline),
+      access.isSignedIn && owner && owner.snapshots > 0 && row(audit(""), drill(""), owner.hold?.until ? resume("") : pause))),
+    told.length + steps.length > 0 && h("section.card", { "aria-label": "Findings" }, h("ul.list.findings", {}, told, steps)),
+  ];
+}
+
+/** @type {() => Child} */
+function figures() {
+  const { friends, status: { owner, holder } } = overview;
+  /** @type {(view: string, title: string, figure: string, text: string) => HTMLElement} */
+  const tile = (view, title, figure, text) => h("a.card.tile", { href: address(view) }, h("span.quiet", {}, title), h("b", {}, figure), h("span.quiet", {}, text));
+  const offline = friends.filter((friend) => friend.silentSeconds !== undefined).length;
+  return h("div.tiles", {},
+    owner && tile("backups", "Your backups", bytes(owner.sealedBytes), `${count(owner.snapshots, "snapshot")}, ${count(owner.sets.length, "set")}`),
+    tile("friends", "Friends", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
+    holder && tile("friends", "Stored for friends", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`));
+}
+
+/** @type {(lost: string) => Promise<Child>} */
+async function forecast(lost) {
+  /** @type {IfLost} */
+  const report = await get("if-lost", { lost });
+  const backups = report.backups.map(({ name, createdAt, isIndexLost, lostFiles, lostBytes, paths }) => findingLine(
+    lostFiles || isIndexLost ? "loss" : "good",
+    [h("b", {}, name), lostFiles ? `: ${count(lostFiles, "file")} (${bytes(lostBytes)}) could not be restored.` : ": no files would be lost."],
+    [isIndexLost && "The recovery phrase would not find this snapshot. ", `Snapshot of ${date(createdAt)}.`,
+      paths.length > 0 && more(paths.length < lostFiles ? `The first ${paths.length} files` : "The files", h("pre", {}, paths.join("\n")))]));
+  return [
+    report.offlineHolders.length > 0 && notice("attention", `Also counted as lost, because they are offline: ${report.offlineHolders.join(", ")}.`),
+    h("ul.list.findings", {}, backups, report.logs.map((log) => findingLine("loss", `Events of the log ${log} would be lost.`, null)),
+      report.keys.map((key) => findingLine("loss", `${key.person} could not obtain the key to ${key.vault}.`, null))),
+    report.losesMachine && quiet("Changes made since these snapshots would be lost too."),
+  ];
+}
+
+/** @type {() => Child} */
+function whatIf() {
+  const { friends, status: { owner } } = overview;
+  if (!access.isSignedIn || !owner?.snapshots) return null;
+  const site = owner.recoverability?.site;
+  /** @type {(label: string, lost: string) => HTMLElement} */
+  const ask = (label, lost) => button(label, () => show(`If ${label} were lost`, later(() => forecast(lost))));
+  return card("What if one were lost?", [
+    quiet("See which files could still be restored without…"),
+    row(ask("this machine", "this-machine"), site && ask("this site", "this-site"), friends.map((friend) => ask(friendName(friend), friend.name ?? friend.node))),
+    !site && h("p.help", {}, "To ask about a whole site, give its machines the same site name under ", h("a", { href: address("settings") }, "Settings"), "."),
+  ]);
+}
+
+/** @type {View} */
+export function overviewView() {
+  return [live(() => [summary(), workCard(), figures(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
+}

@@ -1,0 +1,62 @@
+// Changes to the configuration file.
+import { ApiError, get, pause } from "./api.js";
+import { act, toast } from "./dialogs.js";
+import { loadOverview } from "./state.js";
+
+/** @typedef {{ name?: string, values?: Values, secret?: string }} Change */
+
+/** @type {() => Promise<Settings>} */
+export function loadSettings() {
+  return get("settings");
+}
+
+/**
+ * Only what differs is written, so that the rest of the file keeps its spelling.
+ * @type {(values: Values, old: Values) => Values}
+ */
+export function differences(values, old) {
+  return Object.fromEntries(Object.entries(values).filter(([key, words]) => words.join("\n") !== (old[key] ?? []).join("\n")));
+}
+
+/** @type {(settings: Settings, change: Change) => string} */
+function affected(settings, { name, values = {} }) {
+  const sections = [...settings.sets, ...settings.channels].filter((section) => section.name === name);
+  return JSON.stringify(name ? sections : Object.keys(values).map((key) => settings.values[key]));
+}
+
+/**
+ * Saves a change that is based on `base`. Another's edit elsewhere in the file is no obstacle.
+ * @type {(route: string, change: Change, base: Settings) => Promise<void>}
+ */
+export async function submit(route, change, base) {
+  try {
+    await act(route, { ...change, revision: base.revision });
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 409) throw error;
+    const fresh = await loadSettings();
+    if (fresh.revision === base.revision || affected(fresh, change) !== affected(base, change)) throw error;
+    await act(route, { ...change, revision: fresh.revision });
+  }
+}
+
+/**
+ * Returns when the node runs with the file as it is.
+ * @type {() => Promise<void>}
+ */
+export async function applied() {
+  let settings;
+  do {
+    await pause(300);
+    settings = await loadSettings();
+  } while (settings.isApplying);
+  if (settings.problem) throw new Error(settings.problem);
+  await loadOverview();
+}
+
+/** @type {(route: string, change: Change, base: Settings) => Promise<void>} */
+export async function save(route, change, base) {
+  if (change.values && !Object.keys(change.values).length) return;
+  await submit(route, change, base);
+  await applied();
+  toast("Saved");
+}

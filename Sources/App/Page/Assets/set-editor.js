@@ -1,0 +1,155 @@
+// Adds and changes a backup set.
+import { get, post, problemOf } from "./api.js";
+import { ask, button } from "./dialogs.js";
+import { address, badge, card, fill, h, heading, more, notice, problemBox, quiet, row } from "./dom.js";
+import { baseName, count, date, lines } from "./format.js";
+import { answersOf, form, input, onlyIf, option, select, textArea } from "./forms.js";
+import { icon } from "./icons.js";
+import { pickFolder } from "./picker.js";
+import { differences, loadSettings, save } from "./saving.js";
+import { overview } from "./state.js";
+
+/** @typedef {import("./forms.js").Answers} Answers */
+
+const KEEP = ["last", "hourly", "daily", "weekly", "monthly", "yearly"];
+const DAYS = ["daily", "weekdays", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday", "monthly"];
+/**
+ * What a key means when the file does not have it.
+ * @type {Values}
+ */
+const DEFAULTS = {
+  ...Object.fromEntries(KEEP.map((key) => [`keep.${key}`, ["0"]])), "keep.within": ["0s"], quorum: ["0"], vault: ["default"],
+  exclude_caches: ["false"], one_file_system: ["false"], exclude_larger_than: ["0 B"],
+};
+const SUGGESTED = { schedule: ["daily 02:30"], "keep.daily": ["7"], "keep.weekly": ["4"], "keep.monthly": ["12"] };
+
+/** @type {(paths: string[], nameField: HTMLInputElement | null) => Child} */
+function folderList(paths, nameField) {
+  const list = h("ul.list.paths");
+  const draw = () => fill(list, paths.map((path) => h("li", {}, icon("folder"), h("span", {}, path), button("Remove", () => {
+    paths.splice(paths.indexOf(path), 1);
+    draw();
+  }, { "aria-label": `Remove ${path}` }))));
+  draw();
+  return [list, row(button([icon("add"), "Add a folder"], async () => {
+    const path = await pickFolder(paths.at(-1)?.replace(/\/[^/]*$/, "") || "/");
+    if (!paths.includes(path)) paths.push(path);
+    if (nameField && !nameField.value) nameField.value = baseName(path).toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "");
+    draw();
+  }))];
+}
+
+/** @type {(schedule: string) => Child} */
+function scheduleFields(schedule) {
+  const [, days, time] = schedule.match(/^(\w+) (\d\d:\d\d)$/) ?? [];
+  const hours = schedule.match(/^every (\d+)h$/)?.[1];
+  const kind = DAYS.includes(days) ? days : hours ? "hours" : schedule ? "custom" : "none";
+  const names = ["Every day", "Monday to Friday", ...DAYS.slice(2, -1).map((one) => `Every ${one[0].toUpperCase()}${one.slice(1)}`), "On the first of each month"];
+  const options = [...DAYS.map((one, index) => [one, names[index]]), ["hours", "Every few hours"], ["custom", "Custom"], ["none", "Only on demand"]];
+  return h("div.columns", {}, select("Back up", "when", options, kind),
+    onlyIf("when", DAYS, input("At", "time", { type: "time", value: time ?? "02:30", required: true }, "By the node's clock.")),
+    onlyIf("when", ["hours"], input("Hours between backups", "hours", { type: "number", min: 1, value: hours ?? 6, required: true })),
+    onlyIf("when", ["custom"], input("Schedule", "custom", { value: schedule, required: true }, "Such as “every 30min”, or a crontab line.")));
+}
+
+/** @type {(answers: Answers, paths: string[]) => Values} */
+function valuesOf(answers, paths) {
+  const when = answers.text("when");
+  const schedule = { hours: `every ${answers.text("hours")}h`, custom: answers.text("custom"), none: "" }[when] ?? `${when} ${answers.text("time")}`;
+  const typed = ["quorum", "pieces", "vault", "exclude_larger_than", "keep.within", ...KEEP.map((key) => `keep.${key}`)];
+  return {
+    ...Object.fromEntries(typed.map((key) => [key, answers.text(key) ? [answers.text(key)] : DEFAULTS[key] ?? []])),
+    paths, schedule: lines(schedule), excludes: lines(answers.exact("excludes")),
+    exclude_caches: [String(answers.has("exclude_caches"))], one_file_system: [String(answers.has("one_file_system"))],
+  };
+}
+
+/**
+ * What the policy keeps of the snapshots that exist, or else what it will keep in time.
+ * @type {(name: string | null, values: Values) => Promise<Child>}
+ */
+async function retentionPreview(name, values) {
+  const keep = Object.fromEntries(Object.entries(values).filter(([key]) => key.startsWith("keep.")));
+  if (!Object.keys(differences(keep, DEFAULTS)).length) return notice("note", "All snapshots are kept.");
+  /** @type {{ snapshot: Snapshot, reasons: string[] }[]} */
+  const judged = name ? await post("sets/preview", { name, values: keep }) : [];
+  if (!judged.length) {
+    const spans = ["", "hour", "day", "week", "month", "year"].map((unit, index) => {
+      const number = Number(keep[`keep.${KEEP[index]}`][0]);
+      return number > 0 && (unit ? `one per ${unit} for ${count(number, unit)}` : `the newest ${count(number, "snapshot")}`);
+    });
+    const within = keep["keep.within"][0] !== "0s" && `everything from the last ${keep["keep.within"][0]}`;
+    return notice("note", `Keeps ${[within, ...spans].filter(Boolean).join(", ")}.`);
+  }
+  const gone = judged.filter((one) => !one.reasons.length).length;
+  const items = judged.toSorted((one, other) => other.snapshot.createdAt - one.snapshot.createdAt).map(({ snapshot, reasons }) =>
+    h("li", {}, date(snapshot.createdAt), " ", reasons.length ? badge("good", `stays: ${reasons.join(", ")}`) : badge("attention", "forgotten")));
+  return notice(gone ? "attention" : "note",
+    h("p", {}, `Of ${count(judged.length, "snapshot")}, ${judged.length - gone} would stay`, gone ? `, and ${gone} would be forgotten after the next backup.` : "."),
+    more("Which ones", h("ul.list.scroll", { tabindex: 0 }, items)));
+}
+
+/** @type {(old: Values, vaults: Vault[]) => Child} */
+function redundancyFields(old, vaults) {
+  const usual = overview.status.owner?.quorum ?? 1;
+  const copies = [1, 2, 3, 4, 5, 6, 7, 8].filter((number) => number > usual || String(number) === old.quorum[0]).map(String);
+  const names = new Set([old.vault[0], "default", ...vaults.map((vault) => vault.name)]);
+  return [
+    select("Copies", "quorum", [["0", `As in Settings (${usual})`], ...copies.map((number) => [number])], old.quorum[0],
+      `Each is on a different machine. You have ${count(overview.friends.length, "friend")}.`),
+    more("Erasure coding and vault", h("div.columns", {},
+      input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" }, "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full copies."),
+      select("Vault", "vault", [...names].map((name) => [name]), old.vault[0], "Whose keys encrypt this set."))),
+  ];
+}
+
+/** @type {(name: string, settings: Settings) => HTMLElement} */
+function removeButton(name, settings) {
+  return button("Remove the set", async () => {
+    await ask(`Remove ${name}?`, h("p", {}, "Its folders will not be backed up any more. Its snapshots stay."), "Remove", () => save("sets/remove", { name }, settings));
+    location.hash = address("backups");
+  }, { class: "danger" });
+}
+
+/** @type {LoadingView} */
+export async function setEditor(query) {
+  const name = query.get("name");
+  /** @type {[Settings, Vault[]]} */
+  const [settings, vaults] = await Promise.all([loadSettings(), get("vaults")]);
+  const set = settings.sets.find((one) => one.name === name);
+  if (name && !set) throw new Error(`there is no backup set named ${name}`);
+  /** @type {Values} */
+  const old = set?.values ?? { ...DEFAULTS, ...SUGGESTED };
+  const shown = (/** @type {string} */ key) => (old[key][0] === DEFAULTS[key][0] ? "" : old[key][0]);
+  const paths = [...(old.paths ?? [])];
+  const nameField = !set && input("Name", "name", { required: true }, "It cannot be changed later.");
+  const preview = h("div", { role: "status" });
+  const keep = h("div.stack", {}, quiet("How many snapshots to keep, besides pinned ones. “All within” takes a time, such as 14d. Leave all empty to keep everything."), h("div.columns.narrow", {},
+    KEEP.map((key) => input(key === "last" ? "Newest" : key[0].toUpperCase() + key.slice(1), `keep.${key}`, { type: "number", min: 0, value: shown(`keep.${key}`) })),
+    input("All within", "keep.within", { value: shown("keep.within") })), preview);
+  const element = form([
+    set?.hasCommands && notice("note", `This set runs shell commands before or after each backup. They can be changed only in ${settings.file}.`),
+    card("Folders", [folderList(paths, nameField ? nameField.querySelector("input") : null), nameField]),
+    card("Schedule", scheduleFields(old.schedule[0] ?? "")),
+    card("Leave out", [
+      textArea("Patterns, one per line", "excludes", (old.excludes ?? []).join("\n"), {}, "As in a .gitignore file, such as *.tmp or node_modules/"),
+      more("More filters", input("Files larger than", "exclude_larger_than", { value: shown("exclude_larger_than"), placeholder: "No limit" }),
+        option("Caches", "exclude_caches", { checked: Boolean(shown("exclude_caches")) }, "Folders with a CACHEDIR.TAG file."),
+        option("Other disks mounted inside these folders", "one_file_system", { checked: Boolean(shown("one_file_system")) }))]),
+    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)),
+  ], "Save", async (answers) => {
+    if (!paths.length) throw new Error("add at least one folder");
+    const values = differences(valuesOf(answers, paths), set ? old : DEFAULTS);
+    await save(set ? "sets/edit" : "sets/add", { name: name ?? answers.text("name"), values }, settings);
+    location.hash = address("backups");
+  }, h("a.button", { href: address("backups") }, "Cancel"), set && removeButton(set.name, settings));
+  let turn = 0;
+  const update = async () => {
+    const mine = ++turn;
+    const content = await retentionPreview(name, valuesOf(answersOf(element), paths)).catch((error) => problemBox(problemOf(error)));
+    if (mine === turn) fill(preview, content);
+  };
+  keep.addEventListener("change", update);
+  update();
+  return [heading(set ? `Edit ${set.name}` : "Add a backup set", null), element];
+}

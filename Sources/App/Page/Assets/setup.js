@@ -1,0 +1,195 @@
+// The first run: a password, and then a new network, a friend's network, or a recovery.
+import { ApiError, get, pause, post } from "./api.js";
+import { button } from "./dialogs.js";
+import { fill, h, more, notice, problemBox, prose, quiet, row } from "./dom.js";
+import { choice, form, input, onlyIf, option, select, textArea } from "./forms.js";
+import { icon } from "./icons.js";
+import { gate, passwordFields, setPassword } from "./login.js";
+import { phraseCheck, phraseView, printButton } from "./phrase.js";
+import { access, loadAccess } from "./state.js";
+
+const root = h("div");
+
+/** @type {(title: string, ...content: Child[]) => void} */
+function step(title, ...content) {
+  fill(root, gate(title, content));
+  root.querySelector("h1")?.focus();
+}
+
+/** @type {() => Promise<HTMLElement>} */
+export async function setupWizard() {
+  /** @type {Setup} */
+  const setup = await get("setup");
+  if (!access.hasPassword) passwordStep();
+  else if (setup.phase === "working" || setup.phase === "done") resume();
+  else if (setup.hasJoined) recoverStep(true);
+  else chooseStep();
+  return root;
+}
+
+/** @type {() => void} */
+function passwordStep() {
+  step("Welcome to Quloud", quiet("First, choose the password for this page. Whoever knows it can read every file on this machine."),
+    form(passwordFields(), "Continue", async (answers) => {
+      await setPassword(answers);
+      chooseStep();
+    }));
+}
+
+/** @type {() => void} */
+function chooseStep() {
+  /** @type {(name: "add" | "friends" | "restore", title: string, text: string, next: () => void) => HTMLElement} */
+  const way = (name, title, text, next) =>
+    h("button.way", { onclick: next }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
+  step("Set up this machine",
+    way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
+    way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
+    way("restore", "Recover a lost machine", "You have its recovery phrase of 24 words.", () => recoverStep(false)));
+}
+
+/** @type {() => Child} */
+function storageFields() {
+  const copies = [["1", "1 copy: I have one other machine"], ["2", "2 copies: I have two"], ["3", "3 copies: I have three or more"]];
+  return [
+    select("Copies of your data", "copies", copies, "1", "Each copy is on a different machine. Raise this under Settings as friends join."),
+    input("Space for your friends' backups", "capacity", { value: "100 GB", required: true }),
+  ];
+}
+
+/** @type {() => Child} */
+function lanField() {
+  // On plain HTTP, the node listens only on its own machine.
+  return location.protocol === "https:" && option("Allow this page on the local network", "lan", { checked: true },
+    "Over HTTPS, with your password. Otherwise it is reachable only on the machine itself, or through SSH.");
+}
+
+/** @type {(isHost: boolean) => Child} */
+function routerFields(isHost) {
+  return more("Friends outside your home network",
+    isHost && input("Public name or address", "publicHost", { placeholder: "hub.example" }, "What invitations will name. Forward port 4222 to this machine."),
+    option("Ask the router to forward the ports (UPnP)", "mapsPorts", {}, "This opens them to the internet."));
+}
+
+/** @type {(help: string) => Child} */
+function invitationField(help) {
+  return input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, help);
+}
+
+/** @type {() => void} */
+function createStep() {
+  setupForm("Start a new network", "create", "Start", [
+    quiet("The other machines find each other through this one, so it should be on most of the time."),
+    storageFields(), lanField(), routerFields(true)]);
+}
+
+/** @type {() => void} */
+function joinStep() {
+  setupForm("Join a friend", "join", "Join", [
+    invitationField("The address and the code. Your friend gets them under Friends, with Invite."),
+    storageFields(), lanField(), routerFields(false)]);
+}
+
+/** @type {(hasJoined: boolean) => void} */
+function recoverStep(hasJoined) {
+  const role = [
+    choice("What was the lost machine?", "role", [
+      ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Friends."],
+      ["host", "It started the network", "This machine needs the address that the lost one had, so that your friends find it."]]),
+    onlyIf("role", ["member"], invitationField("The address and the code of the new invitation.")),
+    onlyIf("role", ["host"], input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })),
+  ];
+  setupForm("Recover a lost machine", "recover", "Recover", [
+    hasJoined ? notice("note", "This machine has joined the network. Only the recovery itself is left.") : role,
+    textArea("Recovery phrase", "phrase", "", { required: true, rows: 4 }, "All 24 words, in order."), lanField()]);
+}
+
+/** @type {(title: string, action: string, label: string, fields: Child) => void} */
+function setupForm(title, action, label, fields) {
+  const progress = h("div.stack");
+  step(title, form([fields, progress], label, async (answers) => {
+    const text = (/** @type {string} */ name) => answers.text(name) || undefined;
+    const number = (/** @type {string} */ name) => Number(answers.text(name)) || undefined;
+    await post("setup", {
+      action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: text("capacity"), port: number("port"),
+      publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
+    });
+    await follow(progress);
+  }, button("Back", chooseStep)));
+}
+
+/** @type {() => void} */
+function resume() {
+  const progress = h("div.stack");
+  step("Setting up", progress);
+  follow(progress).catch((problem) => step("The setup failed", problemBox(problem), row(button("Back", chooseStep))));
+}
+
+/**
+ * Shows the work until it ends, and goes on to its result. Throws what went wrong.
+ * @type {(box: HTMLElement) => Promise<void>}
+ */
+async function follow(box) {
+  const notes = h("div.quiet", { role: "status" });
+  fill(box, h("progress", { "aria-label": "Setting up" }), notes, row(button("Stop", () => post("setup/cancel"))));
+  try {
+    for (;;) {
+      /** @type {Setup} */
+      const setup = await get("setup");
+      if (setup.phase === "done") return conclude(setup);
+      if (setup.phase !== "working") throw new ApiError(setup.problem ?? { message: "the node was restarted", hint: "try again" }, 400);
+      fill(notes, setup.notes.slice(-3).map((note) => h("p", {}, prose(note))));
+      await pause(500);
+    }
+  } catch (error) {
+    // The node has started while this tab was asleep.
+    if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    await enter();
+  } finally {
+    fill(box);
+  }
+}
+
+/** @type {(setup: Setup) => void} */
+function conclude(setup) {
+  const { phrase, summary, problem, commands, nextAddress } = setup;
+  const finish = async () => {
+    // It may have started by itself, and moved.
+    await post("setup/finish").catch(() => {});
+    if (!nextAddress) return enter();
+    step("This machine is set up", h("p", {}, "As you chose, this page is now reachable only on the machine itself, at ", h("code", {}, nextAddress), "."));
+  };
+  if (phrase) return phraseStep(phrase, finish, Boolean(nextAddress));
+  step("Your backups are back", problem && problemBox(problem), h("pre", {}, summary),
+    commands.length > 0 && notice("attention", "The recovered settings run the shell commands listed above. Go on only if you recognise them."),
+    row(button("Continue to your files", () => {
+      history.replaceState(null, "", "#/restore");
+      return finish();
+    }, { class: "primary" })));
+}
+
+/** @type {(phrase: Phrase, finish: () => Promise<void>, isMoving: boolean) => void} */
+function phraseStep(phrase, finish, isMoving) {
+  const checkStep = () => {
+    const { fields, check } = phraseCheck(phrase);
+    step("Check your copy", quiet("Enter these words from your paper."), form(fields, "Finish", async (answers) => {
+      check(answers);
+      // Where the page has moved, the overview asks for the check again.
+      await (isMoving ? post("phrase/checked").catch(() => {}) : started().then(() => post("phrase/checked")));
+      await finish();
+    }, button("Show the words again", () => phraseStep(phrase, finish, isMoving))));
+  };
+  step("Write down your recovery phrase", phraseView(phrase),
+    row(button("I have written it down", checkStep, { class: "primary" }), printButton(phrase)));
+}
+
+/** @type {() => Promise<void>} */
+async function started() {
+  await post("setup/finish").catch(() => {});
+  for (await loadAccess(); !access.isSetUp; await loadAccess()) await pause(250);
+}
+
+/** @type {() => Promise<void>} */
+async function enter() {
+  await started();
+  dispatchEvent(new Event("restart"));
+}

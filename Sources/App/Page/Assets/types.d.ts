@@ -1,0 +1,113 @@
+// The parts of the API's answers that the web UI reads. docs/reference/json.md has all fields.
+
+type Child = Node | string | number | false | null | undefined | Child[];
+type Props = Record<string, string | number | boolean | undefined | ((event: Event) => unknown)>;
+type Tone = "good" | "note" | "attention" | "loss";
+type Values = Record<string, string[]>;
+/** Draws the content of one address. */
+type View = (query: URLSearchParams) => Child;
+type LoadingView = (query: URLSearchParams) => Promise<Child>;
+
+interface Problem { message: string; hint: string }
+interface Outcome<Report = unknown> { report: Report; text: string; problem?: Problem }
+interface AccessState {
+  isSetUp: boolean; hasPassword: boolean; isSignedIn: boolean; showsStatus: boolean; mayResetPassword: boolean;
+  isPhraseUnchecked: boolean;
+}
+
+interface Finding { severity: number; text: string; hint: string; name?: string; about: string }
+interface SetState {
+  name: string; schedule?: string; snapshots: number; lastAt?: number; nextAt?: number; isRunning: boolean;
+  problem?: string; bytes?: number; keeps?: string; missed?: number;
+}
+interface Safety {
+  kind: string; name: string; isRestorable: boolean; survivesMachineLoss: boolean; spareHolders: number;
+}
+interface KeyRequest { id: string; vault: string; person: string; readyAt?: number; isOpen: boolean }
+interface OwnerState {
+  quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };
+  lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[];
+  holders: { node: string; runs?: { version: string; isCompatible: boolean } }[];
+  recoverability?: { items: Safety[]; site: string };
+}
+interface Status {
+  node: string; findings: Finding[]; owner?: OwnerState;
+  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number };
+  machine: { links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
+}
+interface Day { proofs: number; failures: number; presence?: number }
+interface Friend {
+  node: string; name?: string; label: string; lastSeen?: number; silentSeconds?: number; keepsForUsBytes?: number;
+  keptHereBytes?: number; grantBytes?: number; days: Day[]; proofAges: number[];
+}
+interface Job {
+  job: number; title: string; isDone: boolean; text: string; hint: string; hasProblem: boolean; warnings: string[];
+  finishedAt?: number; hasProgress: boolean; isPartial: boolean;
+}
+interface Overview {
+  headline: string; tone: Tone; host: string; version: string; now: number; status: Status; friends: Friend[];
+  work: { title: string; text: string; share?: number }[]; jobs: Job[];
+  databases: { path: string; takenAt: number; bytes: number; drilledAt?: number; problem?: string }[];
+  logs: { name: string; events: number; waiting: number }[];
+}
+interface IfLost {
+  offlineHolders: string[]; losesMachine: boolean; logs: string[];
+  backups: { name: string; createdAt: number; isIndexLost: boolean; lostFiles: number; lostBytes: number; paths: string[] }[];
+  keys: { vault: string; person: string }[];
+}
+interface NodeEvent { time: number; severity: string; text: string; fields: Record<string, unknown> }
+
+interface Snapshot {
+  id: string; createdAt: number; label: string; roots: string[]; files: number; bytes: number; problems: number;
+  set: string; isPinned: boolean;
+}
+interface Entry {
+  kind: string; path: string; encodedPath: string; size: number; modified: number; firstSnapshot?: string;
+  lastSnapshot?: string; snapshots?: number;
+}
+/** A path in a snapshot. */
+interface Item { snapshot: string; entry: Entry }
+interface Folder { path: string; folders: string[]; unlisted: number; isWritable: boolean }
+
+interface Section { name: string; values: Values; hasCommands: boolean }
+interface Settings {
+  file: string; revision: string; values: Values; overridden: string[]; sets: Section[]; channels: Section[];
+  warnings: string[]; isApplying: boolean; problem?: string; restoreFolder: string; restoreUser?: string;
+}
+interface Phrase { words: string[]; host: string; steps: string[]; commands: string; qr: string[] }
+interface Setup {
+  phase: "waiting" | "working" | "done" | "failed"; notes: string[]; problem?: Problem; phrase?: Phrase;
+  summary?: string; commands: string[]; hasJoined: boolean; nextAddress?: string;
+}
+
+interface Members {
+  friends: { name: string; node: string; joinedAt?: number }[]; isHere?: string;
+  invited?: { name: string; expiresAt: number }[];
+}
+interface Invitation {
+  report: { name: string; code: string; address: string; expiresAt: number; isTicket: boolean; otherAddresses?: string[] };
+  qr: string[]; warnings: string[];
+}
+interface Share { id: string; recipient: string; madeAt: number; files: number; bytes: number }
+interface Vault {
+  name: string; needed: number; trustees: string[];
+  readers: { id: string; person: string; until?: number; delaySeconds: number; isJobsOnly?: boolean }[];
+}
+interface AttestedJobs {
+  jobs: { job: string; vault: string; requester: string; worker: string; at: number; state: string }[]; silent: string[];
+}
+interface Attribute { name: string; values: string[] }
+interface Profile { profile: string; attributes: Attribute[]; publicAttributes: Attribute[] }
+interface Room {
+  room: string; name: string; title: string; state: string; host: string; organiserWords: string[]; profile: string;
+  attributes: Attribute[]; filter: Attribute[]; roles: string[]; answerUntil?: number;
+}
+interface Answer { choices: number[]; text: string }
+interface Questionnaire {
+  questions?: { text: string; kind: string; options: string[] }[]; answers: (Answer | null)[]; isFinal: boolean;
+  receipt?: string;
+}
+interface RoomResult {
+  name: string; title: string; joined: number; matched: number; answers: number; transcript: string; unreadable: string[];
+  questions: { text: string; options: { option: string; count?: number }[]; texts?: { respondent: string; text: string }[] }[];
+}

@@ -1,0 +1,98 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+
+/// What the web UI needs from the machine besides operations: the configuration file, keys and folders.
+package protocol Administration: Sendable {
+    func settings() async throws -> SettingsReport
+    /// Validates and saves the change. The node reloads shortly after this returns.
+    /// - Parameter revision: of the file that the change was based on.
+    func apply(_ change: SettingsChange, to revision: String) async throws -> SettingsReport
+    /// Has the node reload the file as it is.
+    func reload() async
+    /// The retention policy of a set as it is, and as the change would make it. Nothing is saved.
+    func retention(of set: String, after change: SettingsChange) async throws -> (old: KeepRule, new: KeepRule)
+    func phrase() async throws -> PhraseReport
+    func folder(at path: String) async throws -> FolderReport
+    /// The real paths of the configuration file and the node's own folders.
+    func ownPlaces() async throws -> [SystemPath]
+    /// `path` with the symbolic links resolved in as much of it as exists.
+    func resolve(_ path: SystemPath) async -> SystemPath
+    /// Lets the schedules of sets run whose files are back in place after a recovery.
+    func noteRestored(sets: [String]) async throws
+}
+
+/// Values by key, as words of a command line: one for each element of a list. None stands for the default.
+package typealias SettingValues = [String: [String]]
+
+package enum SettingsChange: Sendable, Equatable {
+    case values(SettingValues)
+    case addSet(String, SettingValues)
+    case editSet(String, SettingValues)
+    case removeSet(String)
+    /// `secret` is a token, which the node keeps in a file of its own.
+    case addChannel(String, SettingValues, secret: String?)
+    case removeChannel(String)
+}
+
+/// The part of the configuration that the web UI can change.
+package struct SettingsReport: Encodable, Sendable {
+    package struct Section: Encodable, Sendable {
+        package let name: String
+        package let values: SettingValues
+        /// It runs shell commands, which only the file shows and changes.
+        package let hasCommands: Bool
+
+        package init(name: String, values: SettingValues, hasCommands: Bool) {
+            (self.name, self.values, self.hasCommands) = (name, values, hasCommands)
+        }
+    }
+
+    package var file = ""
+    /// Changes whenever the file does.
+    package var revision = ""
+    package var values: SettingValues = [:]
+    /// Keys for which a variable of the node's environment overrides the file.
+    package var overridden: [String] = []
+    package var sets: [Section] = []
+    package var channels: [Section] = []
+    package var warnings: [String] = []
+    /// The node is reloading after a change.
+    package var isApplying = false
+    /// Why the last change could not be applied.
+    package var problem: String?
+    /// A folder that the node can restore into.
+    package var restoreFolder = ""
+    /// The user that restored files will belong to; nil if they get their own owners back.
+    package var restoreUser: String?
+
+    package init() {}
+}
+
+/// A folder of the node's machine.
+package struct FolderReport: Encodable, Sendable {
+    package var path: String
+    /// The names of the folders in it.
+    package var folders: [String] = []
+    /// Folders beyond the limit of the list, or whose names are not UTF-8.
+    package var unlisted = 0
+    /// The node may create files here.
+    package var isWritable = false
+
+    package init(path: String) { self.path = path }
+}
+
+/// The recovery phrase, and what else goes on its sheet.
+package struct PhraseReport: Encodable, Sendable {
+    package let words: [String]
+    package let host: String
+    /// The steps of a recovery, in a browser and with commands.
+    package let steps: [String]
+    package let commands: String
+    package let qr: [String]
+
+    package init(words: [String], host: String, instructions: RecoveryInstructions) {
+        (self.words, self.host, steps, commands) = (words, host, instructions.browserSteps, instructions.text)
+        qr = QRCode(words.joined(separator: " "))?.rows ?? []
+    }
+}

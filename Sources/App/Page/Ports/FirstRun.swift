@@ -1,0 +1,59 @@
+import QuloudCore
+
+/// Makes a node on a machine that has none yet.
+package protocol FirstRun: Sendable {
+    /// Whoever reads a finished state has seen the result.
+    func state() -> SetupReport
+    /// Checks the request, and carries it out in the background.
+    func begin(_ request: SetupRequest) async throws
+    func cancel() async
+    /// Starts the node that was made.
+    func finish() throws
+}
+
+package struct SetupRequest: Decodable, Sendable {
+    package enum Action: String, Decodable, Sendable { case create, join, recover }
+
+    package var action: Action
+    /// Whether other machines may reach the web UI afterwards.
+    package var allowsLAN: Bool
+    /// The replication factor. A recovery brings back the old one.
+    package var copies: Int?
+    /// How much this node stores for others, such as "500 GB".
+    package var capacity: String?
+    /// The name or address at which others reach a new broker.
+    package var publicHost: String?
+    package var mapsPorts: Bool?
+    /// `ADDRESS CODE`, or the whole command that the broker host shows.
+    package var invitation: String?
+    package var phrase: String?
+    /// The port of the broker that a lost host ran.
+    package var port: UInt16?
+}
+
+package struct SetupReport: Encodable, Sendable {
+    package enum Phase: String, Encodable, Sendable { case waiting, working, done, failed }
+    package struct Problem: Encodable, Sendable {
+        let message: String
+        let hint: String
+
+        package init(_ failure: Failure) { (message, hint) = (failure.message, failure.hint ?? "") }
+    }
+
+    package var phase = Phase.waiting
+    /// What has happened so far.
+    package var notes: [String] = []
+    /// Why it failed, or what a finished recovery could not bring back.
+    package var problem: Problem?
+    package var phrase: PhraseReport?
+    /// What a recovery brought back.
+    package var summary: String?
+    /// Shell commands in the recovered settings. The node starts only once somebody has confirmed them.
+    package var commands: [String] = []
+    /// An earlier attempt has used an invitation, so a recovery needs no other.
+    package var hasJoined = false
+    /// Where the web UI will be, if that changes.
+    package var nextAddress: String?
+
+    package init() {}
+}

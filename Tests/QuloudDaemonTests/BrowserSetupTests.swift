@@ -1,0 +1,56 @@
+import FoundationEssentials
+import QuloudCore
+import QuloudPage
+import Testing
+
+@testable import QuloudDaemon
+
+@Suite struct BrowserSetupTests {
+    private func plan(_ fields: String, environment: [String: String] = [:]) throws -> [String: String] {
+        var page = Configuration.Page()
+        (page.listen, page.ownCertificate) = ("0.0.0.0:7856", true)
+        let request = try JSONDecoder().decode(SetupRequest.self, from: Data("{\(fields)}".utf8))
+        let plan = try SetupPlan(request, page: page, hasJoined: false, environment: environment)
+        return Dictionary(uniqueKeysWithValues: plan.overrides.map { ($0.key, $0.value) })
+    }
+
+    @Test func theLANIsAChoice() throws {
+        #expect(try plan(#""action":"create","allowsLAN":false"#) == ["broker.listen": "0.0.0.0:4222"])
+        let open = try plan(
+            #""action":"create","allowsLAN":true"#, environment: ["QULOUD_BROKER_LISTEN": "127.0.0.1:1"])
+        #expect(
+            open == ["broker.listen": "127.0.0.1:1", "page.listen": "0.0.0.0:7856", "page.own_certificate": "true"])
+    }
+
+    @Test(arguments: [
+        "hub.example:4222 7-river-ladder", "  hub.example\u{A0}7 River Ladder\n",
+        "sudo quloud join hub.example:4222 7-river-ladder --quorum 1",
+    ])
+    func anInvitationIsReadAsItWasPasted(text: String) throws {
+        let invitation = try SetupPlan.invitation(text)
+        #expect(
+            invitation.address?.description == "hub.example:4222" && invitation.code.description == "7-river-ladder")
+    }
+
+    @Test(arguments: ["", "quloud join", "hub.example", "hub.example 7-river"])
+    func halfAnInvitationIsRefused(text: String) {
+        #expect(throws: (any Error).self) { try SetupPlan.invitation(text) }
+    }
+
+    @Test func noKeyOfTheBrowserNamesACommandOrAFile() {
+        for (name, key) in BrowserKeys.general + BrowserKeys.set + BrowserKeys.channel {
+            #expect(!key.documentation.contains("shell command"), "\(name)")
+            if case .path = key.kind { Issue.record("\(name) names a file") }
+        }
+    }
+
+    @Test(arguments: ["before", "after", "exclude_file", "name"]) func hooksAreRefused(key: String) {
+        #expect(throws: Failure.self) { try BrowserKeys.toml([key: ["true"]], among: BrowserKeys.set) }
+    }
+
+    @Test func aValueCannotAddAKey() throws {
+        let toml = try BrowserKeys.toml(["paths": ["/a\"]\nbefore = \"true"]], among: BrowserKeys.set)
+        let entries = try TOMLDocument.entries(of: Array("paths = \(toml[0].toml ?? "")\n".utf8))
+        #expect(entries.map(\.path) == ["paths"])
+    }
+}
