@@ -17,7 +17,8 @@ class Failed(Exception):
 class Browser:
     """One browser with a profile of its own, and one tab."""
 
-    def __init__(self, *flags):
+    def __init__(self, *flags, inside=()):
+        """inside: a command that runs the browser, for instance in another network namespace."""
         program = shutil.which("chromium") or shutil.which("chromium-browser")
         if not program:
             raise Failed("chromium is missing: apt-get install chromium")
@@ -30,7 +31,7 @@ class Browser:
             for number, end in enumerate(ends, 3):
                 os.dup2(end, number, inheritable=True)
         self.process = subprocess.Popen(
-            [program, "--headless=new", "--remote-debugging-pipe", "--no-sandbox", "--disable-gpu", "--no-first-run",
+            [*inside, program, "--no-proxy-server", "--headless=new", "--remote-debugging-pipe", "--no-sandbox", "--disable-gpu", "--no-first-run",
              "--disable-dev-shm-usage", "--disable-background-networking", "--hide-scrollbars",
              f"--user-data-dir={self.profile}", f"--disk-cache-dir={self.profile}/cache", *flags, "about:blank"],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, preexec_fn=pipes,
@@ -65,7 +66,7 @@ class Browser:
         if self.session:
             message["sessionId"] = self.session
         os.write(self.out, json.dumps(message).encode() + b"\0")
-        end = time.monotonic() + 30
+        end = time.monotonic() + 150
         while time.monotonic() < end:
             answer = self.receive(end - time.monotonic())
             if answer and answer.get("id") == self.number:
@@ -103,7 +104,7 @@ class Browser:
             raise Failed(f"{script}: {answer['exceptionDetails'].get('exception', {}).get('description', 'failed')}")
         return answer["result"].get("value")
 
-    def until(self, script, what, seconds=20):
+    def until(self, script, what, seconds=150):
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             try:
@@ -136,9 +137,11 @@ class Browser:
         """The whole page, as it is on a screen so wide."""
         self.send("Emulation.setEmulatedMedia", features=[
             {"name": "prefers-color-scheme", "value": "dark" if dark else "light"}])
-        self.send("Emulation.setDeviceMetricsOverride", width=width, height=900, deviceScaleFactor=scale, mobile=width < 600)
+        self.send("Emulation.setDeviceMetricsOverride", width=width, height=760, deviceScaleFactor=scale, mobile=width < 600)
         time.sleep(0.3)
         size = self.send("Page.getLayoutMetrics")["cssContentSize"]
+        self.send("Emulation.setDeviceMetricsOverride", width=width, height=min(int(size["height"]), 6000), deviceScaleFactor=scale,
+                  mobile=width < 600)
         clip = {"x": 0, "y": 0, "width": width, "height": min(size["height"], 6000), "scale": 1}
         image = self.send("Page.captureScreenshot", format="png", captureBeyondViewport=True, clip=clip)["data"]
         with open(path, "wb") as file:

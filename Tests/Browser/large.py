@@ -1,21 +1,23 @@
 #!/usr/bin/env python3
-"""How long the page of a node with a million chunks on three friends and 500 snapshots takes to load, in Chromium.
+"""How long each view of a node with a million chunks on three friends and 500 snapshots takes to load, in Chromium.
 
 Usage: large.py PATH-OF-QULOUD [CHUNKS]
 """
 
+import json
 import os
+import re
 import sqlite3
 import statistics
 import sys
 import time
 from pathlib import Path
 
-from browser import Browser
 from household import DAY, Household
+from user import User
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Interop"))
-from fleet import perform  # noqa: E402
+from fleet import check, perform  # noqa: E402
 
 SNAPSHOTS = 500
 
@@ -54,8 +56,8 @@ def fill(path, chunks):
     columns, sample = rows_like(catalog, "snapshots")
     roots = catalog.execute("SELECT position, path FROM snapshot_roots WHERE snapshot = ?", (sample["key"],)).fetchall()
     for number in range(SNAPSHOTS):
-        # Of no set: its rule would forget them.
-        row = sample | {"key": 1000 + number, "backup_set": "", "id": os.urandom(32), "number": 1000 + number,
+        # No backup runs meanwhile, so the set's rule does not forget them.
+        row = sample | {"key": 1000 + number, "backup_set": "photos", "id": os.urandom(32), "number": 1000 + number,
                         "created_at": now - (SNAPSHOTS - number) * DAY // 2}
         catalog.execute(f"INSERT INTO snapshots VALUES ({', '.join('?' * len(columns))})", [row[name] for name in columns])
         catalog.executemany("INSERT INTO snapshot_roots VALUES (?, ?, ?)", [(1000 + number, *root) for root in roots])
@@ -72,20 +74,29 @@ def play(household):
     household.build()
     household.stop("ada")
     fill(household.folder / "ada/data/catalog.sqlite", chunks)
+    configuration = household.folder / "ada/node.toml"
+    configuration.write_text(re.sub(r"(?m)^schedule = .*", "", configuration.read_text()))
     household.serve("ada")
-    with Browser() as browser:
-        link, times, files = household.link(), [], []
-        for round in range(6):
-            began = time.monotonic()
-            browser.open(link if round == 0 else link.split("#")[0])
-            browser.until("document.querySelector('#friends li')", "the page is there")
-            times.append(time.monotonic() - began)
-            browser.until("document.querySelector('#browser table')", "the files are there")
-            files.append(time.monotonic() - began)
-            check = browser.ask("document.querySelectorAll('#snapshot option').length")
-            time.sleep(1)
-        print(f"{chunks} chunks, {check} snapshots: the first load took {times[0]:.2f} s, others {statistics.median(times[1:]):.2f} s; "
-              f"with files {files[0]:.2f} s and {statistics.median(files[1:]):.2f} s")
+    views = ["overview", "overview/events", "backups", "backups/set?name=photos", "backups/edit?name=photos",
+             "restore", "friends", "sharing", "settings"]
+    with User() as browser:
+        link = household.link()
+        browser.open(link)
+        browser.sees("Recent events")
+        newest = household.ada("snapshots", "--json").splitlines()[-1]
+        views.append("restore?snapshot={id}&path={roots[0]}".format(**json.loads(newest)))
+        slowest = 0
+        for view in views:
+            times = []
+            for _ in range(5):
+                browser.open(f"{link.split('#')[0]}#/{view}")
+                browser.waits()
+                # By the browser's clock, from the first request for the document.
+                times.append(browser.ask("performance.now()") / 1000)
+                time.sleep(0.6)
+            check(not browser.text(".notice.loss"), f"{view[:28]}: median {statistics.median(times):.2f} s, at most {max(times):.2f} s")
+            slowest = max(slowest, statistics.median(times))
+        print(f"{chunks} chunks, {SNAPSHOTS + 2} snapshots: the slowest view loads in {slowest:.2f} s")
 
 
 if __name__ == "__main__":

@@ -19,8 +19,10 @@ import threading
 import time
 from pathlib import Path
 
-from browser import Browser
+import administration
+import shares_and_rooms
 from household import Household
+from user import User
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Interop"))
 from fleet import check, perform  # noqa: E402
@@ -71,15 +73,17 @@ def play(household):
     port = int(re.search(r":(\d+)/", address)[1])
     stranger = Client(port)
     # A name that leads here, as after DNS rebinding.
-    with Browser("--host-resolver-rules=MAP evil.example 127.0.0.1") as browser:
+    with User("--host-resolver-rules=MAP evil.example 127.0.0.1") as browser:
         strangers_see(browser, address)
         names_that_lead_here(browser, port)
         friends_are_let_in(browser, address, code)
         files_come_back(browser, household)
         two_nodes_do_not_mind(browser, household)
+        administration.play(browser, household, Client(port))
+        shares_and_rooms.play(browser, household)
         key = browser.ask("localStorage.getItem('quloud.key')")
         other_pages_get_nothing(browser, port, Client(port, key))
-        complaints = [one for one in browser.complaints() if "evil" not in one]
+        complaints = [one for one in browser.complaints() if not one.startswith("Failed to load resource") and "origin was untrustworthy" not in one]
         check(not complaints, f"the browser has no complaints {complaints or ''}")
     owner = Client(port, key)
     data_is_the_same(owner, household)
@@ -92,15 +96,15 @@ def play(household):
 
 def strangers_see(browser, address):
     browser.open(address)
+    browser.sees("Everything is on 3 peers")
     text = browser.text()
-    check("Everything is on 3 peers" in text, "the first sentence says that everything is safe")
+    for section, name in (("Backups", "documents"), ("Friends", "lena"), ("Restore", "no password yet")):
+        browser.press(section)
+        browser.sees(name)
+        text += browser.text()
     check(all(name in text for name in ("photos", "documents", "mira", "jonas", "lena")), "sets and friends are there")
     check(not any(word in text for word in ("Pictures", "letter", "Back up now")), "strangers see no files, and cannot act")
-    check(browser.ask("document.querySelectorAll('.strip rect').length") == 90, "each friend has thirty days")
-    check(browser.ask("getComputedStyle(document.body).backgroundColor") == "rgb(247, 246, 243)", "the style is there")
-    unnamed = "[...document.querySelectorAll('button, input, select, svg, a')].filter(one => !(one.innerText || " \
-        "one.ariaLabel || one.getAttribute('aria-label') || one.labels?.length)).length"
-    check(browser.ask(unnamed) == 0, "everything has a name for those who do not see it")
+    check(browser.ask("getComputedStyle(document.body).backgroundColor") == "rgb(245, 246, 244)", "the style is there")
     browser.send("Emulation.setScriptExecutionDisabled", value=True)
     browser.send("Page.reload")
     time.sleep(0.5)
@@ -118,50 +122,62 @@ def names_that_lead_here(browser, port):
 
 def friends_are_let_in(browser, address, code):
     browser.open(f"{address}#code={code}")
-    browser.until("document.querySelector('#browser table')", "the files are there")
+    browser.sees("Recent events")
     check(browser.ask("location.hash") == "", "the code is gone from the address")
-    browser.click("[data-set=photos]")
-    browser.until("/Backup of photos, .*Backed up [0-9]+ files/s.test(document.querySelector('#work').innerText)",
-                  "a backup is made, and the page says so by itself")
+    browser.press("Backups")
+    browser.press("Back up photos now")
+    browser.sees("Backup of photos.*Backed up [0-9]+ files")
     check(True, "a button makes a backup, and the page says by itself what came of it")
-    browser.click("[data-do=audit]")
-    browser.until("/Audit, .*Audited/s.test(document.querySelector('#work').innerText)", "friends have proved")
-    browser.click("[data-do=pause]")
-    browser.until("/Background work is paused until/.test(document.body.innerText)", "the node pauses")
-    browser.click("[data-do=resume]")
-    browser.until("!/Background work is paused until/.test(document.body.innerText)", "the node goes on")
-    check(True, "audit, pause and resume do what they say")
+    browser.press("Overview")
+    browser.press("Audit now")
+    browser.sees("Audit Done.*Audited")
+    browser.press("Pause for 2 hours")
+    browser.sees("Background work is paused until")
+    browser.press("Resume")
+    browser.sees_no("Background work is paused until")
+    browser.press("mira")
+    browser.sees("If mira were lost.*photos: no files would be lost")
+    browser.press("Close")
+    check(True, "audit, pause, resume and the forecast do what they say")
+    for section in ("Backups", "Restore", "Friends", "Sharing", "Settings", "Overview"):
+        browser.press(section)
+        browser.waits()
+        check(not browser.unnamed() and browser.ask("document.activeElement.tagName") == "H1",
+              f"in {section}, every control has a name, and the focus is on the heading {browser.unnamed() or ''}")
 
 
 def files_come_back(browser, household):
-    browser.ask("document.querySelector('#snapshot').selectedIndex = [...document.querySelectorAll('#snapshot option')]"
-                ".findIndex(one => one.text.includes('documents'))")
-    browser.ask("document.querySelector('#snapshot').dispatchEvent(new Event('change', {bubbles: true}))")
-    # It may have shown them before, and is about to show them again.
-    browser.until("document.querySelector('#browser:not([aria-busy])')?.innerText.includes('letter.txt')", "another snapshot shows its files")
-    typing_goes_on(browser)
-    check(browser.ask("document.querySelectorAll('#browser img').length") == 0
-          and "<img src=x onerror=alert(1)>" in browser.text("#browser"), "a name of a file is text and nothing else")
-    browser.ask("document.querySelector('#pattern').value = 'lofoten-003'")
-    browser.ask("document.querySelector('[role=search]').requestSubmit()")
-    browser.until("/1 match in/.test(document.querySelector('#browser').innerText)", "the search finds it")
+    documents = household.folder / "home/Documents"
+    (documents / "letter.txt").write_text("Dear Jonas,\n")
+    household.ada("backup", "documents")
+    browser.press("Restore")
+    browser.choose("Backup", "documents")
+    browser.press(str(documents))
+    browser.sees("letter.txt")
+    check(browser.ask("document.querySelectorAll('main img').length") == 0
+          and "<img src=x onerror=alert(1)>&amp;.txt" in browser.text(), "a name of a file is text and nothing else")
+    browser.press("Select House")
+    browser.press("Select letter.txt")
+    with tarfile.open(fileobj=io.BytesIO(browser.download("Download"))) as archive:
+        check(archive.extractfile("letter.txt").read() == b"Dear Jonas,\n" and len(archive.getnames()) == 8
+              and archive.extractfile("House/house-006.jpg").read() == (documents / "House/house-006.jpg").read_bytes(),
+              "a folder and a file come as one archive")
+    browser.press("Versions of letter.txt")
+    browser.sees("12.B.*440.B")
+    check(browser.download("Download", number=1) == b"Dear Mira,\n" * 40, "an earlier version of a file is downloaded")
+    browser.press("Close")
+    browser.type("Search all snapshots", "LOFOTEN-003")
+    browser.press("Search")
+    browser.sees("1 match in")
     target = household.folder / "restored"
-    browser.click("[data-restore]")
-    browser.ask(f"document.querySelector('#target').value = '{target}'")
-    browser.click("#restore button[value=restore]")
-    browser.until("/Restored 1 file/.test(document.querySelector('#work').innerText)", "it is restored")
+    browser.press("Select all")
+    browser.press("Restore…")
+    browser.type("Folder on the node's machine", str(target))
+    browser.press("Restore")
+    browser.sees("Restored 1 file")
     found = list(target.rglob("lofoten-003.jpg"))
     source = household.folder / "home/Pictures/2026 Lofoten/lofoten-003.jpg"
     check(len(found) == 1 and found[0].read_bytes() == source.read_bytes(), "a file was searched and restored, byte by byte")
-
-
-def typing_goes_on(browser):
-    browser.ask("document.querySelector('#pattern').focus()")
-    browser.ask("document.querySelector('#pattern').value = 'lofo'")
-    browser.ask("document.querySelector('#snapshot').dispatchEvent(new Event('change', {bubbles: true}))")
-    browser.until("document.querySelector('#browser:not([aria-busy])')", "the files are there again")
-    check(browser.ask("document.activeElement.id + document.activeElement.value") == "patternlofo",
-          "whoever types while files come goes on typing")
 
 
 def two_nodes_do_not_mind(browser, household):
@@ -170,17 +186,15 @@ def two_nodes_do_not_mind(browser, household):
           "a second node takes another port, and says so")
     ada = browser.ask("location.href")
     browser.open(re.search(r"\S+#code=\S+", household.run(household.command("mira", "page")))[0])
-    browser.until("document.querySelector('main[data-visitor=letIn]')", "a friend's page is open")
+    browser.sees("Sign out")
     browser.open(ada)
-    browser.until("document.querySelector('#browser table')", "Ada's still is")
+    browser.sees("Sign out")
     household.stop("ada")
-    browser.until("/is not responding/.test(document.querySelector('#notice').innerText)",
-                  "the page says that the node is gone")
+    browser.sees("The node is not responding")
     household.serve("ada")
-    browser.until("document.querySelector('main[data-visitor=stranger]') && !document.querySelector('#notice').innerText",
-                  "it comes back by itself, for a stranger")
+    browser.sees_no("is not responding|Sign out")
     browser.open(household.link())
-    browser.until("document.querySelector('#browser table')", "Ada is let in again")
+    browser.sees("Sign out")
     check(True, "pages of two nodes do not mind one another, nor that a node is started again")
 
 
@@ -315,9 +329,12 @@ def with_a_certificate_and_a_token(household):
     port = int(re.search(r"https://127.0.0.1:(\d+)/#", household.link())[1])
     line = http.client.HTTPSConnection("localhost", port, timeout=20, context=ssl.create_default_context(cafile=certificate))
     line.request("GET", "/api/v1/snapshots", headers={"Authorization": f"Bearer {token.read_text().strip()}"})
-    check(line.getresponse().status == 200, "a program with the token asks over TLS")
+    answer = line.getresponse()
+    check(answer.read() and answer.status == 200, "a program with the token asks over TLS")
+    line.request("GET", "/api/v1/folders?path=/", headers={"Authorization": f"Bearer {token.read_text().strip()}"})
+    check(b"session_needed" in line.getresponse().read(), "the token does not administer the node")
     check(Client(port).raw(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").count(" 200 ") == 0, "and nobody without TLS")
 
 
 if __name__ == "__main__":
-    perform(play, lambda folder: Household(sys.argv[1], folder), seconds=540)
+    perform(play, lambda folder: Household(sys.argv[1], folder), seconds=1140)

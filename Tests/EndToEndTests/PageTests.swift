@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct PageTests {
     /// With Chromium, and with whatever others try: Tests/Browser/page.py.
-    @Test(.timeLimit(.minutes(10))) func thePageInABrowser() async throws {
+    @Test(.timeLimit(.minutes(20))) func thePageInABrowser() async throws {
         let script = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .appendingPathComponent("Browser/page.py").path
         let home = try TestFolder()

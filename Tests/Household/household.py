@@ -20,7 +20,7 @@ import traceback
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser")]
 import disasters
 import discovery
 import getting_started
@@ -35,6 +35,7 @@ import service
 import tables
 import tour
 import versions
+import web_ui
 from fleet import Failed
 from network import Internet
 from story import Skipped, transcript
@@ -43,7 +44,7 @@ from story import Skipped, transcript
 # The longest come first, so that the others run while those wait.
 SHORT_FORM = {
     "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "rooms": rooms.story,
-    "tables": tables.story, "cuts": outages.cuts,
+    "tables": tables.story, "web-ui": web_ui.story, "cuts": outages.cuts,
     "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,

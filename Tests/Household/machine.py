@@ -188,9 +188,9 @@ class Machine:
         return [*self.namespaces.enter, "unshare", "--mount", "--propagation=slave",
                 "/usr/bin/python3", "-B", UNIT_RUNNER, f"{UNITS}/{self.service}.service", directive]
 
-    def start(self):
+    def start(self, is_set_up=True):
         """Returns when the node says that it is ready, as with Type=notify."""
-        expect(self.node is None and self.path(self.configuration).exists(), "the service can be started")
+        expect(self.node is None and self.path(self.configuration).exists() == is_set_up, "the service can be started")
         address = self.path("/run/notify")
         address.unlink(missing_ok=True)
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, open(self.log, "ab") as log:

@@ -1,0 +1,154 @@
+"""Changing the configuration from a browser, and what a browser must not be able to do."""
+
+import http.server
+import json
+import queue
+import threading
+
+import proxy
+from user import PASSWORD, Failed
+
+
+def check(holds, what):
+    if not holds:
+        raise Failed(f"not so: {what}")
+    print(f"ok: {what}", flush=True)
+
+
+def play(browser, household, client):
+    browser.press("Set a password")
+    browser.set_password()
+    browser.press("Save")
+    browser.sees("The password is set")
+    client.key = browser.ask("localStorage.getItem('quloud.key')")
+    file = household.folder / "ada/node.toml"
+    edits_keep_the_file(browser, file)
+    retention_needs_the_password(browser, household)
+    notifications_are_tested(browser, household, file)
+    nothing_reaches_a_shell(client, household, file)
+    below_a_path(browser, client.port)
+
+
+def edits_keep_the_file(browser, file):
+    file.write_text(file.read_text().replace('name = "photos"', 'name = "photos"  # the good ones'))
+    browser.press("Backups")
+    browser.press("photos")
+    browser.press("Edit")
+    browser.type("Patterns, one per line", "*.tmp")
+    file.write_text(before := file.read_text() + "# added meanwhile\n")
+    browser.press("Save")
+    browser.sees("A set is a group of folders")
+    added = [line for line in file.read_text().splitlines() if line not in before.splitlines()]
+    check(added == ['excludes = ["*.tmp"]'] and set(before.splitlines()) <= set(file.read_text().splitlines()),
+          "an edit adds one line, and keeps comments and another's change")
+    browser.press("photos")
+    browser.press("Edit")
+    browser.type("At", "04:15")
+    file.write_text(before := file.read_text().replace("daily 02:30", "daily 03:00"))
+    browser.press("Save")
+    browser.sees("was changed by someone else")
+    check(file.read_text() == before, "an edit does not overwrite a concurrent one of the same set")
+    browser.press("Settings")
+    browser.press("Change: Upload limit")
+    browser.type("Upload limit", "fast")
+    browser.press("Save")
+    browser.sees("nothing was changed|Nothing was changed")
+    check(file.read_text() == before, "a wrong value is refused before it is written")
+    browser.type("Upload limit", "08:00-18:00 900 Mbit/s")
+    browser.press("Save")
+    browser.sees("Upload limit.08:00-18:00 900 Mbit/s")
+
+
+def retention_needs_the_password(browser, household):
+    def count():
+        return household.ada("snapshots", "--json").count('"set":"documents"')
+    household.ada("backup", "documents")
+    before = count()
+    browser.press("Backups")
+    browser.press("documents")
+    browser.sees("Growth")
+    browser.press("Edit")
+    browser.type("Newest", 1)
+    browser.type("Daily", "")
+    browser.sees(f"Of {before} snapshots, 1 would stay, and {before - 1} would be forgotten")
+    browser.press("Save")
+    browser.sees("Confirm with your password")
+    browser.press("Cancel")
+    check("last = 10" in (household.folder / "ada/node.toml").read_text() and count() == before,
+          "retention has a preview, which forgets nothing, and does not change without the password")
+    browser.press("Cancel")
+    browser.press("documents")
+    browser.press("Forget", number=1)
+    browser.press("Forget")
+    browser.confirm("not the password")
+    browser.sees("Wrong password")
+    check(count() == before, "a wrong password forgets nothing")
+    browser.confirm()
+    browser.sees("Forgot 1 snapshot")
+    check(count() == before - 1, "the right one forgets the snapshot")
+
+
+def notifications_are_tested(browser, household, file):
+    received = queue.Queue()
+
+    class Receiver(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            self.rfile.read(int(self.headers["Content-Length"]))
+            received.put(self.headers["Authorization"])
+            self.send_response(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        browser.press("Settings")
+        browser.press("Add a notification")
+        browser.type("URL", f"http://127.0.0.1:{server.server_port}/topic")
+        browser.type("Token or signing secret", "tk_marzipan")
+        browser.press("Add")
+        browser.press("Test ntfy")
+        browser.sees("The test message was sent")
+        check(received.get(timeout=150) == "Bearer tk_marzipan" and "marzipan" not in file.read_text(),
+              "a test message arrives with its token, which is not in the configuration")
+        browser.press("Remove ntfy")
+        browser.press("Remove")
+        browser.sees("Nobody is told")
+        server.shutdown()
+    check(not list((household.folder / "ada/data").glob("*.secret")), "the token goes with its channel")
+
+
+def nothing_reaches_a_shell(client, household, file):
+    def refused(route, body, words):
+        status, text = client.ask("POST", f"/api/v1/{route}", body | {"revision": client.get("/api/v1/settings")["revision"]})
+        check(status in (400, 403) and words in json.loads(text)["error"]["message"], f"{route} is refused: {words}")
+    before, data = file.read_text(), household.folder / "ada/data"
+    refused("sets/edit", {"name": "photos", "values": {"before": ["true"]}}, "cannot be set")
+    refused("settings", {"values": {"limits.only_if": ["true"]}}, "cannot be set")
+    refused("channels/add", {"name": "x", "values": {"command": ["true"]}}, "cannot be set")
+    refused("channels/add", {"name": "x", "values": {"ntfy": [str(data / "owner.key")]}}, "needs a URL")
+    refused("sets/add", {"name": "keys", "values": {"paths": [str(data / "owner.key")]}}, "belongs to the node")
+    for route in ("phrase", "forget", "members/remove", "members/lost", "password"):
+        refused(route, {"name": "mira", "snapshots": ["latest"], "newPassword": "a" * 12}, "needs the password")
+    household.ada("backup", str(file.parent))
+    link = household.folder / "link"
+    link.symlink_to("/")
+    for target, path in (("/", file), ("/", file.parent), (str(link), file), (str(data), file)):
+        refused("restore", {"snapshot": "latest", "path": str(path), "target": target, "overwrite": True, "password": PASSWORD},
+                "belongs to the node")
+    check(file.read_text() == before, "the configuration is as it was")
+
+
+def below_a_path(browser, port):
+    own = browser.ask("location.origin")
+    with proxy.reverse_proxy(port) as outer:
+        browser.open(f"http://localhost:{outer}{proxy.PATH}#/restore")
+        browser.type("Password", PASSWORD)
+        browser.press("Sign in")
+        browser.type("Search all snapshots", "letter.txt")
+        browser.press("Search")
+        browser.sees("1 match in")
+        browser.press("Select all")
+        check(browser.download("Download") == b"Dear Jonas,\n", "behind a proxy, below a path, one signs in and downloads")
+        browser.open(own)

@@ -1,0 +1,43 @@
+"""A reverse proxy that serves the web UI below a path, as the manual describes: it strips the path and keeps Host."""
+
+import contextlib
+import http.client
+import http.server
+import threading
+
+PATH = "/apps/quloud/"
+
+
+@contextlib.contextmanager
+def reverse_proxy(port):
+    """Yields its own port."""
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def forward(self):
+            if not self.path.startswith(PATH):
+                return self.send_error(404)
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=150)) as node:
+                node.request(self.command, "/" + self.path.removeprefix(PATH), body, dict(self.headers))
+                answer = node.getresponse()
+                self.send_response_only(answer.status)
+                for name, value in answer.getheaders():
+                    if name.lower() not in ("connection", "transfer-encoding"):
+                        self.send_header(name, value)
+                self.end_headers()
+                return self.wfile.write(answer.read())
+
+        def do_GET(self):
+            self.forward()
+
+        def do_POST(self):
+            self.forward()
+
+        def log_message(self, *_):
+            pass
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield server.server_port
+        finally:
+            server.shutdown()
