@@ -46,7 +46,7 @@ def first(lines, part):
 
 
 def setup(part):
-    return first(commands("Set it up on two machines"), part)
+    return first(commands("Set it up with commands"), part)
 
 
 def words_in(shown):
