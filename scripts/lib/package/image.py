@@ -4,8 +4,10 @@ Usage: image.py PACKAGE
 """
 
 import json
+import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -76,8 +78,11 @@ def running(root, network, start, health):
     with open(log, "wb") as file:
         node = subprocess.Popen(container(root, network, *start), stdout=file, stderr=file, stdin=subprocess.DEVNULL)
 
+    def first_processes():
+        return Path(f"/proc/{node.pid}/task/{node.pid}/children").read_text().split() if node.poll() is None else []
+
     def does(line):
-        children = Path(f"/proc/{node.pid}/task/{node.pid}/children").read_text().split() if node.poll() is None else []
+        children = first_processes()
         if not children:
             raise Failed("the container is not running")
         return run("nsenter", "--target", children[0], "--mount", "--pid", "--net", "--root", "--wdns=/",
@@ -88,8 +93,10 @@ def running(root, network, start, health):
     except Failed as reason:
         raise Failed(f"{reason}\n---\n{log.read_text()}") from None
     finally:
-        node.kill()
-        node.wait()
+        # The node changes its user, which cancels the signal that --kill-child arranged.
+        for child in first_processes():
+            os.kill(int(child), signal.SIGKILL)
+        node.wait(60)
 
 
 def try_out(root, network, start, health):
