@@ -47,6 +47,10 @@ def story(internet):
 
     def two_of_three_trustees_are_enough():
         garden, attic = member(hub, "garden"), member(hub, "attic")
+        # Otherwise it may get the only copy of the vault's new list of snapshots.
+        attic.sudo("quloud config set holder.capacity 0")
+        attic.stop()
+        attic.start()
         ada.sudo("quloud vault trust papers hub garden attic --need 2")
         with switched_off(ada, attic):
             proven = mia.json(f"quloud job run papers '{QUESTION}' --proof hidden.proof --hide question")[-1]
