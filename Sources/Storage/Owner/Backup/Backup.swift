@@ -65,6 +65,15 @@ package struct Backup: Sendable {
         let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
             forecast.report($0, to: observer)
         }
+        do {
+            return try await run(task, progress)
+        } catch {
+            if !Task.isCancelled { forecast.warn(about: progress.value, observer) }
+            throw error
+        }
+    }
+
+    private func run(_ task: BackupTask, _ progress: ProgressMeter<BackupProgress>) async throws -> BackupResult {
         let survey = try await BackupSurvey(tree: tree).run(task)
         progress.update { $0.problems += survey.unreadable.count }
         for missing in survey.unreadable { observer(.note(missing.note)) }

@@ -15,6 +15,12 @@ final class SpaceForecast: Sendable {
 
     /// Passes on `progress`, after the warning if it is due.
     func report(_ progress: BackupProgress, to observer: Observer) {
+        warn(about: progress, observer)
+        observer(.backup(progress))
+    }
+
+    /// Progress is reported only now and then, so a backup that fails early may not have been judged yet.
+    func warn(about progress: BackupProgress, _ observer: Observer) {
         // Measured against what is left, so what was uploaded already must not count again.
         let ahead = min(progress.totalBytes - storedBytes, progress.totalBytes - progress.securedBytes)
         if let note = context.attendance.space.warning(adding: ahead, with: context.settings),
@@ -22,6 +28,5 @@ final class SpaceForecast: Sendable {
         {
             observer(.note(note))
         }
-        observer(.backup(progress))
     }
 }
