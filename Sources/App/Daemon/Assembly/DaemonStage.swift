@@ -20,7 +20,7 @@ final class DaemonStage: OperationRunner {
     private let configuration: Configuration
     private let hold: DirectoryHold
     private let logger: Logger
-    private let reload: @Sendable () throws -> Void
+    private let reload: @Sendable () async throws -> Void
     private let isReloading: @Sendable () -> Bool
     private let openPage: (@Sendable () -> PageInvitation)?
 
@@ -31,7 +31,7 @@ final class DaemonStage: OperationRunner {
     ///   - isReloading: whether somebody has asked for that.
     init(
         _ configuration: Configuration, hold: DirectoryHold, logger: Logger,
-        openPage: (@Sendable () -> PageInvitation)? = nil, reload: @escaping @Sendable () throws -> Void,
+        openPage: (@Sendable () -> PageInvitation)? = nil, reload: @escaping @Sendable () async throws -> Void,
         isReloading: @escaping @Sendable () -> Bool
     ) {
         self.openPage = openPage

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudServices
+import QuloudSystem
 
 /// Has a running node begin anew with the configuration as it is by now.
 struct Reload: Sendable {
@@ -12,12 +13,17 @@ struct Reload: Sendable {
     let next = Promise<Configuration>()
 
     /// - Throws: what is wrong with the new configuration; the node goes on with the old one then.
-    func begin() throws {
+    func begin() async throws {
         let new = try load()
         guard new.node.dataDirectory == configuration.node.dataDirectory else {
             throw Failure(
                 .usage, "cannot change data_dir while the node is running",
                 hint: "stop the node, move the folder, then start it again")
+        }
+        // A key that was locked since the start would let neither the new configuration start, nor the old one.
+        let key = OwnerKeyFile(path: DataDirectory(path: new.node.dataDirectory).ownerKey)
+        if new.owner.enabled, await OwnerKeyFile.pool.run({ (try? key.isLocked) == true }) {
+            _ = try await key.open(PassphraseSource(new))
         }
         next.fulfil(.success(new))
     }

@@ -10,7 +10,7 @@ package struct NodeServices: Sendable {
     /// What the daemon waits for before it serves, in words; nil when it does not.
     package var waiting: String?
     /// Has the daemon begin anew with its configuration as it is by now; nil where none runs.
-    package var reload: (@Sendable () throws -> Void)?
+    package var reload: (@Sendable () async throws -> Void)?
     /// Lets somebody in at the page; nil where none is served.
     package var openPage: (@Sendable () -> PageInvitation)?
     /// nil where the node has no holder role, or does not run.

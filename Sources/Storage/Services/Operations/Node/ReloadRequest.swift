@@ -13,7 +13,7 @@ package struct ReloadRequest: Operation {
                 .notFound, "cannot reload: the daemon is not running",
                 hint: "start it with `quloud node`; it reads the configuration when it starts")
         }
-        try reload()
+        try await reload()
         return ReloadReport()
     }
 }
