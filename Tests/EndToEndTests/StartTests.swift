@@ -37,6 +37,8 @@ import Testing
             }
             let text = try await fleet.owner.run("status").text
             try require(text.contains("waiting for its broker"), text)
+            let items = try await status(fleet.owner).owner?.recoverability?.items ?? []
+            try require(!items.isEmpty && !items.contains { $0.isRestorable }, "no holder is within reach: \(items)")
             let backup = try await fleet.owner.run("backup", documents.path)
             try require(backup.exit == .code(20), "\(backup)")
             try require(backup.text.contains("the node is waiting for its broker"), "\(backup)")

@@ -6,7 +6,7 @@ extension StatusReport {
     /// shows them.
     package func examined(_ time: TimeText) -> StatusReport {
         var report = self
-        let ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true) ?? []
+        let ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
         let found = running + messages(time) + ofOwner + (holder?.findings(time) ?? []) + machine.findings(time)
         // In the order of their importance where they are equally bad. That the broker is away is one thing, whoever waits for it.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in

@@ -35,11 +35,11 @@ extension OwnerService {
     }
 
     /// Without the broker, only a link leads to a holder. With links, this node's own holder is always within reach.
-    func unreachableHolders(from machine: MachineStatus, of node: NodeID) async throws -> Set<NodeID> {
-        guard machine.isBrokerAway == true else { return [] }
+    func unreachableHolders(from machine: MachineStatus, of services: NodeServices) async throws -> Set<NodeID> {
+        guard machine.isBrokerAway == true || services.waiting != nil else { return [] }
         let holders = try await context.catalog.summary().byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
         guard let links = machine.links else { return Set(holders) }
-        return Set(holders.filter { $0 != node && links.peer($0.description)?.path != .direct })
+        return Set(holders.filter { $0 != services.node && links.peer($0.description)?.path != .direct })
     }
 
     /// The settings that the chunks of a snapshot are stored by.

@@ -23,7 +23,7 @@ package struct IfLostRequest: Operation {
         let (gone, losesMachine) = try await gone(holders, node)
         let holding = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
         // Without broker and links no holder can be asked, so the forecast rests on the last observation.
-        let unlinked = machine.links == nil ? [] : try await owner.unreachableHolders(from: machine, of: node.node)
+        let unlinked = machine.links == nil ? [] : try await owner.unreachableHolders(from: machine, of: node)
         let offline = holding.filter { holders.offline.contains($0) || unlinked.contains($0) }
         var report = IfLostReport(
             lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,

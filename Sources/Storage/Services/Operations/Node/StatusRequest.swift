@@ -15,7 +15,7 @@ package struct StatusRequest: Operation {
         var machine = await node.machineStatus()
         var owner: OwnerStatus?
         if let service = try? node.owner() {
-            owner = try await service.status(without: service.unreachableHolders(from: machine, of: node.node))
+            owner = try await service.status(without: service.unreachableHolders(from: machine, of: node))
         }
         owner?.name { node.friends.name(of: $0) }
         var holder = try await node.holderStatus()
