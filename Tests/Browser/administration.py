@@ -25,6 +25,9 @@ def play(browser, household, client):
     edits_keep_the_file(browser, file)
     retention_needs_the_password(browser, household)
     notifications_are_tested(browser, household, file)
+    the_editor_hides_nothing(browser, household, file)
+    awkward_files_come_back(browser, household)
+    a_locked_key_stops_no_node(browser, household, file)
     nothing_reaches_a_shell(client, household, file)
     below_a_path(browser, client.port)
 
@@ -86,6 +89,80 @@ def retention_needs_the_password(browser, household):
     browser.confirm()
     browser.sees("Forgot 1 snapshot")
     check(count() == before - 1, "the right one forgets the snapshot")
+
+
+def the_editor_hides_nothing(browser, household, file):
+    plain = file.read_text()
+    file.write_text(before := plain.replace('"*.tmp"', '" lead*"').replace("monthly = 12", 'monthly = 12, tags = ["gold"]'))
+    browser.press("Backups")
+    browser.press("photos")
+    browser.press("Edit")
+    for label in ("Newest", "Daily", "Weekly", "Monthly"):
+        browser.type(label, "")
+    browser.sees("No snapshot has the tag gold")
+    print("ok: the preview counts a rule that keeps only tagged snapshots", flush=True)
+    browser.type("All within", "6m")
+    browser.press("Save")
+    browser.sees("minutes or months")
+    browser.type("All within", "")
+    browser.press("More filters")
+    browser.type("Files larger than", "500")
+    browser.press("Save")
+    browser.sees("needs a unit")
+    browser.press("Cancel")
+    browser.press("photos")
+    browser.press("Edit")
+    browser.press("Save")
+    browser.sees("A set is a group of folders")
+    check(file.read_text() == before, "ambiguous values are refused, and saving an untouched set changes nothing")
+    file.write_text(plain)
+
+
+def awkward_files_come_back(browser, household):
+    folder, target = household.folder / "many", household.folder / "many-restored"
+    folder.mkdir()
+    for number in range(1001):
+        (folder / f"{number:04} {'long name ' * 12}").write_text("saved")
+    (folder / "film [1080p].mkv").write_text("saved")
+    (folder / "shortcut").symlink_to("film [1080p].mkv")
+    household.ada("backup", str(folder))
+    changed = target / folder.relative_to("/") / f"0000 {'long name ' * 12}"
+    changed.parent.mkdir(parents=True)
+    changed.write_text("newer")
+    browser.press("Restore")
+    browser.choose("Backup", str(folder))
+    browser.press(str(folder))
+    browser.sees("covers only the 1,000 items")
+    browser.press("Select all")
+    browser.press("Restore…")
+    browser.type("Folder on the node's machine", target)
+    browser.press("Restore")
+    browser.sees("many-restored Done .*kept 1 existing file")
+    check(changed.read_text() == "newer" and len(list(changed.parent.iterdir())) == 1000,
+          "a whole page of long names is restored, and a file that was to be kept is no failure")
+    for text in ("[1080p]", "shortcut"):
+        browser.type("Search all snapshots", text)
+        browser.press("Search")
+        browser.sees("1 match in.*1080p")
+    browser.sees("link to film")
+    browser.press("Select all")
+    check(b"film [1080p].mkv" in browser.download("Download"), "brackets are found, and a link is downloaded in an archive")
+
+
+def a_locked_key_stops_no_node(browser, household, file):
+    key, passphrase = household.folder / "ada/data/owner.key", household.folder / "passphrase"
+    plain, before = key.read_bytes(), file.read_text()
+    passphrase.write_text("a long passphrase here")
+    passphrase.chmod(0o600)
+    household.ada("key", "passphrase", "--new-file", str(passphrase))
+    browser.press("Settings")
+    browser.press("Change: Site name")
+    browser.type("Site name", "shed")
+    browser.press("Save")
+    browser.sees("passphrase.*the change was undone")
+    browser.press("Cancel")
+    check(file.read_text() == before, "a change is undone if the node could not unlock its key afterwards")
+    key.write_bytes(plain)
 
 
 def notifications_are_tested(browser, household, file):

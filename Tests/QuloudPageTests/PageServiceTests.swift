@@ -111,15 +111,16 @@ private struct StartingNode: OperationRunner {
 
     @Test func aBrowserWaitsForANodeThatStarts() async throws {
         let service = PageService(StartingNode(), access: access, time: ManualTime(), version: "1")
-        for (accept, type, refresh) in [
-            ("text/html,*/*", "text/html; charset=utf-8", "3"), ("*/*", "application/json", nil),
+        for (accept, type, hasScript) in [
+            ("text/html,*/*", "text/html; charset=utf-8", true), ("*/*", "application/json", false),
         ] {
             let headers = ["host": "localhost:7856", "accept": accept]
             let request = try #require(HTTPRequest(.get, "/", headers: headers, body: []))
             let response = await service.answer(request, at: door)
             #expect(response.status == 409)
             #expect(response.headers["Content-Type"] == type)
-            #expect(response.headers["Refresh"] == refresh)
+            guard case .bytes(let body) = response.body else { throw CancellationError() }
+            #expect(String(decoding: body, as: UTF8.self).contains("page.js") == hasScript)
         }
     }
 

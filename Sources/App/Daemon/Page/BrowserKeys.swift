@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudServices
 
 /// The keys of the configuration that a browser may change.
 ///
@@ -17,7 +18,7 @@ enum BrowserKeys {
         [
             "paths", "schedule", "excludes", "exclude_caches", "exclude_larger_than", "one_file_system", "vault",
             "quorum", "pieces", "up", "keep.last", "keep.hourly", "keep.daily", "keep.weekly", "keep.monthly",
-            "keep.yearly", "keep.within",
+            "keep.yearly", "keep.within", "keep.tags",
         ])
     static let channel = keys(ConfigurationKey.notifyKeys, \.name, ["on", "mail"] + webKeys)
     /// In the file, these may name a file instead of a URL.
@@ -48,8 +49,24 @@ enum BrowserKeys {
             {
                 throw Failure(.usage, "\(name) needs a URL", hint: "begin it with https:// or http://")
             }
-            result.append((key, words.isEmpty ? nil : try key.toml(from: words) { $0 }))
+            if let complaint = complaint(about: words.joined(separator: " "), as: name) {
+                throw Failure(.usage, complaint, hint: "nothing was changed")
+            }
+            do {
+                result.append((key, words.isEmpty ? nil : try key.toml(from: words) { $0 }))
+            } catch {
+                throw Failure(error.kind, error.message, hint: "nothing was changed")
+            }
         }
         return result
+    }
+
+    /// Refuses values that the file accepts for the sake of old configurations, but that would have no effect.
+    static func complaint(about text: String, as name: String) -> String? {
+        switch name {
+        case "keep.within": DurationText.ambiguity(of: text)
+        case "broker.public_host": ConfigurationCheck.publicHost(text).map { "\"\(text.prefix(100))\" \($0)" }
+        default: nil
+        }
     }
 }

@@ -162,8 +162,9 @@ final class PageHost: Sendable {
         _ listening: FileDescriptor, _ port: UInt16, _ wanted: HostAndPort, _ configuration: Configuration.Page
     ) -> Place {
         let isAny = wanted.host == "0.0.0.0" || wanted.host == "::"
-        let host =
-            configuration.hosts.first ?? (isAny ? NetworkAddress.own ?? QuloudNode.hostName : wanted.bracketedHost)
+        // With the node's own certificate, the names are those of proxies, which listen on other ports.
+        let named = configuration.hasOwnCertificate ? nil : configuration.hosts.first
+        let host = named ?? (isAny ? NetworkAddress.own ?? QuloudNode.hostName : wanted.bracketedHost)
         let scheme = configuration.usesTLS ? "https" : "http"
         return Place(
             address: "\(scheme)://\(configuration.isOpenToOthers ? host : wanted.bracketedHost):\(port)/",

@@ -38,6 +38,9 @@ struct SetupPlan: Sendable {
             invitation = try Self.invitation(request.invitation ?? "")
         } else if !hasJoined {
             add("broker.listen", "0.0.0.0:\(request.port ?? HostAndPort.brokerPort)")
+            if let complaint = BrowserKeys.complaint(about: request.publicHost ?? "", as: "broker.public_host") {
+                throw Failure(.usage, complaint)
+            }
             add("broker.public_host", request.publicHost)
         }
         add("holder.capacity", request.capacity)

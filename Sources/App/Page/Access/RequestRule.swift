@@ -23,7 +23,7 @@ package struct RequestRule: Sendable {
         let host = request.headers["host"] ?? ""
         guard allows(host) else {
             return Failure(
-                .usage, "the web UI does not accept the host name \"\(host.prefix(100))\"",
+                .usage, "the web UI does not accept the host name \"\(Self.name(of: host).prefix(100))\"",
                 hint: "use the address that `quloud page` prints, or add this name to [page] hosts")
         }
         if let origin = request.headers["origin"], !Self.isSame(origin, host) { return Self.foreign }

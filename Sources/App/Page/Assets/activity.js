@@ -14,7 +14,7 @@ function running(title, text, share) {
 /** @type {(job: Job) => HTMLElement} */
 function finished({ title, text, hint, hasProblem, isPartial, warnings, finishedAt = 0 }) {
   return h("li", {},
-    h("h3", {}, title, " ", isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(finishedAt, overview.now))),
+    h("h3", {}, title, " ", isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(Math.min(finishedAt, overview.now), overview.now))),
     h("p.lines", {}, prose(text)), hint && h("p.hint", {}, prose(hint)),
     warnings.length > 0 && more(`${count(warnings.length, "warning")} from ${title}`, h("ul.list", {}, warnings.map((line) => h("li", {}, line)))));
 }
@@ -41,7 +41,7 @@ async function eventList(limit) {
   return h("ul.list.events", {}, events.map(({ time, severity, text, fields }) => {
     const details = [fields.subject, fields.reason, fields.error].filter((one) => typeof one === "string" && !text.includes(one));
     const level = severity === "error" ? badge("loss", "Error") : severity === "warning" && badge("attention", "Warning");
-    return h("li", {}, h("time.quiet", { title: date(time) }, relative(time, overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
+    return h("li", {}, h("time.quiet", { title: date(time) }, relative(Math.min(time, overview.now), overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
   }));
 }
 

@@ -34,7 +34,7 @@ function setFacts(set) {
     ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
     spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "friend")}` : "this machine"],
-    ["Schedule", set.schedule ?? "none"],
+    ["Schedule, by the node's clock", set.schedule ?? "none"],
     ["Keeps", set.keeps ?? "all snapshots"],
   ]);
 }

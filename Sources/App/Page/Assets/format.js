@@ -58,3 +58,17 @@ export function baseName(path) {
 export function lines(text) {
   return text.split("\n").map((line) => line.trim()).filter(Boolean);
 }
+
+/**
+ * A percent-encoded path as text. Bytes that are not UTF-8 show as replacement characters.
+ * @type {(encoded: string) => string}
+ */
+export function readable(encoded) {
+  return encoded.replace(/(%[\da-f]{2})+/gi, (run) =>
+    new TextDecoder().decode(Uint8Array.from(run.split("%").slice(1), (digits) => parseInt(digits, 16))));
+}
+
+/** @type {(entry: Entry) => string} */
+export function entryName(entry) {
+  return readable(baseName(entry.encodedPath));
+}

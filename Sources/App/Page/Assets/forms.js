@@ -66,6 +66,16 @@ export class Answers extends FormData {
     return this.exact(name).trim();
   }
 
+  /**
+   * A bare number would count as bytes, which nobody means.
+   * @param {string} name
+   */
+  size(name) {
+    const text = this.text(name);
+    if (/^[\d.,\s]*[1-9][\d.,\s]*$/.test(text)) throw new Error(`the size ${text} needs a unit, such as ${text} MB or ${text} GB`);
+    return text;
+  }
+
   /** @param {string} name */
   exact(name) {
     return String(this.get(name) ?? "");

@@ -3,7 +3,7 @@ import { workCard } from "./activity.js";
 import { get, pause } from "./api.js";
 import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
 import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
-import { badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
+import { address, badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
 import { bytes, date, friendName, relative } from "./format.js";
 import { choice, input, option } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
@@ -35,7 +35,7 @@ async function invite(replaced) {
     h("p", {}, `On the setup page of the other machine, choose “${replaced ? "Recover a lost machine" : "Join a friend"}” and enter:`),
     copyable(`${report.address} ${report.code}`), qrCode(qr, "The invitation as a QR code"),
     report.otherAddresses && quiet(`If the address does not work, try ${report.otherAddresses.join(" or ")}.`),
-    warnings.map((warning) => notice("attention", prose(warning))), state);
+    warnings.map((warning) => notice("attention", h("p", {}, prose(warning)), h("p", {}, h("a", { href: address("settings") }, "Open the network settings")))), state);
   while (state.isConnected) {
     await pause(1000);
     const members = await loadMembers().catch(() => null);
@@ -51,12 +51,15 @@ async function invite(replaced) {
 
 /** @type {(friend: Friend, name: string) => Promise<void>} */
 async function setQuota(friend, name) {
+  const present = friend.grantBytes === undefined ? "" : bytes(friend.grantBytes).replace("\u00a0", " ");
   await ask(`Quota for ${name}`, [
-    input("Space on this machine", "size", { placeholder: "Default" },
+    input("Space on this machine", "size", { value: present, placeholder: "Default" },
       `Such as 200 GB. Leave it empty for the default from Settings. ${name} uses ${bytes(friend.keptHereBytes ?? 0)}.`),
     option("Ask them to move what exceeds it within two weeks", "shrink", {}, "With a quota of 0, this drains all their data from this machine."),
   ], "Save", (answers) => {
-    const size = answers.text("size") || undefined;
+    const size = answers.size("size") || undefined;
+    // What is shown is rounded, and may be the default.
+    if (size === present && !answers.has("shrink")) return undefined;
     return act("members/quota", { name, size, withinSeconds: size && answers.has("shrink") ? 14 * DAY : undefined });
   });
   toast("the quota is set");
@@ -120,6 +123,7 @@ function ownStorage() {
   return card("Stored on this machine", [
     h("progress", { max: Math.max(1, holder.capacityBytes), value: holder.storedBytes, "aria-label": "Space used" }),
     quiet(`${bytes(holder.storedBytes)} of ${bytes(holder.capacityBytes)}; there is room for ${bytes(holder.freeBytes)} more.`),
+    holder.bucket && quiet(`It is kept in the bucket ${holder.bucket.address}. This month, audits and scrubs have downloaded ${bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes)}${holder.bucket.limitBytes ? ` of the ${bytes(holder.bucket.limitBytes)} allowed` : ""}.`),
     holder.leavesAt && notice("attention", `Your friends were asked to move their data away by ${date(holder.leavesAt)}.`),
   ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
 }

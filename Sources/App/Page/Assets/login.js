@@ -37,6 +37,13 @@ export function signInForm(problem) {
   ];
 }
 
+/** @type {() => Promise<void>} */
+export async function signInAgain() {
+  const field = input("Password", "password", { type: "password", required: true, autocomplete: "current-password" });
+  await ask("Your session has ended", field, "Sign in", (answers) => signIn({ password: answers.exact("password") }));
+  await loadAccess();
+}
+
 /** @type {() => Child} */
 export function passwordFields() {
   const props = { type: "password", required: true, minlength: 10, autocomplete: "new-password" };

@@ -6,7 +6,7 @@ import { button, toasts } from "./dialogs.js";
 import { address, card, fill, h, heading, problemBox, quiet, row } from "./dom.js";
 import { friendsView } from "./friends.js";
 import { icon, mark } from "./icons.js";
-import { gate, signIn, signInForm } from "./login.js";
+import { gate, signIn, signInAgain, signInForm } from "./login.js";
 import { overviewView } from "./overview.js";
 import { restoreView } from "./restore.js";
 import { answerView, resultView } from "./rooms.js";
@@ -138,7 +138,10 @@ async function poll() {
 async function checkSession() {
   const was = access.isSignedIn;
   await loadAccess();
-  if (was && !access.isSignedIn) await begin();
+  if (!was || access.isSignedIn) return;
+  // What was typed into a form is worth keeping.
+  const isEditing = access.hasPassword && document.querySelector("main form:not(.search), dialog[open] form");
+  await (isEditing ? signInAgain().catch(begin) : begin());
 }
 
 addEventListener("hashchange", () => (location.hash.startsWith("#code=") ? begin() : draw(true)));

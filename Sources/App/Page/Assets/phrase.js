@@ -19,6 +19,7 @@ function printSheet(phrase) {
   const sheet = h("article.sheet", {},
     h("h1", {}, "Quloud recovery sheet"), qrCode(phrase.qr, "The phrase as a QR code"),
     h("p", {}, "For the backups of ", h("b", {}, phrase.host), `, as of ${day(Date.now())}.`),
+    h("p", {}, "The QR code contains the same words, and is just as secret."),
     h("p", {}, `${WARNING} Keep this sheet in a safe place, away from the machine.`), wordList(phrase),
     phrase.steps.length > 0 && [h("h2", {}, "To recover in a browser"), h("ol", {}, phrase.steps.map((step) => h("li", {}, step)))],
     h("h2", {}, "To recover with commands"), h("pre", {}, phrase.commands));

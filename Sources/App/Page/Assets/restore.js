@@ -2,8 +2,8 @@
 import { workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show } from "./dialogs.js";
-import { address, badge, fill, h, heading, quiet, row, table } from "./dom.js";
-import { baseName, bytes, count, date } from "./format.js";
+import { address, badge, fill, h, heading, notice, quiet, row, table } from "./dom.js";
+import { baseName, bytes, count, date, entryName, readable } from "./format.js";
 import { select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { download, restore, share } from "./selection.js";
@@ -46,23 +46,14 @@ function selectable(items, snapshots, nameOf) {
   all.addEventListener("change", () => boxes.forEach((box) => (box.checked = all.checked)));
   const rows = items.map(({ snapshot, entry }, index) => {
     const [name, isFolder] = [nameOf(entry), entry.kind === "directory"];
-    const label = isFolder ? h("a", { href: address("restore", { snapshot, path: entry.encodedPath }) }, name) : h("span", {}, name);
+    const label = isFolder ? h("a", { href: address("restore", { snapshot, path: entry.encodedPath }) }, name) : h("span", {}, name, entry.target && h("span.quiet", {}, ` (link to ${entry.target})`));
     return h("tr", {}, h("td", {}, boxes[index]), h("th", { scope: "row" }, h("div", {}, icon(isFolder ? "folder" : "file"), label)),
       h("td", {}, entry.kind === "file" ? bytes(entry.size) : ""), h("td", {}, date(entry.modified)),
-      h("td", {}, !isFolder && button("Versions", () => show(`Versions of ${baseName(entry.path)}`, later(() => versions(entry, snapshots))), { class: "link", "aria-label": `Versions of ${name}` })));
+      h("td", {}, !isFolder && button("Versions", () => show(`Versions of ${entryName(entry)}`, later(() => versions(entry, snapshots))), { class: "link", "aria-label": `Versions of ${name}` })));
   });
   const heads = [all, "Name", "Size", "Modified", h("span.spoken", {}, "Versions")].map((title) => h("th", { scope: "col" }, title));
   update();
   return h("div", { onchange: update }, h("table.files", {}, h("thead", {}, h("tr", {}, heads)), h("tbody", {}, rows)), h("div.row.selection", {}, buttons, total));
-}
-
-/** @type {(encoded: string) => string} */
-function readable(encoded) {
-  try {
-    return decodeURIComponent(encoded);
-  } catch {
-    return encoded;
-  }
 }
 
 /** @type {(snapshot: Snapshot, path: string) => HTMLElement} */
@@ -75,6 +66,13 @@ function breadcrumbs({ id, roots }, path) {
   return h("nav", { "aria-label": "Folder" }, h("ol.crumbs", {}, h("li", {}, h("a", { href: address("restore", { snapshot: id }) }, "All folders")), links));
 }
 
+/** @type {(snapshot: string, path: string, shown: number) => HTMLElement} */
+function wholeFolder(snapshot, path, shown) {
+  const items = [{ snapshot, entry: { kind: "directory", path: readable(path), encodedPath: path, size: 0, modified: 0 } }];
+  return notice("note", h("p", {}, `This folder has more than one page. “Select all” covers only the ${count(shown, "item")} shown here.`),
+    row(button("Restore the whole folder…", () => restore(items)), button("Download the whole folder", () => download(items))));
+}
+
 /** @type {(snapshot: Snapshot, query: URLSearchParams, snapshots: Snapshot[]) => Promise<Child>} */
 async function folder({ id }, query, snapshots) {
   const [path, after] = [query.get("path"), query.get("after")];
@@ -85,8 +83,10 @@ async function folder({ id }, query, snapshots) {
   if (!entries.length) return quiet("This folder is empty.");
   const sorted = entries.toSorted((one, other) => Number(other.kind === "directory") - Number(one.kind === "directory"));
   return [
-    selectable(sorted.map((entry) => ({ snapshot: id, entry })), snapshots, (entry) => (path ? baseName(entry.path) : entry.path)),
-    next && path && row(h("a.button", { href: address("restore", { snapshot: id, path, after: entries[entries.length - 1].encodedPath }) }, "Next page")),
+    path && (next || after) && wholeFolder(id, path, entries.length),
+    selectable(sorted.map((entry) => ({ snapshot: id, entry })), snapshots, (entry) => (path ? entryName(entry) : readable(entry.encodedPath))),
+    path && (next || after) && row(after && h("a.button", { href: address("restore", { snapshot: id, path }) }, "First page"),
+      next && h("a.button", { href: address("restore", { snapshot: id, path, after: entries[entries.length - 1].encodedPath }) }, "Next page")),
   ];
 }
 
@@ -102,7 +102,7 @@ async function results(pattern, snapshots) {
   return [
     h("p", { role: "status" }, `${count(items.length, "match", "matches")} in ${count(report.snapshots, "snapshot")}${items.length ? ", each in its newest version" : ""}.${cut} `,
       h("a", { href: address("restore") }, "Back to folders")),
-    items.length > 0 && selectable(items, snapshots, (entry) => entry.path),
+    items.length > 0 && selectable(items, snapshots, (entry) => readable(entry.encodedPath)),
   ];
 }
 

@@ -4,7 +4,7 @@ import { ask, button, copyable, show, toast } from "./dialogs.js";
 import { address, badge, card, facts, h, heading, notice, quiet, row, table } from "./dom.js";
 import { count, date } from "./format.js";
 import { answersOf, form, group, input, option, select } from "./forms.js";
-import { later, redraw } from "./state.js";
+import { later, overview, redraw } from "./state.js";
 
 /** @type {(room: Room) => Promise<void>} */
 async function join({ room, name, title, host, organiserWords, profile, attributes, filter }) {
@@ -49,6 +49,8 @@ function nextStep(room) {
 
 /** @type {() => HTMLElement} */
 export function roomsCard() {
+  const { waiting, machine } = overview.status;
+  if (waiting || machine.isBrokerAway) return card("Rooms", quiet("Rooms cannot be listed while the machine that started the network is out of reach."));
   return card("Rooms", later(async () => {
     /** @type {{ rooms: Room[], silent: string[] }} */
     const { rooms, silent } = await get("rooms");

@@ -1,7 +1,8 @@
 // Changes to the configuration file.
 import { ApiError, get, pause } from "./api.js";
 import { act, toast } from "./dialogs.js";
-import { loadOverview } from "./state.js";
+import { notice } from "./dom.js";
+import { live, loadOverview, overview } from "./state.js";
 
 /** @typedef {{ name?: string, values?: Values, secret?: string }} Change */
 
@@ -29,14 +30,16 @@ function affected(settings, { name, values = {} }) {
  * @type {(route: string, change: Change, base: Settings) => Promise<void>}
  */
 export async function submit(route, change, base) {
-  try {
-    await act(route, { ...change, revision: base.revision });
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 409) throw error;
-    const fresh = await loadSettings();
-    if (fresh.revision === base.revision || affected(fresh, change) !== affected(base, change)) throw error;
-    await act(route, { ...change, revision: fresh.revision });
+  const fresh = await loadSettings();
+  if (affected(fresh, change) !== affected(base, change)) {
+    throw new ApiError({ message: "this was changed by someone else meanwhile; nothing was saved", hint: "reload the page to see that change, then make yours again" }, 409);
   }
+  await act(route, { ...change, revision: fresh.revision });
+}
+
+/** @type {() => HTMLElement} */
+export function interruption() {
+  return live(() => overview.work.length > 0 && notice("attention", "Saving interrupts the work in progress. A backup keeps what it has uploaded, and the next one goes on from there."));
 }
 
 /**

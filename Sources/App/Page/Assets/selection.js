@@ -2,7 +2,7 @@
 import { pause, post } from "./api.js";
 import { act, ask, button, copyable, show, toast } from "./dialogs.js";
 import { h, more, notice, quiet } from "./dom.js";
-import { baseName, count } from "./format.js";
+import { count, entryName } from "./format.js";
 import { choice, input, onlyIf, option, textArea } from "./forms.js";
 import { loadFolder, pickFolder } from "./picker.js";
 import { loadSettings } from "./saving.js";
@@ -20,7 +20,7 @@ function bySnapshot(items) {
 
 /** @type {(items: Item[]) => string} */
 function nameOf(items) {
-  return items.length === 1 ? baseName(items[0].entry.path) : count(items.length, "item");
+  return items.length === 1 ? entryName(items[0].entry) : count(items.length, "item");
 }
 
 /** @type {(items: Item[]) => Promise<void>} */
@@ -70,7 +70,7 @@ export async function restore(items) {
     mayReturn ? onlyIf("where", ["folder"], field, browse) : [field, browse],
     choice("If a file is already there", "existing", [
       ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Overwrite it", "Changes made since the backup are lost. This needs your password."]]),
-    restoreUser && notice("note", `The restored files will belong to the user ${restoreUser}, as whom the node runs. `,
+    restoreUser && notice("note", `The restored files will belong to the user ${restoreUser}, as whom the node runs. So will those that you overwrite, and their present owners may lose access to them. `,
       more(mayReturn ? "Restoring with the original owners" : "Restoring to the original place",
         quiet(`The node writes only to folders that ${restoreUser} may change. To put the files back in place with their owners, run this on its machine:`),
         copyable(commands.join("\n")))),

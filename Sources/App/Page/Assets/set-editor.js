@@ -6,7 +6,7 @@ import { baseName, count, date, lines } from "./format.js";
 import { answersOf, form, input, onlyIf, option, select, textArea } from "./forms.js";
 import { icon } from "./icons.js";
 import { pickFolder } from "./picker.js";
-import { differences, loadSettings, save } from "./saving.js";
+import { differences, interruption, loadSettings, save } from "./saving.js";
 import { overview } from "./state.js";
 
 /** @typedef {import("./forms.js").Answers} Answers */
@@ -36,6 +36,7 @@ function folderList(paths, nameField) {
     if (!paths.includes(path)) paths.push(path);
     if (nameField && !nameField.value) nameField.value = baseName(path).toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "");
     draw();
+    list.dispatchEvent(new Event("change", { bubbles: true }));
   }))];
 }
 
@@ -56,30 +57,34 @@ function scheduleFields(schedule) {
 function valuesOf(answers, paths) {
   const when = answers.text("when");
   const schedule = { hours: `every ${answers.text("hours")}h`, custom: answers.text("custom"), none: "" }[when] ?? `${when} ${answers.text("time")}`;
-  const typed = ["quorum", "pieces", "vault", "exclude_larger_than", "keep.within", ...KEEP.map((key) => `keep.${key}`)];
+  const typed = ["quorum", "pieces", "vault", "keep.within", ...KEEP.map((key) => `keep.${key}`)];
   return {
     ...Object.fromEntries(typed.map((key) => [key, answers.text(key) ? [answers.text(key)] : DEFAULTS[key] ?? []])),
-    paths, schedule: lines(schedule), excludes: lines(answers.exact("excludes")),
+    paths, schedule: lines(schedule), exclude_larger_than: [answers.size("exclude_larger_than") || "0 B"],
+    // Spaces are part of a pattern.
+    excludes: answers.exact("excludes").split(/\r?\n/).filter((line) => line.trim()),
+    "keep.tags": lines(answers.exact("keep.tags").replaceAll(",", "\n")),
     exclude_caches: [String(answers.has("exclude_caches"))], one_file_system: [String(answers.has("one_file_system"))],
   };
 }
 
 /**
  * What the policy keeps of the snapshots that exist, or else what it will keep in time.
- * @type {(name: string | null, values: Values) => Promise<Child>}
+ * @type {(name: string, values: Values) => Promise<Child>}
  */
 async function retentionPreview(name, values) {
   const keep = Object.fromEntries(Object.entries(values).filter(([key]) => key.startsWith("keep.")));
   if (!Object.keys(differences(keep, DEFAULTS)).length) return notice("note", "All snapshots are kept.");
   /** @type {{ snapshot: Snapshot, reasons: string[] }[]} */
-  const judged = name ? await post("sets/preview", { name, values: keep }) : [];
+  const judged = name && values.paths.length ? await post("sets/preview", { name, values: { ...keep, paths: values.paths } }) : [];
   if (!judged.length) {
     const spans = ["", "hour", "day", "week", "month", "year"].map((unit, index) => {
       const number = Number(keep[`keep.${KEEP[index]}`][0]);
       return number > 0 && (unit ? `one per ${unit} for ${count(number, unit)}` : `the newest ${count(number, "snapshot")}`);
     });
     const within = keep["keep.within"][0] !== "0s" && `everything from the last ${keep["keep.within"][0]}`;
-    return notice("note", `Keeps ${[within, ...spans].filter(Boolean).join(", ")}.`);
+    const tagged = keep["keep.tags"].length > 0 && `those tagged ${keep["keep.tags"].join(" or ")}`;
+    return notice("note", `Keeps ${[within, ...spans, tagged].filter(Boolean).join(", ")}.`);
   }
   const gone = judged.filter((one) => !one.reasons.length).length;
   const items = judged.toSorted((one, other) => other.snapshot.createdAt - one.snapshot.createdAt).map(({ snapshot, reasons }) =>
@@ -126,17 +131,20 @@ export async function setEditor(query) {
   const preview = h("div", { role: "status" });
   const keep = h("div.stack", {}, quiet("How many snapshots to keep, besides pinned ones. “All within” takes a time, such as 14d. Leave all empty to keep everything."), h("div.columns.narrow", {},
     KEEP.map((key) => input(key === "last" ? "Newest" : key[0].toUpperCase() + key.slice(1), `keep.${key}`, { type: "number", min: 0, value: shown(`keep.${key}`) })),
-    input("All within", "keep.within", { value: shown("keep.within") })), preview);
+    input("All within", "keep.within", { value: shown("keep.within") }),
+    input("Tagged", "keep.tags", { value: old["keep.tags"]?.join(", ") })), preview);
+  const filters = more("More filters", input("Files larger than", "exclude_larger_than", { value: shown("exclude_larger_than"), placeholder: "No limit" }, "Such as 2 GB."),
+    option("Caches", "exclude_caches", { checked: Boolean(shown("exclude_caches")) }, "Folders with a CACHEDIR.TAG file."),
+    option("Other disks mounted inside these folders", "one_file_system", { checked: Boolean(shown("one_file_system")) }));
+  filters.toggleAttribute("open", ["exclude_larger_than", "exclude_caches", "one_file_system"].some(shown));
   const element = form([
     set?.hasCommands && notice("note", `This set runs shell commands before or after each backup. They can be changed only in ${settings.file}.`),
     card("Folders", [folderList(paths, nameField ? nameField.querySelector("input") : null), nameField]),
     card("Schedule", scheduleFields(old.schedule[0] ?? "")),
     card("Leave out", [
       textArea("Patterns, one per line", "excludes", (old.excludes ?? []).join("\n"), {}, "As in a .gitignore file, such as *.tmp or node_modules/"),
-      more("More filters", input("Files larger than", "exclude_larger_than", { value: shown("exclude_larger_than"), placeholder: "No limit" }),
-        option("Caches", "exclude_caches", { checked: Boolean(shown("exclude_caches")) }, "Folders with a CACHEDIR.TAG file."),
-        option("Other disks mounted inside these folders", "one_file_system", { checked: Boolean(shown("one_file_system")) }))]),
-    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)),
+      filters]),
+    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)), interruption(),
   ], "Save", async (answers) => {
     if (!paths.length) throw new Error("add at least one folder");
     const values = differences(valuesOf(answers, paths), set ? old : DEFAULTS);
@@ -146,10 +154,11 @@ export async function setEditor(query) {
   let turn = 0;
   const update = async () => {
     const mine = ++turn;
-    const content = await retentionPreview(name, valuesOf(answersOf(element), paths)).catch((error) => problemBox(problemOf(error)));
+    const judge = async (/** @type {Answers} */ answers) => retentionPreview(name ?? answers.text("name"), valuesOf(answers, paths));
+    const content = await judge(answersOf(element)).catch((error) => problemBox(problemOf(error)));
     if (mine === turn) fill(preview, content);
   };
-  keep.addEventListener("change", update);
+  element.addEventListener("change", update);
   update();
   return [heading(set ? `Edit ${set.name}` : "Add a backup set", null), element];
 }

@@ -6,10 +6,10 @@ import { friendName, lines } from "./format.js";
 import { input, onlyIf, option, select, textArea } from "./forms.js";
 import { changePassword } from "./login.js";
 import { showPhrase } from "./phrase.js";
-import { differences, loadSettings, save, submit } from "./saving.js";
+import { differences, interruption, loadSettings, save, submit } from "./saving.js";
 import { access, overview, redraw } from "./state.js";
 
-/** @typedef {{ key: string, label: string, help: string, none?: string, kind?: "list" | "flag" }} Setting */
+/** @typedef {{ key: string, label: string, help: string, none?: string, kind?: "list" | "flag" | "size" }} Setting */
 
 const RATES = "One rule per line, such as “20 Mbit/s” or “08:00-18:00 2 Mbit/s”. The first rule that matches the time applies.";
 /** @type {Record<string, Setting[]>} */
@@ -19,9 +19,9 @@ const GROUPS = {
     { key: "limits.down", label: "Download limit", help: RATES, none: "unlimited", kind: "list" },
   ],
   "Space for friends": [
-    { key: "holder.capacity", label: "Capacity", help: "The most that this machine stores for others, such as 500 GB." },
-    { key: "holder.grant", label: "Default quota", help: "For each friend who has no quota of their own. 0 means no limit.", none: "no limit" },
-    { key: "holder.reserve_free", label: "Always keep free", help: "The node refuses data that would leave less than this on the disk." },
+    { key: "holder.capacity", label: "Capacity", help: "The most that this machine stores for others, such as 500 GB.", kind: "size" },
+    { key: "holder.grant", label: "Default quota", help: "For each friend who has no quota of their own. 0 means no limit.", none: "no limit", kind: "size" },
+    { key: "holder.reserve_free", label: "Always keep free", help: "The node refuses data that would leave less than this on the disk.", kind: "size" },
   ],
   Redundancy: [
     { key: "owner.quorum", label: "Copies of your data", help: "1 to 8, each on a different machine." },
@@ -41,11 +41,6 @@ function line(label, value, ...controls) {
   return h("li.setting", {}, h("span", {}, label), h("span.quiet", {}, value), row(controls));
 }
 
-/** @type {() => Child} */
-function interruption() {
-  return overview.work.length > 0 && notice("attention", "Saving interrupts the work in progress. A backup keeps what it has uploaded.");
-}
-
 /** @type {(setting: Setting) => Promise<void>} */
 async function change({ key, label, help, kind }) {
   const settings = await loadSettings();
@@ -53,7 +48,7 @@ async function change({ key, label, help, kind }) {
   const field = kind === "flag" ? option(label, "value", { checked: old[0] === "true" }, help)
     : kind === "list" ? textArea(label, "value", old.join("\n"), {}, help) : input(label, "value", { value: old[0] }, help);
   await ask(label, [field, interruption()], "Save", (answers) => {
-    const words = kind === "flag" ? [String(answers.has("value"))] : lines(answers.exact("value"));
+    const words = kind === "flag" ? [String(answers.has("value"))] : lines(kind === "size" ? answers.size("value") : answers.exact("value"));
     return save("settings", { values: differences({ [key]: words }, settings.values) }, settings);
   });
   redraw();

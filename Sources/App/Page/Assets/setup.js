@@ -10,10 +10,19 @@ import { access, loadAccess } from "./state.js";
 
 const root = h("div");
 
+// The browser's Back button does what the one in the form does, unless the setup is running.
+addEventListener("popstate", () => root.querySelector("progress") || /** @type {HTMLElement?} */ (root.querySelector(".back"))?.click());
+
 /** @type {(title: string, ...content: Child[]) => void} */
 function step(title, ...content) {
   fill(root, gate(title, content));
   root.querySelector("h1")?.focus();
+}
+
+/** @type {(next: () => void) => void} */
+function enterStep(next) {
+  if (!history.state) history.pushState("step", "");
+  next();
 }
 
 /** @type {() => Promise<HTMLElement>} */
@@ -40,7 +49,7 @@ function passwordStep() {
 function chooseStep() {
   /** @type {(name: "add" | "friends" | "restore", title: string, text: string, next: () => void) => HTMLElement} */
   const way = (name, title, text, next) =>
-    h("button.way", { onclick: next }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
+    h("button.way", { onclick: () => enterStep(next) }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
   step("Set up this machine",
     way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
     way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
@@ -110,11 +119,11 @@ function setupForm(title, action, label, fields) {
     const text = (/** @type {string} */ name) => answers.text(name) || undefined;
     const number = (/** @type {string} */ name) => Number(answers.text(name)) || undefined;
     await post("setup", {
-      action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: text("capacity"), port: number("port"),
+      action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
       publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
     });
     await follow(progress);
-  }, button("Back", chooseStep)));
+  }, button("Back", chooseStep, { class: "back" })));
 }
 
 /** @type {() => void} */

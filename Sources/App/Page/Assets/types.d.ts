@@ -32,8 +32,10 @@ interface OwnerState {
 }
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
-  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number };
-  machine: { links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
+  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number;
+    bucket?: { address: string; auditedBytes: number; scrubbedBytes: number; limitBytes?: number } };
+  waiting?: string;
+  machine: { isBrokerAway?: boolean; links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
 }
 interface Day { proofs: number; failures: number; presence?: number }
 interface Friend {
@@ -63,7 +65,7 @@ interface Snapshot {
 }
 interface Entry {
   kind: string; path: string; encodedPath: string; size: number; modified: number; firstSnapshot?: string;
-  lastSnapshot?: string; snapshots?: number;
+  lastSnapshot?: string; snapshots?: number; target?: string;
 }
 /** A path in a snapshot. */
 interface Item { snapshot: string; entry: Entry }

@@ -13,6 +13,11 @@ enum PageFrame {
     /// For a listener that shows nothing to strangers.
     static var closed: HTML { html("<h1>Sign in to see this node.</h1>") }
 
+    /// The script waits for the node. A Refresh header would not do: it reloads no address that has a fragment.
+    static func waiting(_ reason: Failure) -> HTML {
+        html("<h1>\(reason.message.sentence.withCode)</h1>\n<p>\((reason.hint ?? "").sentence.withCode)</p>")
+    }
+
     /// Addresses are relative, so that a reverse proxy can serve it below any path.
     private static func html(_ content: HTML) -> HTML {
         """

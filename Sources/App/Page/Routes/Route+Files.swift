@@ -22,6 +22,10 @@ extension Route {
         .post("restore", .key, restore),
     ]
 
+    /// The routes that take a selection, which may be a whole page of long paths.
+    static let selectionPaths = ["download", "restore", "shares/create"]
+    static let selectionBodyMax = 8 << 20
+
     /// An entry, and its path in the form that requests take.
     private struct Entry: Encodable {
         let report: EntryReport
@@ -92,7 +96,12 @@ extension Route {
             {
                 try await administration.noteRestored(sets: [snapshot.set])
             }
-            return (report.text(.current), report.shortfall)
+            guard let kept = report.kept else { return (report.text(.current), report.shortfall) }
+            // In the browser, keeping them is a choice and not an oversight.
+            var rest = report
+            rest.problems -= kept
+            let text = "; kept \(HumanText.count(kept, "existing file")) with other content"
+            return (report.text(.current) + text, rest.shortfall)
         }
     }
 }

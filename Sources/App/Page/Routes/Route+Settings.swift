@@ -19,7 +19,7 @@ extension Route {
             try await call.report(NotifyTestRequest(names: [try call.body(Edit.self).named()]))
         },
         .post("reload", .session) { call in
-            try requireNoRestore(call)
+            try await requireNoRestore(call)
             await (try call.administration).reload()
             return .empty
         },
@@ -44,7 +44,7 @@ extension Route {
         }
         let change = try make(edit)
         if try await changesRetention(change, call) { try await call.require(.password) }
-        try requireNoRestore(call)
+        try await requireNoRestore(call)
         return .json(try await call.administration.apply(change, to: revision))
     }
 
@@ -60,19 +60,24 @@ extension Route {
     }
 
     /// A reload interrupts all work, and only a restore does not resume by itself.
-    private static func requireNoRestore(_ call: Call) throws(Failure) {
-        guard call.jobs.isRunning(RestoreRequest.self) else { return }
+    private static func requireNoRestore(_ call: Call) async throws(Failure) {
+        // A node that cannot report its status is restoring nothing, and may need this very change.
+        let work = (try? await call.perform(StatusRequest()))?.owner?.work ?? []
+        guard call.jobs.isRunning(RestoreRequest.self) || work.contains(where: { $0.kind == .restore }) else { return }
         throw Failure(
             .locked, "a restore is running, and a change of the settings would interrupt it",
             hint: "save again when it has finished")
     }
 
-    /// Which snapshots of a set its policy would keep after an edit.
+    /// Which snapshots of a set its policy would keep after an edit. A new set adopts those that have its name.
     private static func preview(_ call: Call) async throws -> HTTPResponse {
         let edit = try call.body(Edit.self)
         let name = try edit.named()
-        let rule = try await call.administration.retention(of: name, after: .editSet(name, edit.values ?? [:])).new
-        guard try await call.perform(SnapshotsRequest()).contains(where: { $0.set == name }) else {
+        let values = edit.values ?? [:]
+        let isNew = try await !call.administration.settings().sets.contains { $0.name == name }
+        let change: SettingsChange = isNew ? .addSet(name, values) : .editSet(name, values)
+        let rule = try await call.administration.retention(of: name, after: change).new
+        guard !rule.isEmpty, try await call.perform(SnapshotsRequest()).contains(where: { $0.set == name }) else {
             return .json([ForgetByRuleReport.Judged]())
         }
         return .json(

@@ -56,9 +56,11 @@ extension PageService {
 
     /// What somebody typed may be anywhere in a name.
     func find(_ text: String, atMost limit: Int) async throws -> ([EntryReport], FindReport) {
-        let isPattern = text.contains { "*?[".contains($0) }
+        let literal = "*\(text.replacing("\\", with: "\\\\").replacing("[", with: "\\["))*"
+        // Brackets are as often part of a name as of a pattern.
+        let patterns = text.contains { "*?".contains($0) } ? [text] : text.contains("[") ? [text, literal] : [literal]
         let found = Mutex<[EntryReport]>([])
-        var request = FindRequest(patterns: [RawText(isPattern ? text : "*\(text)*")])
+        var request = FindRequest(patterns: patterns.map { RawText($0) })
         request.ignoresCase = true
         let report = try await node.perform(request) { event in
             guard case .entries(let more) = event else { return }
@@ -80,14 +82,15 @@ extension PageService {
         return found.withLock { $0 }
     }
 
-    /// A file as it was, or a folder or several paths as a tar archive, always to be saved and never to be shown: it may be a web page.
+    /// A file as it was, or anything else as a tar archive, always to be saved and never to be shown: it may be a web page.
     func download(_ ticket: String) async throws -> HTTPResponse {
         guard let requests = access.download(for: ticket), let request = requests.first else {
             throw Failure(
                 .notFound, "this download link has expired or was already used",
                 hint: "click Download again in the web UI")
         }
-        guard requests.count == 1 else {
+        let kind = try await node.perform(request) { _ in }.entry.kind
+        guard requests.count == 1, [.file, .directory].contains(kind) else {
             let bundle = try await SnapshotBundle(requests, of: node)
             return HTTPResponse(
                 "application/x-tar",
@@ -96,7 +99,8 @@ extension PageService {
         }
         let dump = try await SnapshotDump(request, of: node)
         let last = Array(dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...])
-        let name = last + (dump.isArchive ? Array(".tar".utf8) : [])
+        // Browsers ignore a name that is not UTF-8.
+        let name = (String(decoding: last, as: UTF8.self) + (dump.isArchive ? ".tar" : "")).utf8
         return HTTPResponse(
             dump.isArchive ? "application/x-tar" : "application/octet-stream",
             .stream(size: dump.isArchive ? nil : dump.top.size) { stream in

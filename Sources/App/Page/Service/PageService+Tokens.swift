@@ -13,8 +13,10 @@ extension PageService {
                     .failure(500, Failure(.failed, "cannot read the tokens", hint: "run `quloud token list`")))
             }
         }
-        if request.place.dropFirst(2).joined(separator: "/") == Route.proofPath, hasFullAccess(request) {
-            return .read(bodyMax: Route.proofBodyMax, nil)
+        let path = request.place.dropFirst(2).joined(separator: "/")
+        if path == Route.proofPath, hasFullAccess(request) { return .read(bodyMax: Route.proofBodyMax, nil) }
+        if Route.selectionPaths.contains(path), hasFullAccess(request) {
+            return .read(bodyMax: Route.selectionBodyMax, nil)
         }
         guard let route = DataRoute(request) else { return .read(bodyMax: HTTPServer.bodyMax, request.token) }
         return refusal(of: request, to: route).map { .refuse($0) } ?? .read(bodyMax: route.bodyMax, request.token)

@@ -60,11 +60,9 @@ package struct PageService: Sendable {
 
     /// Whoever opens the page while the node starts sees it as soon as it is there.
     private static func refusal(_ reason: Failure, of request: HTTPRequest) -> HTTPResponse {
-        var response = HTTPResponse.failure(reason)
+        let response = HTTPResponse.failure(reason)
         guard request.place.isEmpty, request.wantsHTML else { return response }
-        response = .html(PageFrame.refusal(reason), status: response.status)
-        response.headers["Refresh"] = "3"
-        return response
+        return .html(PageFrame.waiting(reason), status: response.status)
     }
 
     /// Nothing from elsewhere, nothing in frames, nothing kept, nothing told to others.

@@ -62,6 +62,8 @@ package struct RestoreProgress: Sendable, Equatable {
     package var isCounted = false
     /// What was not restored.
     package var problems = 0
+    /// Of those, the entries that exist with other content, and were not to be overwritten.
+    package var kept = 0
     /// What is there, though not in all as it was saved.
     package var incomplete = 0
     package init() {}

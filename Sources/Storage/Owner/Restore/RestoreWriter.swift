@@ -326,9 +326,13 @@ actor RestoreWriter {
         if error is CancellationError { throw error }
         if let error = error as? TreeError, error.kind == .full { throw RestoreStopped(path: path, reason: error) }
         missing.insert(path)
-        progress.update { $0.problems += 1 }
+        let isTaken = error as? TreeError == .taken
+        progress.update {
+            $0.problems += 1
+            if isTaken, !target.overwrites { $0.kept += 1 }
+        }
         let kept = isKept ? "; the partial file is kept, and the next restore to this folder resumes it" : ""
-        let isIrreplaceable = target.overwrites && error as? TreeError == .taken
+        let isIrreplaceable = target.overwrites && isTaken
         let reason = isIrreplaceable ? "the existing entry cannot be replaced; move it away" : Self.describe(error)
         remarks.tell(.failed, path, reason + kept)
     }

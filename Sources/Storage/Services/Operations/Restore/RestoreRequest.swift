@@ -145,12 +145,14 @@ package struct RestoreRequest: Operation {
         }
         let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && filter == nil && done.problems == 0)
         let shrunk = chosen.snapshot.shrunkFolders(among: try await owner.context.catalog.snapshots(), in: chosen.paths)
-        return RestoreReport(
+        var report = RestoreReport(
             snapshot: chosen.snapshot.id.description, takenAt: chosen.snapshot.createdAt.milliseconds,
             newer: chosen.newer, target: target, files: done.files, unchanged: done.unchangedFiles, bytes: done.bytes,
             problems: done.problems, incomplete: done.incomplete, missed: chosen.snapshot.problems,
             seconds: took.inSeconds, wholeSets: isWhole && shrunk.isEmpty && !set.isEmpty ? [set] : nil,
             shrunk: shrunk.isEmpty ? nil : shrunk)
+        report.kept = done.kept > 0 ? done.kept : nil
+        return report
     }
 
     package static func openTarget(
@@ -179,6 +181,8 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     package var bytes: Int64
     /// Entries that were not restored.
     package var problems: Int
+    /// Of those, the entries that exist with other content and were left as they are; nil if there are none.
+    package var kept: Int?
     /// Entries that were restored, but differ from the backup in some respect, such as their owner.
     package var incomplete: Int
     /// Entries that the backup could not read, or not consistently.
@@ -220,6 +224,7 @@ extension RestoreReport {
         (files, unchanged, bytes) = (files + one.files, unchanged + one.unchanged, bytes + one.bytes)
         (problems, incomplete, missed) = (problems + one.problems, incomplete + one.incomplete, missed + one.missed)
         seconds += one.seconds
+        if let more = one.kept { kept = (kept ?? 0) + more }
         wholeSets = (wholeSets ?? []) + (one.wholeSets ?? [])
         if let more = one.shrunk { shrunk = (shrunk ?? []) + more }
         let part = Part(
