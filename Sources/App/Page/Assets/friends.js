@@ -123,7 +123,6 @@ function ownStorage() {
   return card("Stored on this machine", [
     h("progress", { max: Math.max(1, holder.capacityBytes), value: holder.storedBytes, "aria-label": "Space used" }),
     quiet(`${bytes(holder.storedBytes)} of ${bytes(holder.capacityBytes)}; there is room for ${bytes(holder.freeBytes)} more.`),
-    holder.bucket && quiet(`It is kept in the bucket ${holder.bucket.address}. This month, audits and scrubs have downloaded ${bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes)}${holder.bucket.limitBytes ? ` of the ${bytes(holder.bucket.limitBytes)} allowed` : ""}.`),
     holder.leavesAt && notice("attention", `Your friends were asked to move their data away by ${date(holder.leavesAt)}.`),
   ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
 }

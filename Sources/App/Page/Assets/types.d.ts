@@ -32,8 +32,7 @@ interface OwnerState {
 }
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
-  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number;
-    bucket?: { address: string; auditedBytes: number; scrubbedBytes: number; limitBytes?: number } };
+  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number };
   waiting?: string;
   machine: { isBrokerAway?: boolean; links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
 }
