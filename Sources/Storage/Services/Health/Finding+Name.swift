@@ -29,6 +29,8 @@ extension Finding {
         case brokerStuck = "broker_stuck"
         case brokerOutdated = "broker_outdated"
         case brokerTwice = "broker_twice"
+        case brokerTakeover = "broker_takeover"
+        case clusterDegraded = "cluster_degraded"
         case certificateEnds = "certificate_ends"
         case diskFull = "disk_full"
         case nodeStopped = "node_stopped"
@@ -37,6 +39,7 @@ extension Finding {
         case storeTroubled = "store_troubled"
         case storeFull = "store_full"
         case storeDamaged = "store_damaged"
+        case bucketCapped = "bucket_capped"
         case friendMissed = "friend_missed"
         case messagesStuck = "messages_stuck"
         case keyAsked = "key_asked"
@@ -102,6 +105,8 @@ extension Finding.Name {
         case .brokerStuck: ("broker", "The broker is reachable, but not working.")
         case .brokerOutdated: ("broker", "The broker's version has known vulnerabilities.")
         case .brokerTwice: ("broker", "Two nodes run a broker for the same network.")
+        case .brokerTakeover: ("broker", "A member has started a new broker, and this node has not followed it.")
+        case .clusterDegraded: ("broker", "A host of the broker cluster is offline, or has not caught up.")
         case .certificateEnds: ("certificate", "A certificate expires soon, or has expired.")
         case .diskFull: ("disk", "The disk with the data directory is nearly full.")
         case .nodeStopped: ("node", "The daemon is not running.")
@@ -110,6 +115,7 @@ extension Finding.Name {
         case .storeTroubled: ("store", "The store for peers' data cannot be used.")
         case .storeFull: ("store", "This node has no space for more data from peers.")
         case .storeDamaged: ("store", "Some of the data that this node stores for peers is damaged or missing.")
+        case .bucketCapped: ("store", "Audits and scrubs have reached their monthly limit for reads from the bucket.")
         case .friendMissed: ("friends", "A peer has been offline for longer than its `missed_after` setting.")
         case .keyAsked:
             ("vaults", "A reader has requested the key to a vault, and will get it unless you veto the request.")
