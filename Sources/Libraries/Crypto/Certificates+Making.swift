@@ -13,7 +13,7 @@ extension Certificates {
     package static func authority(named name: String, seed: SecretBytes, _ span: Span) throws(CryptoError) -> [UInt8] {
         try written { out in
             seed.withUnsafeBytes {
-                quloud_write_certificate(out, $0.bytes, name, $0.bytes, name, 1, span.begin, span.end)
+                quloud_write_certificate(out, $0.bytes, name, $0.bytes, name, 1, span.begin, span.end, nil)
             }
         }
     }
@@ -22,14 +22,18 @@ extension Certificates {
     /// - Parameters:
     ///   - name: what clients expect it to say, whatever the server's address is.
     ///   - issuer: the authority's name and the seed of its key.
+    ///   - peerNames: such as "DNS:nas" and "IP:10.0.0.2", for a server that also connects to its peers.
     package static func server(
-        named name: String, seed: SecretBytes, issuer: (name: String, seed: SecretBytes), _ span: Span
+        named name: String, seed: SecretBytes, issuer: (name: String, seed: SecretBytes), _ span: Span,
+        peerNames: [String]? = nil
     ) throws(CryptoError) -> [UInt8] {
         let serial = Int(truncatingIfNeeded: span.begin)
+        let names = peerNames?.joined(separator: ",")
         return try written { out in
             seed.withUnsafeBytes { key in
                 issuer.seed.withUnsafeBytes {
-                    quloud_write_certificate(out, key.bytes, name, $0.bytes, issuer.name, serial, span.begin, span.end)
+                    quloud_write_certificate(
+                        out, key.bytes, name, $0.bytes, issuer.name, serial, span.begin, span.end, names)
                 }
             }
         }

@@ -66,6 +66,10 @@ package struct BrokerConfig: Sendable, Equatable {
     package var isDoorOpen = false
     /// Behind a forwarder, the server itself listens on this port of `innerHost`.
     var innerPort: UInt16?
+    package var cluster: Cluster?
+    /// A server dials routes only if it also listens for them, here on loopback.
+    var idleRoutePort: UInt16 = 0
+    var version = ServerVersion(2, 9, 0)
 
     package static let innerHost = "127.0.0.1"
 
@@ -104,7 +108,7 @@ package struct BrokerConfig: Sendable, Equatable {
         }
     }
 
-    /// The server's configuration file; the same text serves all versions from 2.9 on.
+    /// The server's configuration file, for any version from 2.9 on.
     func serverConfiguration(port: UInt16, login: Login, name: String) -> String {
         var lines = [
             "# written by quloud at every start; changes are lost",
@@ -137,7 +141,7 @@ package struct BrokerConfig: Sendable, Equatable {
                 "tls { cert_file: \(Self.quoted(tls.certificateFile)), key_file: \(Self.quoted(tls.keyFile)), timeout: 5 }"
             )
         }
-        return lines.joined(separator: "\n") + "\n"
+        return (lines + clusterLines).joined(separator: "\n") + "\n"
     }
 
     /// Puts a forwarded client's address into the server's greeting, which precedes TLS. Members learn their public
@@ -205,7 +209,7 @@ package struct BrokerConfig: Sendable, Equatable {
     private static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
 
     /// A string literal, the same in the server's configuration language and in TOML.
-    private static func quoted(_ text: String) -> String {
+    static func quoted(_ text: String) -> String {
         var quoted = "\""
         for character in text {
             if character == "\"" || character == "\\" { quoted.append("\\") }

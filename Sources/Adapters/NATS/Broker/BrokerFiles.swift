@@ -11,6 +11,7 @@ struct BrokerFiles: Sendable {
     private var password: String { directory + "/broker.password" }
     private var port: String { directory + "/broker.port" }
     private var storeVersion: String { directory + "/store.version" }
+    private var storeCluster: String { directory + "/store.cluster" }
     private var pid: String { directory + "/broker.pid" }
 
     func prepare() throws(BrokerError) {
@@ -49,6 +50,14 @@ struct BrokerFiles: Sendable {
         try write("\(version)\n", to: storeVersion)
     }
 
+    /// A store is of use only in the cluster that wrote it.
+    /// - Parameter cluster: nil for a single server.
+    func claimStore(in cluster: String?) throws(BrokerError) {
+        guard Self.read(storeCluster) ?? "" != cluster ?? "" else { return }
+        try removeStore()
+        try write(cluster ?? "", to: storeCluster)
+    }
+
     var hasStore: Bool { access(store, F_OK) == 0 }
 
     func removeStore() throws(BrokerError) {
@@ -74,6 +83,15 @@ struct BrokerFiles: Sendable {
         let descriptor = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure("open", log) }
         return descriptor
+    }
+
+    /// Empties a log that grew large while the server runs, and sets its last lines aside.
+    func trimLog() {
+        var facts = stat()
+        guard stat(log, &facts) == 0, facts.st_size > 8 << 20, let tail = Self.read(log, fromEnd: true),
+            (try? write(tail, to: log + ".1")) != nil
+        else { return }
+        truncate(log, 0)
     }
 
     /// The server that an earlier life of ours left behind, if it still runs and really is ours.

@@ -1,4 +1,3 @@
-import Dispatch
 import Glibc
 import QuloudCore
 import QuloudSystem
@@ -36,6 +35,9 @@ package actor EmbeddedBroker {
     private var stopping = false
     private var listeners: [AsyncStream<State>.Continuation] = []
 
+    /// nil for a single server.
+    package nonisolated let clusterName: Latest<String?>
+
     package private(set) var state = State.stopped {
         didSet { for listener in listeners { listener.yield(state) } }
     }
@@ -44,6 +46,7 @@ package actor EmbeddedBroker {
     package init(_ config: BrokerConfig, log: @escaping FabricLog = { _ in }, behind front: Front? = nil) {
         self.front = front
         self.config = config
+        clusterName = Latest(config.cluster?.name)
         self.log = log
         files = BrokerFiles(directory: config.directory)
     }
@@ -128,13 +131,19 @@ package actor EmbeddedBroker {
         self.binary = binary
         try files.prepare()
         await endLeftover()
+        config.version = binary.version
         try files.claimStore(for: binary.version)
+        try files.claimStore(in: config.cluster?.name)
         login = if let configured = config.login { configured } else { try files.loginOrNew() }
         closeFront?()
         port = try choosePort()
         try openFront()
         try files.save(port: port)
         name = config.serverName + "-" + String(UInt64.random(in: 0...UInt64.max), radix: 36)
+        if let cluster = config.cluster {
+            name = cluster.serverName
+            config.idleRoutePort = try ListeningPort.free(on: BrokerConfig.innerHost, besides: port)
+        }
         try files.write(config.serverConfiguration(port: port, login: login, name: name), to: files.configuration)
         let check: (exit: ChildProcess.Exit, output: String)
         do throws(ChildProcess.SpawnError) {
@@ -151,46 +160,22 @@ package actor EmbeddedBroker {
     /// Below the ephemeral range, so that no outgoing connection takes the port between two lives of the server.
     private func choosePort() throws(BrokerError) -> UInt16 {
         if let fixed = config.port {
-            guard Self.isFree(fixed, config.listenHost) else {
+            guard ListeningPort.isFree(fixed, on: config.listenHost) else {
                 throw BrokerError(.portTaken, "port \(fixed) on \(config.listenHost) is in use by another process")
             }
             return fixed
         }
-        if let saved = files.savedPort(), Self.isFree(saved, config.listenHost) { return saved }
-        return try Self.anyFreePort(on: config.listenHost, besides: 0)
-    }
-
-    private static func anyFreePort(on host: String, besides taken: UInt16) throws(BrokerError) -> UInt16 {
-        for _ in 0..<100 {
-            let port = UInt16.random(in: 20_000..<32_000)
-            if port != taken, isFree(port, host) { return port }
-        }
-        throw BrokerError(.portTaken, "no free port on \(host)")
+        if let saved = files.savedPort(), ListeningPort.isFree(saved, on: config.listenHost) { return saved }
+        return try ListeningPort.free(on: config.listenHost, besides: 0)
     }
 
     private func openFront() throws(BrokerError) {
         guard let front else { return }
-        let inner = try Self.anyFreePort(on: BrokerConfig.innerHost, besides: port)
+        let inner = try ListeningPort.free(on: BrokerConfig.innerHost, besides: port)
         config.innerPort = inner
         do { closeFront = try front(port, inner) } catch {
             throw BrokerError(.portTaken, "cannot listen on port \(port) of \(config.listenHost): \(error)")
         }
-    }
-
-    private static func isFree(_ port: UInt16, _ host: String) -> Bool {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        hints.ai_flags = AI_PASSIVE
-        var list: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(host, String(port), &hints, &list) == 0, let entry = list else { return false }
-        defer { freeaddrinfo(entry) }
-        let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
-        let descriptor = socket(entry.pointee.ai_family, kind, 0)
-        guard descriptor >= 0 else { return false }
-        defer { close(descriptor) }
-        var yes: Int32 = 1
-        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
-        return bind(descriptor, entry.pointee.ai_addr, entry.pointee.ai_addrlen) == 0 && listen(descriptor, 1) == 0
     }
 
     /// For Go's collector: chunks come and go, and to give memory back and take it anew costs more than to collect. So it
@@ -219,6 +204,7 @@ package actor EmbeddedBroker {
 
     private func launchOnce() async throws(BrokerError) -> ChildProcess {
         guard let binary, !stopping else { throw BrokerError(.stopped, "stopped") }
+        let launched = config
         let log = try files.openLog()
         defer { close(log) }
         let child: ChildProcess
@@ -236,6 +222,8 @@ package actor EmbeddedBroker {
             throw error
         }
         state = .running(pid: child.id)
+        // Members may have changed while it started.
+        if config != launched { child.signal(SIGHUP) }
         return child
     }
 
@@ -247,7 +235,9 @@ package actor EmbeddedBroker {
                 throw BrokerError(.cannotStart, "nats-server exited during startup: \(files.logTail())")
             }
             do throws(NATSError) {
-                _ = try await Self.check(settings, name)
+                let connection = try await Self.connect(settings, name)
+                // In a cluster, JetStream waits for servers that may be off.
+                if config.cluster == nil { _ = try await JetStream(connection).accountInfo() }
                 return
             } catch {
                 last = error.description
@@ -261,26 +251,14 @@ package actor EmbeddedBroker {
         throw stopping ? BrokerError(.stopped, "stopped") : BrokerError(.notReady, last)
     }
 
-    /// Connects and asks JetStream for its account: what a client needs, no more.
-    private static func check(
-        _ settings: NATSSettings, _ name: String
-    ) async throws(NATSError) -> JetStreamAccount {
+    private static func connect(_ settings: NATSSettings, _ name: String) async throws(NATSError) -> NATSConnection {
         let address = try BrokerAddress(settings.urls.first ?? "")
-        let greeting: Result<NATSServerInfo, NATSError> = await withCheckedContinuation { continuation in
-            DispatchQueue(label: "quloud.broker.greet").async {
-                do throws(NATSError) {
-                    continuation.resume(returning: .success(try InfoProbe.greet(address, timeout: .seconds(2))))
-                } catch {
-                    continuation.resume(returning: .failure(error))
-                }
-            }
-        }
-        guard try greeting.get().serverName == name else {
+        guard try await InfoProbe.greeting(at: settings.urls.first ?? "", timeout: .seconds(2)).serverName == name
+        else {
             throw NATSError(
                 .unreachable, "connect to", address.description, detail: "a different server is listening there")
         }
-        let connection = try await NATSConnection.connect(settings)
-        return try await JetStream(connection).accountInfo()
+        return try await NATSConnection.connect(settings)
     }
 
     // MARK: - Watching
@@ -289,7 +267,7 @@ package actor EmbeddedBroker {
     package func health() async throws(BrokerError) -> JetStreamAccount {
         guard case .running = state else { throw BrokerError(.notReady, "not running: \(state)") }
         do throws(NATSError) {
-            return try await Self.check(settings, name)
+            return try await JetStream(Self.connect(settings, name)).accountInfo()
         } catch {
             throw BrokerError(.notReady, error.description)
         }
@@ -339,6 +317,18 @@ package actor EmbeddedBroker {
         try files.removeStore()
         try await start()
     }
+
+    package func runs(in cluster: String?) -> Bool { state != .stopped && config.cluster?.name == cluster }
+
+    /// Starts the server again as part of another cluster, or alone.
+    package func restart(in cluster: BrokerConfig.Cluster?) async throws(BrokerError) {
+        await stop()
+        config.cluster = cluster
+        clusterName.set(cluster?.name)
+        try await start()
+    }
+
+    package func trimLog() { files.trimLog() }
 
     /// Stops the server and waits for its end: asked first, after six seconds forced.
     package func stop() async {

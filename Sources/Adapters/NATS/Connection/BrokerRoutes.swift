@@ -6,6 +6,7 @@ import Synchronization
 /// libnats keeps the list that it began with, waits for each silent address in turn, and reports the last one's error.
 /// A connection with routes therefore races the addresses at every connect, and gives the library only the winner.
 package final class BrokerRoutes: Sendable, Equatable {
+    private let preferred: @Sendable () -> String?
     private let alternatives: @Sendable () -> [String]
 
     /// As in RFC 8305. Where the configured address works, no other is dialled.
@@ -16,8 +17,18 @@ package final class BrokerRoutes: Sendable, Equatable {
         .badSettings, .unknownHost, .connectionRefused, .unreachable, .notNATS, .tlsFailed, .tlsNotOffered,
     ]
 
-    /// - Parameter alternatives: returns the URLs to try after the configured ones; called at every connect.
-    package init(alternatives: @escaping @Sendable () -> [String]) { self.alternatives = alternatives }
+    /// Both closures are called at every connect.
+    /// - Parameters:
+    ///   - alternatives: returns the URLs to try after the configured ones.
+    ///   - preferred: returns the URL of a server on this machine, which is tried first.
+    package init(
+        alternatives: @escaping @Sendable () -> [String], preferred: @escaping @Sendable () -> String? = { nil }
+    ) {
+        (self.alternatives, self.preferred) = (alternatives, preferred)
+    }
+
+    /// Makes the connections with these routes choose their address again.
+    package func reconnect() { SilenceWatch.shared.cut(using: self) }
 
     package static func == (left: BrokerRoutes, right: BrokerRoutes) -> Bool { left === right }
 
@@ -33,7 +44,7 @@ package final class BrokerRoutes: Sendable, Equatable {
     func connect(
         _ settings: NATSSettings, attempt: (NATSSettings, NATSServerInfo) throws(NATSError) -> Void
     ) throws(NATSError) {
-        let urls = urls(after: settings.urls)
+        let urls = urls(after: [preferred()].compactMap(\.self) + settings.urls)
         let probes = Probes(timeout: settings.connectTimeout)
         var untried = urls[...]
         var refused: [String] = []
@@ -51,12 +62,14 @@ package final class BrokerRoutes: Sendable, Equatable {
             do throws(NATSError) {
                 return try attempt(single, try probe.greeting.get())
             } catch {
-                guard Self.errorsOfStrangers.contains(error.kind) else { throw error }
+                // A co-host that was off may not know of a new member yet.
+                let isCoHost = !settings.urls.contains(probe.url) && (try? probe.greeting.get())?.cluster != nil
+                guard isCoHost || Self.errorsOfStrangers.contains(error.kind) else { throw error }
                 failures[probe.url] = error
                 if error.kind == .connectionRefused { refused.append(probe.url) }
             }
         }
-        throw Self.explain(failures, of: urls)
+        throw Self.explain(failures, of: self.urls(after: settings.urls))
     }
 
     private static func explain(_ failures: [String: NATSError], of urls: [String]) -> NATSError {

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import QuloudCore
 
 /// The greeting (`INFO`) of a NATS server, as far as it concerns us.
 package struct NATSServerInfo: Sendable, Equatable, Decodable {
@@ -14,6 +15,9 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
     package let tlsVerify: Bool
     /// The name of the cluster that it belongs to, if it does.
     package let cluster: String?
+
+    /// Quloud has set its cluster up, so the other servers are near.
+    var isInManagedCluster: Bool { cluster?.hasPrefix(ClusterPlan.namePrefix) == true }
 
     private enum CodingKeys: String, CodingKey {
         case version

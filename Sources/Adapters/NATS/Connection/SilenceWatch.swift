@@ -43,6 +43,11 @@ final class SilenceWatch: Sendable {
         }
     }
 
+    func cut(using routes: BrokerRoutes) {
+        let entries: [Entry] = state.withLock { $0.entries.map { $0 } }
+        for entry in entries where entry.core?.settings.routes === routes { entry.socket.cut() }
+    }
+
     private func schedule(_ rules: [[UInt8]: SilenceRule]) {
         queue.asyncAfter(deadline: .now() + .seconds(1)) { [self] in tick(rules) }
     }

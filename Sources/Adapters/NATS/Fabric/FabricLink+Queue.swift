@@ -52,6 +52,8 @@ extension FabricLink {
     /// connected server, which reports a deleted consumer and cannot restart without ending the connection.
     private func heartbeat(during wait: Duration) -> Duration? {
         guard wait >= .seconds(4) else { return nil }
+        // A new leader knows nothing of the pull, so this bounds the pause when a host loses power.
+        if connection.state.server?.isInManagedCluster == true { return min(wait / 4, .seconds(2)) }
         guard wait > .seconds(60) else { return min(wait / 4, .seconds(5)) }
         guard let server = connection.state.server, server.cluster == nil, server.jetStream else { return .seconds(15) }
         return nil

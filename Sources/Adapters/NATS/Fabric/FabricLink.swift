@@ -4,18 +4,18 @@ import QuloudCore
 /// had forgotten a stream or a consumer.
 package final class FabricLink: Sendable {
     let connection: NATSConnection
-    let jetStream: JetStream
     let provisioning: Provisioning
-    let settings: FabricSettings
+    private let configured: FabricSettings
     let log: FabricLog
+
+    var settings: FabricSettings { configured.adapted(to: connection) }
+    var jetStream: JetStream { JetStream(connection, timeout: settings.requestTimeout) }
 
     private init(_ connection: NATSConnection, _ settings: FabricSettings, log: @escaping FabricLog) {
         self.connection = connection
-        let settings = connection.state.server?.cluster == nil ? settings : settings.inCluster
-        self.settings = settings
+        configured = settings
         self.log = log
-        jetStream = JetStream(connection, timeout: settings.requestTimeout)
-        provisioning = Provisioning(jetStream, settings, log: log)
+        provisioning = Provisioning(connection, settings, log: log)
     }
 
     /// Connects, and makes the streams that are missing.
@@ -58,6 +58,14 @@ package final class FabricLink: Sendable {
             try await connection.requireSubscriptions(FabricSettings.subscriptionsNeeded)
         } catch {
             throw FabricError(error)
+        }
+    }
+
+    /// A server that is cut off from its cluster still answers, but silence there says nothing about other nodes.
+    func requireMajority() async throws(FabricError) {
+        guard connection.state.server?.cluster != nil else { return }
+        do throws(NATSError) { _ = try await jetStream.accountInfo() } catch {
+            if !error.isDenied { throw FabricError(error) }
         }
     }
 

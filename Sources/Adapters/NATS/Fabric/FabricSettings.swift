@@ -33,11 +33,16 @@ package struct FabricSettings: Sendable, Equatable {
 
     package init() {}
 
-    /// The answer of a server that died never comes, and to ask another costs little.
-    var inCluster: FabricSettings {
+    /// For the server that a connection has now: a broker can become a cluster while nodes use it.
+    func adapted(to connection: NATSConnection) -> FabricSettings {
+        guard let server = connection.state.server, server.cluster != nil else { return self }
         var settings = self
-        settings.requestTimeout = min(requestTimeout, .seconds(3))
-        settings.publishTimeout = min(publishTimeout, .seconds(3))
+        // A replica in memory forgets its votes and its log whenever its host restarts.
+        if server.isInManagedCluster { (settings.dataStorage, settings.replicas) = (.file, nil) }
+        // The answer of a server that died never comes, and to ask another costs little.
+        let patience: Duration = .seconds(server.isInManagedCluster ? 2 : 3)
+        settings.requestTimeout = min(requestTimeout, patience)
+        settings.publishTimeout = min(publishTimeout, patience)
         return settings
     }
 

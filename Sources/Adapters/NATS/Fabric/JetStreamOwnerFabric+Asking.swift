@@ -45,6 +45,7 @@ extension JetStreamOwnerFabric {
             }
         }
         if let answer = answers.first { return answer }
+        try await link.requireMajority()
         let operation = "\(kind.rawValue) request to node \(node.short) failed"
         guard isThere else { throw FabricError(.nobody, "\(operation): the node is offline") }
         throw FabricError(.timeout, "\(operation): no response within \(timeout)")
@@ -56,6 +57,7 @@ extension JetStreamOwnerFabric {
     ) async throws(FabricError) -> [Answer] {
         guard limit > 0 else { return [] }
         while isBack(within: Self.joining) { try await pause(.milliseconds(200)) }
+        try await link.requireMajority()
         let subject = FabricSubjects.broadcast(kind, from: member)
         let inbox = asking.openInbox(
             for: subject, countMax: max(limit, Self.answersMax), bytesMax: Self.broadcastBytesMax)

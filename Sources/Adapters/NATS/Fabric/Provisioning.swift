@@ -18,19 +18,22 @@ final class Provisioning: Sendable {
     /// Each try comes two seconds later than the one before: a quarter of an hour in all.
     private static let raisesMax = 30
 
-    private let jetStream: JetStream
-    private let settings: FabricSettings
+    private let connection: NATSConnection
+    private let configured: FabricSettings
+    private var settings: FabricSettings { configured.adapted(to: connection) }
+    private var jetStream: JetStream { JetStream(connection, timeout: settings.requestTimeout) }
     private let log: FabricLog
     private let state = Mutex(State())
     /// Consumers are made one after the other: the client library may swallow one of two refusals at the same moment.
     private let turn = ByteGate(capacity: 1)
     /// Until then a cluster may still find its servers, and streams are not made with fewer copies: members that may not
     /// change a stream could never give it more.
-    private let clusterIsComplete = ContinuousClock.now + .seconds(30)
+    private var clusterIsComplete: ContinuousClock.Instant { (connection.state.reconnectedAt ?? began) + .seconds(30) }
+    private let began = ContinuousClock.now
 
-    init(_ jetStream: JetStream, _ settings: FabricSettings, log: @escaping FabricLog) {
-        self.jetStream = jetStream
-        self.settings = settings
+    init(_ connection: NATSConnection, _ settings: FabricSettings, log: @escaping FabricLog) {
+        self.connection = connection
+        configured = settings
         self.log = log
     }
 
@@ -79,6 +82,8 @@ final class Provisioning: Sendable {
         } catch {
             // Somebody else looks after the streams, and using them will show whether they are there.
             if error.isDenied {
+                // After a change of hosts, the broker host is about to create them.
+                guard connection.state.server?.isInManagedCluster != true else { return }
                 return tell(stream.name, "this login may not inspect or create stream \(stream.name); continuing")
             }
             if error.isStorageFull { return try await makeUnreserved(stream, because: error) }

@@ -111,6 +111,17 @@ package struct StreamInfo: Sendable, Decodable {
         package let leader: String?
         /// A single server is one without a name.
         package let name: String?
+        /// Without the leader.
+        let replicas: [Peer]?
+    }
+
+    struct Peer: Sendable, Decodable {
+        let name: String
+        let current: Bool
+        let offline: Bool?
+        /// Nanoseconds since it was last heard.
+        let active: Int64
+        let lag: UInt64?
     }
 
     package let config: StreamConfig

@@ -8,6 +8,8 @@ import QuloudSystem
 /// The broker's side for its members, wired: who may log in, and the door.
 struct HubRole: Sendable {
     let service: HubService
+    let cluster: ClusterKeeper
+    let takeover: TakeoverDesk?
     private let identity: BrokerIdentity
     private let provider: NATSProvider
     private let addresses: AdvertisedAddresses
@@ -40,12 +42,14 @@ struct HubRole: Sendable {
         let (changes, changed) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         let book = try file.read()
         changed.yield()
-        let service = HubService(host, book: book, time: SystemTime()) { book in
+        let (coHosts, takeover) = (try directory.cluster.list(), try TakeoverDesk(directory, as: provider.identity))
+        let service = HubService(host, book: book, coHosts: coHosts.active.map(\.address.broker), time: SystemTime()) {
+            book in
             try file.write(book)
             changed.yield()
             Task { await beacons.show(book.invitations) }
         } admit: {
-            try await provider.admit($0, isDoorOpen: $1)
+            try await provider.admit($0, isDoorOpen: $1 || takeover?.awaited(among: $0).isEmpty == false)
         } retire: {
             try await retirement().retire($0)
         } record: {
@@ -54,8 +58,15 @@ struct HubRole: Sendable {
             addresses.warning(about: $0)
         }
         await addresses.publish(in: service, keepsFormer: true)
+        let cluster = ClusterService(
+            coHosts, of: service, keys: identity.keys, time: SystemTime(), entropy: SystemEntropy()
+        ) { try directory.cluster.save($0) }
+        let keeper = ClusterKeeper(
+            service: cluster, hub: service, identity: identity, provider: provider, logger: logger,
+            applied: Latest(await cluster.plan))
         return HubRole(
-            service: service, identity: identity, provider: provider, addresses: addresses, logger: logger,
+            service: service, cluster: keeper, takeover: takeover, identity: identity, provider: provider,
+            addresses: addresses, logger: logger,
             changes: changes, desk: try keys.map { try EscrowDesk(directory, keys: $0) })
     }
 
@@ -75,6 +86,7 @@ struct HubRole: Sendable {
             group.addTask { for await _ in rosters { await push() } }
             group.addTask { await addresses.follow(in: service) }
             group.addTask { await renew() }
+            group.addTask { await cluster.run() }
             group.addTask { await provider.keepRoom() }
             group.addTask { for await _ in changes { await service.recordMembers() } }
         }
@@ -130,11 +142,16 @@ struct HubRole: Sendable {
     private func answer(
         _ message: HostMessage, from member: NodeID?, _ found: @Sendable (SecretBytes) -> Void
     ) async throws -> HostMessage? {
+        if let member, let part = try await cluster.service.answer(message.content, from: member) {
+            return HostMessage(part)
+        }
+        if let member, !message.content.isEmpty { try await takeover?.arrived(member, at: service) }
         if let member {
             let roster = try await service.answer(message.content, from: member)
             let escrow = try await desk?.exchange(message.escrow, with: member, at: service)
             return HostMessage(roster, escrow: escrow, hostPushes: true)
         }
+        if let notice = await takeover?.answer(message.content, at: service) { return HostMessage(notice) }
         guard FabricKeyEscrow.isEscrow(message.content) else {
             return try await service.answer(message.content).map { HostMessage($0) }
         }

@@ -28,6 +28,7 @@ struct NodeAssembly: Sendable {
     let owner: OwnerRole?
     let holder: HolderRole?
     let hub: HubRole?
+    let hosting: HostingRole?
     let answering: AnsweringRole?
     let friends: FriendBook
     private let extensions: OpenExtensions
@@ -53,10 +54,11 @@ struct NodeAssembly: Sendable {
         let (provider, links) = (network.provider, network.links)
         var owner: OwnerRole?
         var opened: OpenExtensions?
+        var coHost: CoHostRole?
         do {
-            if case .daemon(let wait) = purpose, let provider {
-                network.absence = try await wait.run(provider, mayGoOn: links?.knowsPeers == true)
-            }
+            coHost = try await CoHostRole.open(
+                configuration, directory: directory, keys: keys, network: network, logger: logger)
+            try await network.awaitBroker(for: purpose, isCoHost: await coHost?.isServing == true)
             let hasOwner =
                 configuration.owner.enabled && directory.hasOwner && (purpose.isRecovery || !directory.isRecovering)
             let extensions = await OpenExtensions.open(
@@ -75,6 +77,9 @@ struct NodeAssembly: Sendable {
                 holder = try await HolderRole.open(
                     configuration, directory: directory, keys: keys, provider: provider, network: network,
                     extensions: extensions.list, logger: logger, isOwn: { await own?.contains($0) ?? false })
+            }
+            try await Succession.complete(configuration, in: directory, node: keys.id) {
+                try NodeRetirement(directory, owner: owner, holder: holder)
             }
             var hub: HubRole?
             if !purpose.isOfCommand, let provider {
@@ -95,15 +100,20 @@ struct NodeAssembly: Sendable {
             } else if let fabric = owner?.fabric {
                 links?.start(following: friends, over: fabric)
             }
+            let hosting = HostingRole(
+                directory, keys: keys, network: network, friends: friends, hub: hub, coHost: coHost,
+                broker: holder?.broker ?? owner?.broker)
             return NodeAssembly(
                 configuration: configuration, directory: directory, node: keys.id, provider: provider, links: links,
-                peers: peers, owner: owner, holder: holder, hub: hub, answering: answering, friends: friends,
+                peers: peers, owner: owner, holder: holder, hub: hub, hosting: hosting, answering: answering,
+                friends: friends,
                 extensions: extensions,
                 hold: hold, isOwnHold: held == nil)
         } catch {
             links?.close()
             await owner?.close()
             await opened?.close()
+            await coHost?.close()
             await provider?.close()
             throw error
         }
@@ -130,6 +140,7 @@ struct NodeAssembly: Sendable {
         await holder?.close()
         await owner?.close()
         await extensions.close()
+        await hosting?.close()
         await provider?.close()
         if isOwnHold { hold.close() }
     }
@@ -158,9 +169,11 @@ struct NodeAssembly: Sendable {
             if let holder { return try await holder.status() }
             guard configuration.holder.enabled else { return nil }
             return try await HolderRole.offlineStatus(configuration, directory: directory)
-        } machineStatus: { [configuration, directory, broker, links, upkeep = RecoveryUpkeep(self)] in
+        } machineStatus: { [configuration, directory, broker, links, hosting, upkeep = RecoveryUpkeep(self)] in
             var status = Surroundings(configuration: configuration, directory: directory).status(broker?())
             status.links = links?.status
+            status.hub = await hosting?.status(isFresh: false)
+            if status.hub?.isCluster == true, status.hub?.isWorking == false { status.isBrokerAway = true }
             status.recoveryGaps = await upkeep?.gaps()
             return status
         }
@@ -168,7 +181,7 @@ struct NodeAssembly: Sendable {
         services.notifying = configuration.notifies.map(Hook.init)
         (services.host, services.now) = (QuloudNode.hostName, { SystemTime().now })
         services.holder = holder?.service
-        services.hub = hub?.service
+        (services.hub, services.hosting) = (hub?.service, hosting)
         services.friends = friends
         services.keepsOwner = directory.hasOwner
         services.cards = .onDisk

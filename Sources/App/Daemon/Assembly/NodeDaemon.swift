@@ -65,6 +65,7 @@ struct NodeDaemon: Sendable {
         if let watch = missedWatch { work.append { await watch.run() } }
         if let answering = assembly.answering { work.append { await answering.run(with: services) } }
         if let hub = assembly.hub { work.append { await hub.run() } }
+        if let hosting = assembly.hosting { work.append { await hosting.run() } }
         if let membership = Membership(assembly, logger: logger) {
             work.append { await membership.run() }
         }

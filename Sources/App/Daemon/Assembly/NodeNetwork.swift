@@ -60,6 +60,20 @@ struct NodeNetwork: Sendable {
         }
     }
 
+    /// Waits for as long as the purpose allows.
+    mutating func awaitBroker(for purpose: NodeAssembly.Purpose, isCoHost: Bool) async throws {
+        guard let provider else { return }
+        switch (purpose, isCoHost || provider.isClustered) {
+        case (.daemon(let wait), true): absence = try await wait.runAsHost(provider)
+        case (.daemon(let wait), false): absence = try await wait.run(provider, mayGoOn: links?.knowsPeers == true)
+        // Co-hosts may need a recovering host's answer before the cluster can form.
+        case (.recovery, true): absence = try await provider.awaitCluster(for: .seconds(20))
+        // `owner` finds out again, and then tries the links.
+        case (.command, true): _ = try await provider.awaitCluster(for: .seconds(20))
+        case (_, false): break
+        }
+    }
+
     /// nil without a network.
     func owner() async throws(FabricError) -> OwnerSide? {
         func side(_ connection: ConnectedFabric<any OwnerFabric>, isCutOff: Bool = false) -> OwnerSide {

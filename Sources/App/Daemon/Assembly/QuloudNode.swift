@@ -29,21 +29,23 @@ package enum QuloudNode {
     ///   - address: of the broker, `host:port`.
     ///   - overriding: what was given on the command line, for the configuration file.
     ///   - isForRecovery: a new node gets no new owner: one comes back from its words afterwards.
+    ///   - isForced: a broker host gives up its own network.
     /// - Throws: `Failure`.
     package static func join(
         _ address: HostAndPort, with code: InviteCode, _ configuration: Configuration,
-        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool = false
+        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool = false,
+        isForced: Bool = false
     ) async throws -> Joined {
         try await explained {
             let friends = try MemberFile(DataDirectory(path: configuration.node.dataDirectory)).read().list.members
-            guard friends.isEmpty || configuration.fabric.broker != .embedded else {
+            guard isForced || friends.isEmpty || configuration.fabric.broker != .embedded else {
                 let names = friends.map(\.name).sorted().joined(separator: ", ")
                 throw Failure(
                     .usage,
                     "cannot join another network: this node runs the broker for \(names)",
                     hint:
                         "invite the other machine instead, or first remove each member with "
-                        + "`quloud friends remove NAME`"
+                        + "`quloud friends remove NAME`; if they have followed a takeover, add --force"
                 )
             }
             let joining = Joining(address: address, code: code)
@@ -58,6 +60,7 @@ package enum QuloudNode {
             }
             try await joining.run(in: directory)
             try ConfigurationEdit.set(fabric, in: configurationFile)
+            if isForced { try directory.forgetHosting() }
             return Joined(welcome: try joining.welcome(), words: nil)
         }
     }
@@ -77,6 +80,7 @@ package enum QuloudNode {
                 )
             }
             try ConfigurationEdit.set(Joining.none, in: configurationFile)
+            try directory.offer.remove()
             for path in [directory.roster, directory.authority, directory.login, directory.escrow, directory.peers] {
                 unlink(path)
             }

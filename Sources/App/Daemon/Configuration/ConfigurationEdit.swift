@@ -74,6 +74,13 @@ package struct ConfigurationEdit: Sendable {
         try change(index.map { "\(key.section)[\($0)].\(key.name)" } ?? key.path, to: toml)
     }
 
+    package mutating func set(_ overrides: [ConfigurationOverride]) throws {
+        for override in overrides {
+            guard let key = ConfigurationKey.named(override.key) else { continue }
+            try set(key, to: key.text(key.value(of: override.value)))
+        }
+    }
+
     /// Removes a `[[backup]]` or `[[notify]]`.
     package mutating func remove(_ section: String, at index: Int) throws {
         try change("\(section)[\(index)]", to: nil)
@@ -158,10 +165,7 @@ package struct ConfigurationEdit: Sendable {
     /// Writes values that the program chose, whatever else is wrong with the file.
     package static func set(_ overrides: [ConfigurationOverride], in file: String) throws {
         var edit = try ConfigurationEdit(file)
-        for override in overrides {
-            guard let key = ConfigurationKey.named(override.key) else { continue }
-            try edit.set(key, to: key.text(key.value(of: override.value)))
-        }
+        try edit.set(overrides)
         try edit.write(edit.editor.bytes)
         withExtendedLifetime(edit.lock) {}
     }

@@ -19,6 +19,11 @@ struct RosterFile: Sendable {
         (path, escrowPath) = (Array(directory.roster.utf8), Array(directory.escrow.utf8))
     }
 
+    /// The roster from before a takeover.
+    init(formerIn directory: DataDirectory) {
+        (path, escrowPath) = (Array(directory.formerRoster.utf8), Array(directory.escrow.utf8))
+    }
+
     var isThere: Bool { access(String(decoding: path, as: UTF8.self), F_OK) == 0 }
 
     /// nil where the node joined nobody.

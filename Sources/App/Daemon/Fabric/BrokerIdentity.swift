@@ -32,6 +32,11 @@ struct BrokerIdentity: Sendable {
         }
     }
 
+    /// Installs the broker host's route certificate, and returns its server's part; nil if the plan has no cluster.
+    func part(of node: NodeID, in plan: ClusterPlan) throws -> BrokerConfig.Cluster? {
+        try plan.part(of: node, in: directory.broker) { try keys.credentials(for: node, in: plan, at: plan.issued) }
+    }
+
     /// The server reads them when it starts, and when it is told of members.
     func writeCertificates() throws {
         let files = Self.files(directory)

@@ -48,9 +48,18 @@ struct BrokerWait: Sendable {
         return nil
     }
 
+    /// The same for a host of a cluster, which never waits for long: the others may need it to form the cluster.
+    func runAsHost(_ provider: NATSProvider) async throws -> FabricError? {
+        guard let error = try await provider.awaitCluster(for: .seconds(12)) else { return nil }
+        guard !isRequired else { throw error }
+        logger.tell(.brokerAwaited, "waiting for the other hosts of the broker", [.reason: .string(error.description)])
+        return error
+    }
+
     /// Starts again when somebody else's broker had answered, and went away before all roles were connected.
     func persisting<Value>(_ configuration: Configuration, _ start: () async throws -> Value) async throws -> Value {
-        let waits = !isRequired && configuration.fabric.broker != .embedded
+        let coHosts = try? DataDirectory(path: configuration.node.dataDirectory).cluster.list().active
+        let waits = !isRequired && (configuration.fabric.broker != .embedded || coHosts?.isEmpty == false)
         while true {
             do {
                 return try await start()

@@ -47,7 +47,9 @@ extension NATSProvider {
                 guard !Task.isCancelled, let shown = authority,
                     Certificates.fingerprint(pem: shown) != Certificates.fingerprint(pem: pinned)
                 else { continue }
-                _ = try? await Self.visit(url, trusting: shown, scratch: file + ".shown") { try await $0.ask(escrow) }
+                _ = try? await Self.visit(
+                    url, trusting: shown, scratch: file + ".shown\(UInt32.random(in: 0...UInt32.max))"
+                ) { try await $0.ask(escrow) }
             }
         }
     }
@@ -58,7 +60,7 @@ extension NATSProvider {
         return (try? await visit(url, trusting: shown, scratch: directory.authority + ".shown") { _ in true }) ?? false
     }
 
-    private static func visit<Value>(
+    static func visit<Value>(
         _ url: String, trusting authority: [UInt8], scratch: String, _ body: (any DoorLine) async throws -> Value
     ) async throws -> Value {
         defer { unlink(scratch) }

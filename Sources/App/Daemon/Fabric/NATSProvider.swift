@@ -28,15 +28,16 @@ struct BrokerFacts: Sendable {
     let isRefusing: Bool
     /// That its version has known holes, in words.
     let holes: String?
+    /// The name of its cluster, if it is one.
+    var cluster: String?
 }
 
-/// Reaches a fabric over NATS: the broker that the configuration names, or one that this node runs. With the file that examines it
-/// the only place of the daemon that knows of NATS.
+/// Reaches a fabric over NATS: the broker that the configuration names, or one that this node runs.
 struct NATSProvider: Sendable {
-    let settings: NATSSettings
-    private let identity: Ed25519.KeyPair
+    var settings: NATSSettings
+    let identity: Ed25519.KeyPair
     private let fabric: FabricSettings
-    private let broker: EmbeddedBroker?
+    let broker: EmbeddedBroker?
     /// Where the broker is for others, too.
     let hub: BrokerIdentity?
     /// What the fabric that the node joined told it; nil where its broker is the node's own.
@@ -80,6 +81,8 @@ struct NATSProvider: Sendable {
                 config.members = logins(list.members, host: identity.publicKey)
                 // A member that finds the door shut takes itself for removed.
                 config.isDoorOpen = list.isGathering(at: SystemTime().now)
+                let plan = try directory.cluster.list().plan(rosterNumber: list.number, at: SystemTime().now)
+                config.cluster = try hub.part(of: node, in: plan)
             }
             let meter = RelayMeter(limits, configuration.limits, broker: config)
             let broker = EmbeddedBroker(config, log: log, behind: meter?.front(log: log))
@@ -91,7 +94,7 @@ struct NATSProvider: Sendable {
                 relayLimits: meter?.limits, log: log)
             do {
                 // Other nodes may use the broker before this one does, or this one not at all.
-                try await provider.prepareOwn(broker)
+                if config.cluster == nil { try await provider.prepareOwn(broker) }
             } catch {
                 await provider.close()
                 throw error
@@ -105,7 +108,11 @@ struct NATSProvider: Sendable {
         let file = RosterFile(directory)
         guard fabric.tlsName == FabricKeys.brokerName, file.isThere else { return nil }
         // `Membership` reports a file that cannot be read.
-        return BrokerRoutes { ((try? file.read())?.roster?.addresses ?? []).map { "tls://\($0)" } }
+        return BrokerRoutes {
+            ((try? file.read())?.roster?.addresses ?? []).map { "tls://\($0)" }
+        } preferred: {
+            (try? directory.currentOffer())?.ownURL
+        }
     }
 
     /// All URLs at which the broker may be, the configured ones first.
@@ -121,6 +128,24 @@ struct NATSProvider: Sendable {
 
     /// This node runs the broker: it answers already.
     var isOwn: Bool { broker != nil }
+
+    /// This node's own broker is one server of a cluster, and works only together with others.
+    var isClustered: Bool { broker?.clusterName.value != nil }
+
+    /// Gives a server that has just started time to find its cluster. Returns why it has not, or nil.
+    func awaitCluster(for patience: Duration) async throws -> FabricError? {
+        let last = Latest(FabricError(.unable, "too few hosts of the broker cluster are online"))
+        let isReady = try await SystemTime().limit(patience) {
+            while true {
+                do throws(FabricError) {
+                    try await prepare()
+                    return true
+                } catch { if !Task.isCancelled { last.set(error) } }
+                try await Task.sleep(for: .milliseconds(250))
+            }
+        }
+        return isReady == true ? nil : last.value
+    }
 
     /// Makes what the fabric needs at the broker. Throws while it cannot be used.
     func prepare() async throws(FabricError) { try await FabricLink.prepare(settings, fabric, log: log) }
@@ -172,7 +197,7 @@ struct NATSProvider: Sendable {
     }
 
     /// With one that may do nothing: a server that knows no key does not tell members who come back that they are refused.
-    private static func logins(_ members: [Member], host: Bytes32) -> [BrokerConfig.Member] {
+    static func logins(_ members: [Member], host: Bytes32) -> [BrokerConfig.Member] {
         [.init(key: NKeySeed.publicText(host), permissions: FabricPermissions())]
             + members.map(BrokerConfig.Member.init)
     }
@@ -242,7 +267,7 @@ struct NATSProvider: Sendable {
     static func brokerConfig(_ configuration: Configuration, directory: DataDirectory) throws -> BrokerConfig {
         let broker = configuration.broker
         var config = BrokerConfig(directory: directory.broker)
-        config.serverPath = given(broker.server)
+        config.size(by: broker)
         guard let colon = broker.listen.lastIndex(of: ":") else {
             throw Failure(
                 .usage, "[broker] listen: \(broker.listen) is not host:port", hint: "use a value such as 127.0.0.1:4222"
@@ -262,13 +287,11 @@ struct NATSProvider: Sendable {
         if let address = HostAndPort(broker.publicHost, defaultPort: 0) {
             (config.publicHost, config.publicPort) = (address.host, address.port == 0 ? nil : address.port)
         }
-        config.memoryStoreMax = shareOfChunks(broker.memoryMax)
-        config.fileStoreMax = Int64(broker.storeMax)
         return config
     }
 
     /// The rest is, on disk, for tickets and receipts, and in memory for the server to work in.
-    private static func shareOfChunks(_ room: Int) -> Int64 { Int64(room / 4 * 3) }
+    fileprivate static func shareOfChunks(_ room: Int) -> Int64 { Int64(room / 4 * 3) }
 
     /// A password or token: the file's content without the line break.
     private static func secret(_ path: String) throws -> String {
@@ -283,6 +306,14 @@ struct NATSProvider: Sendable {
     private static func given(_ path: String) -> String? { path.isEmpty ? nil : path }
 }
 
+extension BrokerConfig {
+    /// Takes the settings that apply to a co-host's server as well.
+    mutating func size(by broker: Configuration.Broker) {
+        serverPath = broker.server.isEmpty ? nil : broker.server
+        (memoryStoreMax, fileStoreMax) = (NATSProvider.shareOfChunks(broker.memoryMax), Int64(broker.storeMax))
+    }
+}
+
 extension NATSConnection {
     fileprivate func host(from member: Ed25519.KeyPair) -> @Sendable ([UInt8]) async throws(FabricError) -> [UInt8] {
         { [self] (known: [UInt8]) async throws(FabricError) in try await BrokerDoor.ask(known, as: member, over: self) }
@@ -293,7 +324,7 @@ extension NATSConnection {
             let state = state
             return BrokerFacts(
                 isAway: state.link != .connected, isRefusing: state.refusedSince != nil,
-                holes: state.server.flatMap { BrokerDoctor.knownHoles(of: $0.version) })
+                holes: state.server.flatMap { BrokerDoctor.knownHoles(of: $0.version) }, cluster: state.server?.cluster)
         }
     }
 

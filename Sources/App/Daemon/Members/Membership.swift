@@ -94,7 +94,7 @@ struct Membership: Sendable {
     }
 
     /// A connection attempt cannot be interrupted, so a cancelled caller leaves it to end by itself.
-    private static func abandonIfCancelled<Value: Sendable>(
+    static func abandonIfCancelled<Value: Sendable>(
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         let result = Promise<Value>()

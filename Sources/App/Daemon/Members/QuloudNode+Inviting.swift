@@ -7,14 +7,14 @@ extension QuloudNode {
     /// stranger: only one that cannot be reached leads to the next, since a code is good for one guess.
     package static func join(
         anyOf address: HostAndPort?, with code: InviteCode, _ configuration: Configuration,
-        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool
+        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool, isForced: Bool = false
     ) async throws -> Joined {
         var hosts = if let address { [address] } else { try await hosts(inviting: code.number) }
         while true {
             do {
                 return try await join(
                     hosts.removeFirst(), with: code, configuration, overriding: overriding,
-                    configurationFile: configurationFile, isForRecovery: isForRecovery)
+                    configurationFile: configurationFile, isForRecovery: isForRecovery, isForced: isForced)
             } catch let failure as Failure where failure.kind == .fabricUnreachable && !hosts.isEmpty {}
         }
     }

@@ -170,7 +170,7 @@ struct NodeSetup: Sendable {
             if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
             if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
-            if gathersFriends { unlink(directory.members) }
+            if gathersFriends { try? directory.forgetHosting() }
             try aside?.putBack()
             unlink(directory.recoveryMark)
             throw await explaining(error)

@@ -14,7 +14,7 @@ struct OwnerBeside: Sendable {
 
     /// Files that tell who the node is, and how it enters the fabric.
     private static let identity = [
-        "node.key", "owner.key", "login.nk", "authority.pem", "friends", "members.json", "peers",
+        "node.key", "owner.key", "login.nk", "authority.pem", "friends", "members.json", "peers", "offer.json",
     ]
 
     private static let prefix = Array(".beside-".utf8)

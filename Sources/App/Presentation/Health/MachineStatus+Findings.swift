@@ -6,7 +6,8 @@ extension MachineStatus {
     package func findings(_ time: TimeText) -> [Finding] {
         let single = [owner, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
         let network: [Finding] = links?.findings ?? []
-        return certificates.compactMap { finding(of: $0, time) } + single
+        let hosting: [Finding] = hub?.findings ?? []
+        return certificates.compactMap { finding(of: $0, time) } + hosting + single
             + (recoveryGaps ?? []).map { $0.finding(time) } + notifiers + network
     }
 

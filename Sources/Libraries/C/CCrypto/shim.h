@@ -79,9 +79,10 @@ static inline int quloud_set_name(X509_NAME *name, const char *text) {
 
 // Writes a certificate in PEM for the Ed25519 key of `seed`, signed by that of `issuer_seed`; where the two are the same, that of an
 // authority. Times are seconds since 1970. The same arguments make the same bytes. 1 on success.
+// `peer_names`, unless NULL, is a list such as "DNS:nas,IP:10.0.0.2" for a server that also connects to its peers.
 static inline int quloud_write_certificate(BIO *out, const unsigned char *seed, const char *name,
                                            const unsigned char *issuer_seed, const char *issuer, long serial,
-                                           long long begin, long long end) {
+                                           long long begin, long long end, const char *peer_names) {
     int is_authority = seed == issuer_seed;
     X509 *certificate = X509_new();
     EVP_PKEY *key = quloud_ed25519(seed), *signer = quloud_ed25519(issuer_seed);
@@ -102,8 +103,9 @@ static inline int quloud_write_certificate(BIO *out, const unsigned char *seed, 
         BIO_snprintf(alternative, sizeof alternative, "DNS:%s", name);
         done = quloud_extend(certificate, &context, NID_basic_constraints, "critical,CA:FALSE") &&
                quloud_extend(certificate, &context, NID_key_usage, "critical,digitalSignature") &&
-               quloud_extend(certificate, &context, NID_ext_key_usage, "serverAuth") &&
-               quloud_extend(certificate, &context, NID_subject_alt_name, alternative);
+               quloud_extend(certificate, &context, NID_ext_key_usage,
+                             peer_names != NULL ? "serverAuth,clientAuth" : "serverAuth") &&
+               quloud_extend(certificate, &context, NID_subject_alt_name, peer_names != NULL ? peer_names : alternative);
     }
     done = done && X509_sign(certificate, signer, NULL) > 0 && PEM_write_bio_X509(out, certificate) == 1;
     EVP_PKEY_free(key);

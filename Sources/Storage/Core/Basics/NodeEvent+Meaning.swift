@@ -48,6 +48,8 @@ extension NodeEvent {
             .init(.warning, "Work is waiting because the broker is unreachable or not working.", [.subject])
         case .brokerWorking: .init(.info, "Work that was waiting for the broker has resumed.", [.subject])
         case .brokerMoved: .init(.info, "The broker has a new address.", [.address])
+        case .clusterChanged: .init(.info, "This node's server has joined or left a broker cluster.", [])
+        case .clusterFailed: .init(.warning, "This node cannot take its part in the broker cluster.", [.error])
         case .brokerEmptied:
             .init(
                 .warning, "The broker started with an empty store; owners resend the messages that it lost.", [.subject]

@@ -35,6 +35,8 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case brokerStuck = "broker.stuck"
     case brokerWorking = "broker.working"
     case brokerMoved = "broker.moved"
+    case clusterChanged = "cluster.changed"
+    case clusterFailed = "cluster.failed"
     case brokerEmptied = "broker.emptied"
     case brokerDiffers = "broker.differs"
     case brokerDelayed = "broker.delayed"

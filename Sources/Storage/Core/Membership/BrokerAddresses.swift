@@ -6,14 +6,16 @@ package struct BrokerAddresses: Sendable, Equatable {
     /// The target of `quloud hub move`, whether or not the broker has moved yet.
     package let announced: String?
     package let main: String
-    /// Further addresses of the same machine.
+    /// Further addresses of the same machine, then those of its co-hosts.
     package let others: [String]
 
-    /// Drops repeated addresses, and the last ones if a roster cannot hold them all.
-    package init(announced: String? = nil, main: String, others: [String] = []) {
+    /// Drops repeated addresses, and the last ones if a roster cannot hold them all. Each co-host keeps its one.
+    package init(announced: String? = nil, main: String, others: [String] = [], coHosts: [String] = []) {
         (self.announced, self.main) = (announced, main)
         var known: Set<String> = [main, announced ?? main]
-        self.others = Array(others.filter { known.insert($0).inserted }.prefix(Roster.addressesMax - 3))
+        let coHosts = coHosts.filter { known.insert($0).inserted }.prefix(ClusterPlan.coHostsMax)
+        let room = Roster.addressesMax - 3 - coHosts.count
+        self.others = Array(others.filter { known.insert($0).inserted }.prefix(room) + coHosts)
     }
 
     /// Reads `Roster.addresses`; nil if there are none.

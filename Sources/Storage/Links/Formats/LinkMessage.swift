@@ -13,14 +13,17 @@ package enum LinkMessage: Sendable, Equatable {
     /// The answer to a question, or the chunk that was asked for.
     case answer([UInt8])
     case directions(ChunkDirections)
+    /// A signed `TakeoverNotice`.
+    case notice([UInt8])
 
-    private enum Kind: UInt8 { case hello = 1, ping, pong, cancel, question, get, answer, directions }
+    private enum Kind: UInt8 { case hello = 1, ping, pong, cancel, question, get, answer, directions, notice }
 
     package func frame(id: UInt32) -> LinkFrame {
         var writer = WireWriter()
         let kind: Kind
         switch self {
         case .answer(let bytes): return LinkFrame(kind: Kind.answer.rawValue, id: id, body: bytes)
+        case .notice(let bytes): return LinkFrame(kind: Kind.notice.rawValue, id: id, body: bytes)
         case .ping: kind = .ping
         case .pong: kind = .pong
         case .cancel: kind = .cancel
@@ -48,6 +51,9 @@ package enum LinkMessage: Sendable, Equatable {
         switch Kind(rawValue: frame.kind) {
         case nil: return nil
         case .answer: return .answer(frame.body)
+        case .notice:
+            guard frame.body.count <= TakeoverNotice.sizeMax else { throw .outOfRange("size of a notice") }
+            return .notice(frame.body)
         case .ping: message = .ping
         case .pong: message = .pong
         case .cancel: message = .cancel

@@ -176,7 +176,7 @@ final class LinkSession: Sendable {
         case .cancel: state.withLock { $0.working[frame.id] }?.cancel()
         case .pong, .answer, .directions:
             state.withLock { $0.waiting[frame.id] }?.fulfil(.success(Response(message: message, took: took)))
-        case .question, .get: work(on: message, frame.id, handlers)
+        case .question, .get, .notice: work(on: message, frame.id, handlers)
         }
     }
 

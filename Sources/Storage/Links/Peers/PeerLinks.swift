@@ -32,6 +32,7 @@ package final class PeerLinks: Sendable {
         var redial = RedialRule()
         var obstacle = PeerPath.Obstacle.untried
         var dialledAt: Duration?
+        var notice: Notice?
     }
     struct Attempt {
         let since: Duration
@@ -52,6 +53,7 @@ package final class PeerLinks: Sendable {
         /// Returns when the chunk of a ticket is no longer on its way to this holder.
         var arrival: (@Sendable (StoreRequest) async -> Void)?
         var supplier: Supplier?
+        var notice: [UInt8]?
         /// Chunks that wait for the internet line on their way to other holders, by run.
         var forwarding: [MailboxID: Int] = [:]
         var tasks: [UInt64: Task<Void, Never>] = [:]
@@ -203,6 +205,7 @@ package final class PeerLinks: Sendable {
         before.attempt?.isOver.fulfil(.success(()))
         note(Note(.linkOpened, subject: link.peer.short, "linked directly to \(link.remote)"))
         thinOut(before.sessions, besides: session)
+        showNotice(on: session)
         let day = UInt32(clamping: time.now.milliseconds / 86_400_000)
         remember(link.peer) { entry in
             (entry.linkedOn, entry.isRelayed) = (day, false)
@@ -285,6 +288,7 @@ package final class PeerLinks: Sendable {
             countForwarding(1, of: run)
             await session.respond(.answer(answer), to: id)
             countForwarding(-1, of: run)
+        case .notice(let bytes): keep(notice: bytes, from: session)
         default: break
         }
     }

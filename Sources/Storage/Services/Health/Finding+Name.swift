@@ -105,7 +105,7 @@ extension Finding.Name {
         case .brokerStuck: ("broker", "The broker is reachable, but not working.")
         case .brokerOutdated: ("broker", "The broker's version has known vulnerabilities.")
         case .brokerTwice: ("broker", "Two nodes run a broker for the same network.")
-        case .brokerTakeover: ("broker", "A member has started a new broker, and this node has not followed it.")
+        case .brokerTakeover: ("broker", "A member has started a new broker, and a node has not followed it yet.")
         case .clusterDegraded: ("broker", "A host of the broker cluster is offline, or has not caught up.")
         case .certificateEnds: ("certificate", "A certificate expires soon, or has expired.")
         case .diskFull: ("disk", "The disk with the data directory is nearly full.")

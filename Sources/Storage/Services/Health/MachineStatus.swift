@@ -12,7 +12,7 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     /// Free space on the disk that holds the node's databases; nil if unknown.
     package var freeBytes: Int64?
     package var totalBytes: Int64?
-    /// The connection to the broker is down; nil if the node does not use one.
+    /// The connection to the broker is down, or its cluster has no majority; nil if the node does not use one.
     package var isBrokerAway: Bool?
     /// The broker is reachable, but rejects this node's login.
     package var isBrokerRefusing: Bool?
@@ -31,6 +31,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var recoveryGaps: [RecoveryGap]?
     /// nil if the node uses no direct links.
     package var links: LinksStatus?
+    /// The broker's hosts; nil unless the daemon is running, in a network whose broker Quloud manages.
+    package var hub: HubStatus?
 
     package struct Rival: Codable, Sendable, Equatable {
         package var name: String

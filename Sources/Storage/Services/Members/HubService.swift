@@ -42,6 +42,7 @@ package actor HubService {
     package private(set) var addresses: [String]
     /// Addresses that the roster still lists, because they may come back.
     private var formerAddresses: [String] = []
+    private var coHosts: [String]
     /// Explains why members outside this network may not reach an address; nil if nothing is known against it.
     package nonisolated let warning: @Sendable (String) -> String?
     /// Who has the newest one, by the token in their subjects.
@@ -66,14 +67,15 @@ package actor HubService {
     ///   - retire: stops counting on a member that left or was replaced.
     ///   - record: has the custody log say who the members are.
     package init(
-        _ host: FabricHost, book: Book, time: any TimeSource, save: @escaping @Sendable (Book) throws -> Void,
+        _ host: FabricHost, book: Book, coHosts: [String] = [], time: any TimeSource,
+        save: @escaping @Sendable (Book) throws -> Void,
         admit: @escaping @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void,
         retire: @escaping @Sendable (RetiredNode) async throws -> Void = { _ in },
         record: @escaping @Sendable (MemberList) async -> Void = { _ in },
         warning: @escaping @Sendable (String) -> String? = { _ in nil }
     ) {
         self.warning = warning
-        addresses = [host.address]
+        (addresses, self.coHosts) = ([host.address], coHosts)
         (self.retire, self.record) = (retire, record)
         self.host = host
         self.book = book
@@ -81,11 +83,12 @@ package actor HubService {
         self.save = save
         self.admit = admit
         door = Door(book.invitations, over: host.channel)
-        let listed = BrokerAddresses(announced: book.nextAddress, main: host.address)
+        let listed = BrokerAddresses(announced: book.nextAddress, main: host.address, coHosts: coHosts)
         roster = Self.roster(of: book, host, listed, time.now, for: friends)
     }
 
     package var members: [Member] { book.list.members.sorted { $0.name < $1.name } }
+    package var list: MemberList { book.list }
     private var hostName: String { book.hostName ?? host.name }
     /// Where the broker will be reached, and which members know.
     package var move: (address: String, informed: Set<NodeID>)? {
@@ -97,7 +100,8 @@ package actor HubService {
     package var invitationAddress: String { book.nextAddress ?? addresses[0] }
 
     private var listed: BrokerAddresses {
-        BrokerAddresses(announced: book.nextAddress, main: addresses[0], others: addresses + formerAddresses)
+        BrokerAddresses(
+            announced: book.nextAddress, main: addresses[0], others: addresses + formerAddresses, coHosts: coHosts)
     }
 
     /// Lists these addresses of the broker in the roster.
@@ -112,7 +116,7 @@ package actor HubService {
             let issued = max(time.now, old.issued.advanced(by: .milliseconds(1)))
             roster = Self.roster(of: book, host, new, issued, for: friends)
         }
-        return [new.main] + new.others
+        return [new.main] + new.others.filter { !coHosts.contains($0) }
     }
 
     private static func roster(
@@ -297,6 +301,13 @@ package actor HubService {
     /// Tells members where the broker will be, before it is there; nil: nowhere else.
     package func announce(move address: String?) async throws {
         book.nextAddress = address
+        book.list.renumber()
+        try await settle()
+    }
+
+    /// Lists the addresses of the cluster's other servers in the roster.
+    package func announce(coHosts addresses: [String]) async throws {
+        coHosts = addresses
         book.list.renumber()
         try await settle()
     }

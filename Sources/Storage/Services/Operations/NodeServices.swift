@@ -17,6 +17,8 @@ package struct NodeServices: Sendable {
     package var holder: HolderService?
     /// nil where the node runs no broker for others, or does not run.
     package var hub: HubService?
+    /// nil unless the node runs, in a network whose broker Quloud manages.
+    package var hosting: (any Hosting)?
     /// Whom it knows in its fabric.
     package var friends = FriendBook() {
         didSet { if case .success(let owner) = ownerRole { owner.peerNames.use(friends) } }
@@ -100,6 +102,12 @@ package struct NodeServices: Sendable {
         guard isRunning else {
             throw Failure(
                 .notFound, "this command needs the daemon, which is not running", hint: "start it with `quloud node`")
+        }
+        if let host = friends.roster, host.host != node {
+            throw Failure(
+                .notFound, "this node is not a broker host",
+                hint: "run this command on the broker host, \(host.hostName); if that machine is gone for good, see "
+                    + "`quloud help hub`")
         }
         throw Failure(
             .notFound, "this node is not a broker host",

@@ -13,12 +13,13 @@ struct JoinCommand: Command {
     var node = InitCommand()
     /// Brings an owner back on the way.
     var recovery: RecoverCommand?
+    var isForced = false
 
     static let definition = CommandDefinition(
         name: "join", summary: "join a network with an invite code",
         options: [
             Option("data-dir", value: "DIR"), Option("quorum", value: "N", alias: "replicas"), Option("no-owner"),
-            Option("no-holder"), Option("map-ports"),
+            Option("no-holder"), Option("map-ports"), Option("force"),
             Option("recover"), Option("words-file", value: "FILE"),
         ],
         help: """
@@ -32,6 +33,8 @@ struct JoinCommand: Command {
             Options:
               --map-ports         ask the router (UPnP) to forward the link port to this machine, so that
                                   members can connect directly. This opens the port to the internet
+              --force             join even though this node is a broker host with members, and stop
+                                  running their broker; for a host that returns after a takeover
 
             Options for a new node:
               --data-dir DIR      folder for keys, databases and the data stored for peers
@@ -71,18 +74,18 @@ struct JoinCommand: Command {
                 "--no-owner and --no-holder together leave the node with no role", hint: "use only one of them"
             )
         }
-        let file = arguments.value("words-file")
+        let (file, isForced) = (arguments.value("words-file"), arguments.flag("force"))
         guard arguments.flag("recover") else {
             if file != nil {
                 throw UsageError("--words-file requires --recover", hint: arguments.helpHint)
             }
-            return JoinCommand(address: address, code: code, node: node)
+            return JoinCommand(address: address, code: code, node: node, isForced: isForced)
         }
         guard node.owner else {
             throw UsageError("--recover and --no-owner cannot be combined", hint: "use only one of them")
         }
         let recovery = RecoverCommand(words: RecoverCommand.Words(file: file))
-        return JoinCommand(address: address, code: code, node: node, recovery: recovery)
+        return JoinCommand(address: address, code: code, node: node, recovery: recovery, isForced: isForced)
     }
 
     func run(_ session: Session) async throws {
@@ -91,7 +94,7 @@ struct JoinCommand: Command {
         let found = try session.nodeToBe(overriding: node.overrides)
         let joined = try await QuloudNode.join(
             anyOf: address, with: code, found.configuration, overriding: node.overrides, configurationFile: found.file,
-            isForRecovery: recovery != nil)
+            isForRecovery: recovery != nil, isForced: isForced)
         // Unlike the other options, this one also applies to an existing node.
         if node.mapsPorts { try ConfigurationEdit.set(InitCommand(mapsPorts: true).overrides, in: found.file) }
         if let recovery {

@@ -66,8 +66,9 @@ extension DoctorCommand {
     private func status(_ session: Session, besides findings: [Finding]) async -> [Finding] {
         do {
             let status = try await session.perform(StatusRequest(surveysLinks: true)).examined(.current)
-            guard status.isRunning, let links = status.machine.links else { return status.findings }
-            return status.findings + links.diagnosis
+            let found = status.findings + (status.machine.hub?.diagnosis ?? [])
+            guard status.isRunning, let links = status.machine.links else { return found }
+            return found + links.diagnosis
         } catch {
             return findings.worst > .note ? [] : [Finding("node", Failure(explaining: error))]
         }

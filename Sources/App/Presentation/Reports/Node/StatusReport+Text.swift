@@ -16,6 +16,7 @@ extension StatusReport {
             }
             if !owner.holders.isEmpty { parts.append(owner.holderTable(time)) }
         }
+        if let hub = machine.hub, hub.isCluster { parts.append(hub.table) }
         if let links = machine.links, !links.peers.isEmpty { parts.append(links.table) }
         if let holder { parts.append(holder.facts.text) }
         var node = Facts()

@@ -45,6 +45,12 @@ package enum MessageKind: UInt8, Sendable {
     case jobResponse = 43
     case roomRequest = 44
     case roomResponse = 45
+    case clusterRequest = 56
+    case clusterPlan = 57
+    case hostOffer = 58
+    case hostAssignment = 59
+    case takeoverRequest = 60
+    case takeoverNotice = 61
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

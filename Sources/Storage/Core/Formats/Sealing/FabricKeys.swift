@@ -7,10 +7,12 @@ package struct FabricKeys: Sendable {
     package static let brokerName = "broker.quloud"
     private static let authorityName = "Quloud fabric"
     /// 2026-01-01 to 2126-01-01, so that the authority is the same whenever it is made.
-    private static let authoritySpan = Certificates.Span(begin: 1_767_225_600, end: 4_922_899_200)
+    static let authoritySpan = Certificates.Span(begin: 1_767_225_600, end: 4_922_899_200)
 
     private let authority: SecretBytes
     private let broker: SecretBytes
+    /// The keys of a cluster's servers derive from it.
+    let hosting: SecretBytes
     /// Signs lists of members.
     package let signing: Ed25519.KeyPair
 
@@ -18,6 +20,7 @@ package struct FabricKeys: Sendable {
         guard secret.count == Self.secretCount else { throw .malformedKey }
         authority = KDF.derive(from: secret, purpose: "authority")
         broker = KDF.derive(from: secret, purpose: "broker")
+        hosting = KDF.derive(from: secret, purpose: "hosting")
         signing = try Ed25519.KeyPair(seed: KDF.derive(from: secret, purpose: "fabric-signing"))
     }
 
@@ -27,10 +30,13 @@ package struct FabricKeys: Sendable {
     }
 
     /// The broker's own, in PEM.
-    package func brokerCertificate(from begin: Timestamp, for span: Duration) throws(CryptoError) -> [UInt8] {
+    /// - Parameter seed: of a co-host's key.
+    package func brokerCertificate(from begin: Timestamp, for span: Duration, seed: SecretBytes? = nil)
+        throws(CryptoError) -> [UInt8]
+    {
         let start = begin.milliseconds / 1000
         return try Certificates.server(
-            named: Self.brokerName, seed: broker, issuer: (Self.authorityName, authority),
+            named: Self.brokerName, seed: seed ?? broker, issuer: (Self.authorityName, authority),
             .init(begin: start, end: start + span.components.seconds))
     }
 

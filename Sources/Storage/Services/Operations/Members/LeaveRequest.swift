@@ -32,6 +32,7 @@ package struct LeaveRequest: Operation {
                 hint: "start the daemon with `quloud node`, or ask the broker's operator to remove this node's login")
         }
         if !isForced {
+            try await node.refuseCoHost(node.node, to: "leave")
             if let holder = node.holder?.context { try await check(holder) }
             if let owner = try? node.owner() { try await check(owner) }
         }

@@ -17,6 +17,9 @@ package struct RemoveFriendRequest: Operation {
         if await !hub.members.contains(where: { $0.name == friend }), try await hub.withdraw(friend) {
             return FriendReport(name: friend, node: "", joinedAt: nil)
         }
+        if isForced != true, let member = node.friends.node(called: friend) {
+            try await node.refuseCoHost(member, to: "remove the member")
+        }
         if isForced != true, let owner = try? node.owner(), !owner.context.settings.readsOnly,
             let member = await hub.members.first(where: { $0.name == friend })
         {

@@ -1,0 +1,44 @@
+extension BrokerConfig {
+    /// One server's part in a cluster.
+    package struct Cluster: Sendable, Equatable {
+        package let name: String
+        /// JetStream knows its peers by name, so this must not change between starts.
+        package let serverName: String
+        /// `host:port`; nil for a server that dials all others, and is dialled by none.
+        package var listen: String?
+        package var advertise: String?
+        /// `host:port` of each server that listens.
+        package let routes: [String]
+        package let tls: TLS
+
+        package init(name: String, serverName: String, routes: [String], tls: TLS) {
+            (self.name, self.serverName, self.routes, self.tls) = (name, serverName, routes, tls)
+        }
+    }
+
+    /// nats-server always requires a certificate from both ends of a route with TLS.
+    var clusterLines: [String] {
+        guard let cluster else { return [] }
+        let routes = cluster.routes.map { Self.quoted("nats-route://\($0)") }.joined(separator: ", ")
+        var lines = [
+            // Otherwise a host that is off fills the log with a line every second.
+            "reconnect_error_reports: 3600",
+            "cluster {",
+            "  name: \(Self.quoted(cluster.name))",
+            "  listen: \(Self.quoted(cluster.listen ?? "\(Self.innerHost):\(idleRoutePort)"))",
+            "  routes: [\(routes)]",
+            // Members take addresses only from the signed roster.
+            "  no_advertise: true",
+            "  tls {",
+            "    cert_file: \(Self.quoted(cluster.tls.certificateFile))",
+            "    key_file: \(Self.quoted(cluster.tls.keyFile))",
+            "    ca_file: \(Self.quoted(cluster.tls.authorityFile ?? ""))",
+            "    timeout: 5",
+            "  }",
+        ]
+        if let advertise = cluster.advertise { lines.append("  advertise: \(Self.quoted(advertise))") }
+        // These versions turn a restarted host away until they notice that its old route is dead.
+        if version >= ServerVersion(2, 11, 0) { lines += ["  ping_interval: \"5s\"", "  ping_max: 3"] }
+        return lines + ["}"]
+    }
+}

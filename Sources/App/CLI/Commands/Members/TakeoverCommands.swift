@@ -1,0 +1,85 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudPresentation
+import QuloudServices
+
+struct TakeoverCommand: Command {
+    /// Where members will reach this machine.
+    var address: HostAndPort?
+    var listen: String?
+    var isForced = false
+
+    func run(_ session: Session) async throws {
+        let succession = try Succession(try session.existingNode().configuration)
+        if !isForced {
+            try await succession.requireSilentHost()
+            if let other = await session.hubStatus()?.successors.first?.name {
+                throw Failure(
+                    .usage, "\(other) has taken over already",
+                    hint: "run `quloud hub follow \(Wording.argument(other))`, or add --force to start another broker")
+            }
+        }
+        var report = try await succession.takeOver(
+            listen: listen ?? "0.0.0.0:\(address?.port ?? HostAndPort.brokerPort)", publicHost: address?.description
+        ) { settings in
+            do {
+                _ = try await session.edit { try $0.set(settings) }
+            } catch {
+                if try session.existingNode().configuration.fabric.broker != .embedded { try succession.abandon() }
+                throw error
+            }
+        }
+        report.address = await session.hubStatus()?.hosts.first?.address
+        var lines = [report.summary(host: "this node")]
+        if report.address == nil { lines.append("Start the node to open the broker.") }
+        if !report.members.isEmpty {
+            lines += [
+                "Next, on \(report.members.joined(separator: ", ")):",
+                "  sudo quloud hub follow \(Wording.argument(report.host)) \(report.address ?? "ADDRESS")",
+            ]
+        }
+        session.output.result(report, text: report.text(lines))
+    }
+}
+
+struct FollowCommand: Command {
+    var name: String
+    var address: HostAndPort?
+    var isForced = false
+
+    func run(_ session: Session) async throws {
+        let succession = try Succession(try session.existingNode().configuration)
+        _ = try succession.successor(named: name)
+        if !isForced { try await succession.requireSilentHost() }
+        let heard = await session.hubStatus()?.successors.first { $0.name == name }?.addresses ?? []
+        let typed = address.map { [$0.description] } ?? []
+        guard !(typed + heard).isEmpty else {
+            throw Failure(
+                .notFound, "no direct link has brought word of a takeover by \(name)",
+                hint: "give its broker's address: `quloud hub follow \(Wording.argument(name)) ADDRESS`")
+        }
+        let report = try await succession.follow(
+            name, at: typed + heard.filter { !typed.contains($0) }, isForced: isForced,
+            configurationFile: try session.existingFile())
+        try await session.reload()
+        session.output.result(report, text: report.text([report.summary(host: report.host)]))
+    }
+}
+
+extension Session {
+    /// nil unless the daemon is running and can tell.
+    fileprivate func hubStatus() async -> HubStatus? {
+        try? await QuloudNode.running(existingNode().configuration).perform(HubStatusRequest()) { _ in }
+    }
+}
+
+extension SuccessionReport {
+    fileprivate func summary(host: String) -> String {
+        "\(host) is now the broker host\(address.map { ", at \($0)" } ?? ""); copies on \(formerHost) no longer count"
+    }
+
+    fileprivate func text(_ lines: [String]) -> String {
+        let sheet = "The steps of a recovery have changed. Print them again with `quloud key show --paper FILE`."
+        return (lines + [sheet]).map(SafeText.line).joined(separator: "\n")
+    }
+}

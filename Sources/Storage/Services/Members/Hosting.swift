@@ -1,0 +1,46 @@
+import QuloudCore
+
+/// A running node's part in hosting its network's broker.
+package protocol Hosting: Sendable {
+    /// nil except on the broker host.
+    var cluster: ClusterService? { get }
+    /// - Parameter isFresh: asks the servers now, which takes a few seconds if one is off.
+    func status(isFresh: Bool) async -> HubStatus
+    /// Offers this node as a co-host. Without a `host`, it follows the machine's address.
+    func offer(host: String?, port: UInt16, routePort: UInt16) async throws
+    func withdrawOffer() async throws
+}
+
+extension NodeServices {
+    func requiredHosting() throws(Failure) -> any Hosting {
+        if let hosting { return hosting }
+        if let waiting {
+            throw Failure(
+                .fabricUnreachable, "the node is waiting \(waiting)",
+                hint: "start the broker host; if it is gone for good, see `quloud help hub`")
+        }
+        if !isRunning { _ = try requiredHub() }
+        throw Failure(
+            .notFound, "this node is in no network whose broker Quloud manages",
+            hint: "join one with `quloud join`, or open this node's broker to others with "
+                + "`quloud config set broker.listen 0.0.0.0:4222`")
+    }
+
+    func requiredCluster() throws(Failure) -> ClusterService {
+        guard let cluster = try requiredHosting().cluster else {
+            throw Failure(
+                .notFound, "this node is not the broker host",
+                hint: "run this command on \(friends.roster?.hostName ?? "the broker host")")
+        }
+        return cluster
+    }
+
+    /// Losing a co-host changes the broker for everybody, which must not happen in passing.
+    func refuseCoHost(_ member: NodeID, to action: String) async throws(Failure) {
+        let coHosts = await hosting?.status(isFresh: false).hosts.dropFirst() ?? []
+        guard let name = coHosts.first(where: { $0.node == member.description })?.name else { return }
+        throw Failure(
+            .partly, "cannot \(action): \(name) is a co-host of the broker",
+            hint: "first run `quloud hub remove \(Wording.argument(name))` on the broker host, or add --force")
+    }
+}

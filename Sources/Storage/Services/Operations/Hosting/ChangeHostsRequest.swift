@@ -1,0 +1,95 @@
+import QuloudCore
+
+/// `quloud hub add` and `quloud hub remove`. A change that leaves the broker worse off is taken back.
+package struct ChangeHostsRequest: Operation {
+    package static let name = "change-hosts"
+    package static let fabricNeed = FabricNeed.never
+
+    package var names: [String]
+    package var removes: Bool
+
+    package init(_ names: [String], removes: Bool) { (self.names, self.removes) = (names, removes) }
+
+    private static let patience: Duration = .seconds(75)
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> HubStatus {
+        let (hosting, cluster) = (try node.requiredHosting(), try node.requiredCluster())
+        try await cluster.turn.enter(1)
+        defer { cluster.turn.leave(1) }
+        try await cluster.followMembers()
+        let before = await cluster.list
+        var coHosts = before.chosen
+        for name in Set(names).sorted() {
+            let member = try member(name, in: node)
+            if removes {
+                guard before.contains(member) else {
+                    throw Failure(.notFound, "\(name) is not a co-host", hint: "`quloud hub status` lists the hosts")
+                }
+                coHosts.removeAll { $0.node == member }
+            } else if !before.contains(member) {
+                coHosts.append(CoHost(member, at: try await offer(of: member, name, hosting, cluster).address))
+            }
+        }
+        guard coHosts != before.chosen else { return await hosting.status(isFresh: true) }
+        try await cluster.choose(coHosts)
+        let text = "restarting the broker on \(Wording.count(coHosts.count + 1, "host")); running work waits for it"
+        emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+        do {
+            return try await confirm(hosting, cluster.time)
+        } catch  where !removes {
+            try await cluster.revert(to: before)
+            throw error
+        }
+    }
+
+    private func member(_ name: String, in node: NodeServices) throws(Failure) -> NodeID {
+        guard let member = node.friends.node(called: name) else {
+            throw Failure(
+                .notFound, "there is no member named \(name)", hint: "run `quloud friends` to list the members")
+        }
+        guard member != node.node else {
+            throw Failure(
+                .usage, "\(name) is the broker host, and always runs a server",
+                hint: "name only other members; to replace this machine, use `quloud hub move`")
+        }
+        return member
+    }
+
+    private func offer(
+        of member: NodeID, _ name: String, _ hosting: any Hosting, _ cluster: ClusterService
+    ) async throws -> HostOffer {
+        // A host that has just started hears the offers again within seconds.
+        for _ in 0..<8 where await cluster.offers[member] == nil { try await cluster.time.sleep(for: .seconds(1)) }
+        guard let offer = await cluster.offers[member] else {
+            throw Failure(
+                .notFound, "\(name) has not offered to be a co-host, or is offline",
+                hint: "run `quloud hub offer` on \(name), and leave its node running")
+        }
+        func series(_ version: String) -> [Substring] { Array(version.split(separator: ".").prefix(2)) }
+        if let own = await hosting.status(isFresh: false).hosts.first?.version, series(own) != series(offer.version) {
+            throw Failure(
+                .usage, "\(name) has nats-server \(offer.version), but this machine has \(own)",
+                hint: "install the same release series on all hosts, and restart their nodes")
+        }
+        return offer
+    }
+
+    private func confirm(_ hosting: any Hosting, _ time: any TimeSource) async throws -> HubStatus {
+        let end = time.uptime + Self.patience
+        while true {
+            try await time.sleep(for: .seconds(1))
+            let status = await hosting.status(isFresh: true)
+            let absent = status.hosts.filter { $0.state != .online }
+            let isFormed = status.isReplicated && !absent.contains { names.contains($0.name) }
+            if isFormed || !status.isCluster && status.isWorking == true { return status }
+            guard time.uptime >= end else { continue }
+            guard !removes else { return status }
+            throw Failure(
+                .failed,
+                ["the cluster did not form, so the broker keeps its previous hosts"]
+                    + absent.map { "\($0.name) at \($0.address): \($0.problem ?? "did not join")" },
+                hint: "all hosts must reach each co-host's broker port and route port (4222 and "
+                    + "\(CoHostAddress.usualRoutePort) by default); check addresses and firewalls")
+        }
+    }
+}
