@@ -57,11 +57,21 @@ package final class LinkedOwnerFabric: OwnerFabric {
             let reason = response == nil ? "no response within \(timeout)" : "its response is not valid"
             throw FabricError(.timeout, "\(kind.rawValue) request to node \(node.short) failed: \(reason)")
         }
+        let hadLink = links.holderSession(node) != nil
         // Only chunks are worth waiting for a link.
         if let answer = try await direct(kind == .retrieve ? .ifPromising : .never) { return answer }
+        // A restore that comes back to this holder has found no other, and should wait for it.
+        let isGone = kind == .retrieve && !hadLink ? false : await links.isGone(node)
         do throws(FabricError) {
-            return try await relay.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            let answer = try await relay.ask(
+                node, kind, timeout: isGone ? min(timeout, .milliseconds(300)) : timeout, request: request,
+                accept: accept)
+            links.noteAlive(node)
+            return answer
         } catch {
+            if isGone, error.kind == .timeout {
+                throw FabricError(.nobody, "\(kind.rawValue) request to node \(node.short) failed: the node is offline")
+            }
             // A holder that has lost the broker is "nobody" there, and may be linked by now.
             guard error.isOfBroker || error.kind == .nobody,
                 let answer = try await direct(error.isOfBroker ? .once : .never)
@@ -81,6 +91,8 @@ extension LinkedOwnerFabric: DirectLinks {
     package func isLocal(_ node: NodeID) -> Bool {
         links.holderSession(node)?.isLocal ?? (links.settings.relayLimits != nil)
     }
+
+    package func isGone(_ node: NodeID) async -> Bool { await links.isGone(node) }
 
     package func reachesAnyHolder() async -> Bool { await links.reachesAnyHolder() }
 

@@ -205,7 +205,7 @@ final class LinkSession: Sendable {
 
     private func lookForSilence() async {
         var rule = SilenceRule(frames: state.withLock(\.frames), progress: link.progress)
-        while (try? await time.sleep(for: SilenceRule.interval)) != nil {
+        while (try? await time.sleep(for: isLocal ? SilenceRule.intervalOnLAN : SilenceRule.interval)) != nil {
             switch rule.look(frames: state.withLock(\.frames), progress: link.progress) {
             case .dead: return close(LinkError(.silent, "the peer fell silent"))
             case .ping: post(.ping)

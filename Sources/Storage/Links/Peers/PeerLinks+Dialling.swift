@@ -25,7 +25,9 @@ extension PeerLinks {
             }
             group.addTask { [self] in
                 if !remembered.isEmpty { try? await time.sleep(for: .milliseconds(500)) }
-                guard !Task.isCancelled, let told = await exchangeAddresses(with: peer) else { return false }
+                guard !Task.isCancelled,
+                    let told = try? await exchangeAddresses(with: peer, patience: Self.exchangePatience)
+                else { return false }
                 obstacle.set(.unreachable)
                 learn(told, of: peer)
                 async let isDialled = dial(peer, at: told.filter { !remembered.contains($0) })
@@ -39,11 +41,12 @@ extension PeerLinks {
         return obstacle.value
     }
 
-    private func exchangeAddresses(with peer: NodeID) async -> [LinkAddress]? {
+    /// nil if the peer does not respond.
+    func exchangeAddresses(with peer: NodeID, patience: Duration) async throws(FabricError) -> [LinkAddress]? {
         guard let exchange = state.withLock(\.exchange) else { return nil }
         let (sent, told, hello) = (Captured(), Latest<[LinkAddress]?>(nil), hello)
-        _ = try? await exchange(
-            peer, Self.exchangePatience,
+        _ = try await exchange(
+            peer, patience,
             { [time, entropy] address in
                 let context = RequestContext.fresh(for: peer, returnAddress: address, time: time, entropy: entropy)
                 return sent.keep { LinkRequest(context: context, hello: hello).encoded }
@@ -54,6 +57,7 @@ extension PeerLinks {
                 told.set(response.addresses)
                 return true
             })
+        if told.value != nil { noteAlive(peer) }
         return told.value
     }
 

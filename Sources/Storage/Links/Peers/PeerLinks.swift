@@ -33,6 +33,7 @@ package final class PeerLinks: Sendable {
         var obstacle = PeerPath.Obstacle.untried
         var dialledAt: Duration?
         var notice: Notice?
+        var absence: Absence?
     }
     struct Attempt {
         let since: Duration
@@ -205,6 +206,7 @@ package final class PeerLinks: Sendable {
         before.attempt?.isOver.fulfil(.success(()))
         note(Note(.linkOpened, subject: link.peer.short, "linked directly to \(link.remote)"))
         thinOut(before.sessions, besides: session)
+        noteAlive(link.peer)
         showNotice(on: session)
         let day = UInt32(clamping: time.now.milliseconds / 86_400_000)
         remember(link.peer) { entry in
@@ -246,6 +248,7 @@ package final class PeerLinks: Sendable {
             guard var peer = state.peers[session.peer], peer.sessions.contains(where: { $0 === session })
             else { return (false, nil) }
             peer.sessions.removeAll { $0 === session }
+            if reason.kind == .silent, session.isLocal, session.hello?.serves == true { peer.absence = Absence() }
             if peer.sessions.isEmpty {
                 peer.redial.linkEnded(after: now - session.openedAt, at: now)
                 peer.obstacle = .untried

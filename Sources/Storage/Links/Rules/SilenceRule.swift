@@ -4,6 +4,7 @@ package struct SilenceRule: Sendable {
     package enum Verdict: Sendable, Equatable { case wait, ping, dead }
 
     package static let interval: Duration = .milliseconds(2500)
+    package static let intervalOnLAN: Duration = .milliseconds(1250)
     private static let pingAfter = 2
     private static let deadAfter = 6
     /// The kernel of a frozen process still acknowledges a ping or a request, but not a stream of data for long.

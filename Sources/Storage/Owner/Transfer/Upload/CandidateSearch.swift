@@ -152,6 +152,16 @@ actor CandidateSearch {
         return gone
     }
 
+    /// Drops and returns the holders that have vanished from the LAN, unless the run cannot do without them.
+    func dropGone() async -> Set<NodeID> {
+        guard let links = context.links else { return [] }
+        var gone: Set<NodeID> = []
+        for holder in candidates.holders where await links.isGone(holder.node) { gone.insert(holder.node) }
+        guard found.count(where: { !gone.contains($0.node) }) >= least else { return [] }
+        candidates.remove(gone)
+        return gone
+    }
+
     /// A quorum has answered. The word of it may come late, when all are known.
     private func begin(with first: [Announcement]) {
         let off = context.clock.off

@@ -6,6 +6,7 @@ extension Placer {
         let now = context.time.uptime
         guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
+        withdrawTickets(from: await search.dropGone())
         if context.disruptions != disruptions { try await repeatCalls(now: now) }
         if context.links?.isUploading == true { quiet.end(now: now) }
         withdrawTickets(from: try await search.replaceRetired())
@@ -25,7 +26,7 @@ extension Placer {
         for (id, step) in steps { try await retry(step, on: id) }
     }
 
-    /// A removed member will never answer, so its tickets count as refused and other holders are asked at once.
+    /// A removed or vanished holder will not answer, so its tickets count as refused and other holders are asked at once.
     private func withdrawTickets(from nodes: Set<NodeID>) {
         for node in nodes {
             for flight in flights.values where flight.placement.refuse(node) {

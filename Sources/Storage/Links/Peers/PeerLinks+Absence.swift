@@ -1,0 +1,33 @@
+import QuloudCore
+import Synchronization
+
+/// A machine that loses power says no goodbye, and the broker takes minutes to notice. Meanwhile every request to it
+/// would wait for its whole timeout.
+extension PeerLinks {
+    /// A LAN peer's link has fallen silent. Beyond the LAN, a slow line could not be told from a dead one in time.
+    struct Absence {
+        /// When the peer last failed to answer over the relay, too.
+        var confirmedAt: Duration?
+    }
+
+    private static let probePatience: Duration = .milliseconds(1500)
+    private static let confirmedFor: Duration = .seconds(10)
+
+    /// Whether the peer is silent on both paths. False if the relay cannot be asked.
+    func isGone(_ peer: NodeID) async -> Bool {
+        guard let absence = state.withLock({ $0.peers[peer]?.absence }), holderSession(peer) == nil else {
+            return false
+        }
+        if let last = absence.confirmedAt, time.uptime - last < Self.confirmedFor { return true }
+        do throws(FabricError) {
+            guard try await exchangeAddresses(with: peer, patience: Self.probePatience) == nil else { return false }
+        } catch { return false }
+        let now = time.uptime
+        return state.withLock { state in
+            state.peers[peer]?.absence?.confirmedAt = now
+            return state.peers[peer]?.absence != nil
+        }
+    }
+
+    func noteAlive(_ peer: NodeID) { state.withLock { $0.peers[peer]?.absence = nil } }
+}
