@@ -21,6 +21,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser")]
+import clusters
 import disasters
 import discovery
 import getting_started
@@ -42,14 +43,14 @@ from story import Skipped, transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
-SHORT_FORM = {
+SHORT_FORM = clusters.SHORT_FORM | {
     "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "rooms": rooms.story,
     "tables": tables.story, "web-ui": web_ui.story, "cuts": outages.cuts,
     "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,
 }
-STORIES = SHORT_FORM | {
+STORIES = SHORT_FORM | clusters.LONG_FORM | {
     "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,
     "previous-host": versions.previous_host, "previous-member": versions.previous_member,
     "previous-trustee": jobs.previous_trustee,

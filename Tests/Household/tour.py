@@ -82,6 +82,15 @@ class Tour:
             self.sudo(f"quloud {line}", 10).says(NOT_THE_HOST)
         self.sudo("quloud friends").says(r"(?s)hub .*garden .*attic ")
 
+    def a_member_can_offer_to_host_but_not_decide(self):
+        self.sudo("quloud hub offer").says("quloud hub add garden")
+        self.sudo("quloud hub status").says(r"(?s)a single server.*garden +offered")
+        self.sudo("quloud hub offer --cancel")
+        for action in "add garden attic", "remove attic":
+            self.sudo(f"quloud hub {action}", 10).says("run this command on hub")
+        for action in "takeover", "follow attic":
+            self.sudo(f"quloud hub {action}", 2).says("hub is online")
+
     def a_changed_file_is_backed_up_and_found(self):
         self.garden.write(f"{PICTURES}/beach.jpg", "the same beach, a year later\n")
         report = self.json("quloud backup documents")[0]
