@@ -53,6 +53,18 @@ import Testing
             .join(over: Line(hub: hub))
     }
 
+    @Test func aFullRosterTakesOnlyReplacements() async throws {
+        let broker = Broker()
+        let members = (1..<Roster.membersMax).map {
+            Member(name: "m\($0)", node: .numbered(UInt64($0)), login: Bytes32(), joined: Timestamp(milliseconds: 0))
+        }
+        broker.keep(HubService.Book(MemberList(members)))
+        let hub = hub(broker)
+        _ = try await hub.invite("last", isTicket: true, within: .seconds(600))
+        await #expect(throws: Failure.self) { try await hub.invite("more", isTicket: true, within: .seconds(600)) }
+        _ = try await hub.invite("m1", isTicket: true, within: .seconds(600), replacing: true)
+    }
+
     @Test func membersComeAndGo() async throws {
         let broker = Broker()
         let hub = hub(broker)

@@ -142,6 +142,13 @@ package actor HubService {
                 .usage, "there is already a member named \(name)",
                 hint: "choose another name, or add --replace if the new machine replaces that member's lost one")
         }
+        // A roster has no room for more, and the other members would never hear of them.
+        let expected = door.invitations.count { $0.name != name && $0.replaces == nil }
+        guard replaced != nil || book.list.members.count + expected < Roster.membersMax else {
+            throw Failure(
+                .failed, "cannot invite \(name): a network has at most \(Roster.membersMax) members and invitations",
+                hint: "remove one with `quloud friends remove`, or start a second network")
+        }
         // Who is invited again has lost the code.
         for old in door.invitations where old.name == name { void(old, .ended) }
         // Not the last one again: who still has that code would void this invitation with it.
