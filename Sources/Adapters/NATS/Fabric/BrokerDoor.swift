@@ -7,6 +7,7 @@ package enum BrokerDoor {
     private static let patience: Duration = .seconds(20)
     private static let escrowHeader = "Quloud-Escrow"
     private static let pushHeader = "Quloud-Pushes"
+    private static let rosterHeader = "Quloud-Roster"
 
     /// Hands on what is said, one after the other, and sends the answers back. Runs until cancelled or the connection is closed.
     /// - Parameter answer: gets the message, and the member who signed it; nil for a guest.
@@ -36,15 +37,17 @@ package enum BrokerDoor {
         _ subject: String, on connection: NATSConnection,
         _ answer: @Sendable (HostMessage, NodeID?) async -> HostMessage?
     ) async throws(NATSError) {
-        let questions = try await connection.subscribe(subject, pendingCountMax: 64, pendingBytesMax: 4 << 20)
+        // After a push, all members ask at once.
+        let (count, bytes) = subject == FabricSubjects.door ? (64, 4 << 20) : (2 * Roster.membersMax, 32 << 20)
+        let questions = try await connection.subscribe(subject, pendingCountMax: count, pendingBytesMax: bytes)
         while let message = try await questions.next(until: nil) {
             let isGuest = subject == FabricSubjects.door
             guard let address = message.reply, ReplyRule.allows(address), message.payloadCount <= Limits.messageSizeMax
             else { continue }
             let (content, sender) = isGuest ? (message.payload, nil) : MemberSignature.open(message)
-            guard isGuest || sender != nil,
-                let reply = await answer(HostMessage(content, escrow: escrow(in: message)), sender)
-            else { continue }
+            var request = HostMessage(content, escrow: escrow(in: message))
+            request.rosterHash = message.header(rosterHeader).flatMap { Hex.decode($0) }.flatMap { Bytes32($0) }
+            guard isGuest || sender != nil, let reply = await answer(request, sender) else { continue }
             try? await connection.publish(address, payload: reply.content, headers: headers(of: reply))
         }
     }
@@ -57,6 +60,7 @@ package enum BrokerDoor {
         var headers: [(String, String)] = []
         if let escrow = message.escrow { headers.append((escrowHeader, Hex.encode(escrow))) }
         if message.hostPushes { headers.append((pushHeader, "1")) }
+        if let hash = message.rosterHash { headers.append((rosterHeader, hash.hex)) }
         return headers
     }
 

@@ -18,6 +18,7 @@ struct HubRole: Sendable {
     private let changes: AsyncStream<Void>
     /// nil without an owner.
     private let desk: EscrowDesk?
+    private let exchange = RosterExchange()
     private static let renewEvery: Duration = .seconds(30 * 86_400)
 
     /// nil where the broker is somebody else's, or for this machine alone.
@@ -115,7 +116,11 @@ struct HubRole: Sendable {
             guard !members.isEmpty else { return }
             let roster = await service.roster
             do throws(FabricError) {
-                return try await provider.push(roster, to: members)
+                for push in await exchange.pushes(of: roster, to: members, by: service.host.signing) {
+                    try await provider.push(push.bytes, to: push.members)
+                }
+                try? await Task.sleep(for: RosterExchange.pause(afterPushTo: members.count))
+                return
             } catch {
                 if !hasFailed, !Task.isCancelled {
                     logger.tell(
@@ -164,7 +169,9 @@ struct HubRole: Sendable {
             do {
                 try await provider.serveDoor { message, member in
                     do {
-                        return try await answer(message, from: member, found)
+                        return try await exchange.answer(message, from: member) {
+                            try await answer($0, from: member, found)
+                        }
                     } catch let error as MessageError where member == nil {
                         // Strangers can send as much of it as they like.
                         logger.tell(

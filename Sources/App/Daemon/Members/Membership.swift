@@ -90,7 +90,7 @@ struct Membership: Sendable {
     }
 
     private func send(_ message: HostMessage) async throws -> HostMessage {
-        try await Self.abandonIfCancelled { try await provider.askHost(message) }
+        try await Self.abandonIfCancelled { try await RosterExchange.ask(message) { try await provider.askHost($0) } }
     }
 
     /// A connection attempt cannot be interrupted, so a cancelled caller leaves it to end by itself.

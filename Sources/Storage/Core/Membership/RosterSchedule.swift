@@ -19,18 +19,9 @@ package struct RosterSchedule: Sendable {
         case answered(hostPushes: Bool)
     }
 
-    private struct Version: Hashable, Sendable {
-        let number: UInt64
-        let issued: Timestamp
-
-        init(_ roster: Roster) { (number, issued) = (roster.number, roster.issued) }
-
-        func isNewer(than other: Version) -> Bool { (number, issued) > (other.number, other.issued) }
-    }
-
     package private(set) var due: Duration
     /// The pushes that have caused a request, so that a replay causes no other.
-    private var followed: Set<Version> = []
+    private var followed: Set<RosterNotice> = []
 
     private static let retryPause: Duration = .seconds(3)
     private static let pauseAfterNoise: Duration = .seconds(60)
@@ -53,9 +44,8 @@ package struct RosterSchedule: Sendable {
         case .pushed(let bytes):
             // A flood of forged or old rosters may have crowded out a real one.
             due = min(due, now + Self.pauseAfterNoise)
-            guard let roster = try? Roster.verified(bytes, by: fabricKey) else { return }
-            let version = Version(roster)
-            let isNewer = known.map { version.isNewer(than: Version($0)) } ?? true
+            guard let version = RosterNotice(pushed: bytes, by: fabricKey) else { return }
+            let isNewer = known.map { version.isNewer(than: RosterNotice($0)) } ?? true
             if isNewer, followed.insert(version).inserted { due = min(due, now) }
         }
     }
