@@ -107,7 +107,7 @@ extension NodeServices {
         await askForFriends()
         var nodes = Set((friends.roster?.names ?? [:]).keys)
         if nodes.isEmpty {
-            _ = try await RollCall(context).run()
+            _ = try await RollCall(context).run(asksEverybody: true)
             nodes = Set(try await context.catalog.nodes().map(\.id))
         }
         return holder == nil ? nodes.subtracting([node]) : nodes.union([node])

@@ -3,8 +3,8 @@ import QuloudCore
 /// Finds out which holders are there, and compares its clock with theirs. There is no list of peers: every node that hears
 /// the question may answer.
 package struct Discovery: Sendable {
-    private let context: OwnerContext
-    private let patience: Duration
+    let context: OwnerContext
+    let patience: Duration
 
     /// - Parameter patience: how long it listens; as the settings say if not given.
     package init(_ context: OwnerContext, patience: Duration? = nil) {
@@ -18,17 +18,51 @@ package struct Discovery: Sendable {
     ///   - first: gets those with room as soon as there are `quorum` of them.
     ///   - isForThem: nobody else is heard, so that others cannot crowd them out; and since they alone are not to decide what the time
     ///     is, clocks are not compared.
+    ///   - endsAlarms: in a large network, no node is to miss this owner until it is asked by name.
     package func holders(
-        expecting expected: Set<NodeID> = [], quorum: Int = .max, isForThem: Bool = false,
+        expecting expected: Set<NodeID> = [], quorum: Int = .max, isForThem: Bool = false, endsAlarms: Bool = false,
         first: @escaping @Sendable ([Announcement]) async -> Void = { _ in }
     ) async throws -> [Announcement] {
+        let (group, wanted) = (try await context.holderGroup(), context.settings.missedAfter)
+        // Most nodes of a large network seldom hear from this owner, and would miss it without reason.
+        var span: Duration? = wanted
+        if wanted > .zero, group.isLarge || group.known.isEmpty { span = group.isLarge && endsAlarms ? .zero : nil }
+        let (found, leads) = try await gather(expecting: expected, quorum: quorum, first: first) { [span] in
+            try await listen(to: isForThem ? expected : nil, missedAfter: span, $0)
+        }
+        guard !isForThem else { return found }
+        context.attendance.note(answering: found.count)
+        try await compare(leads)
+        if wanted > .zero, !group.isLarge, !found.isEmpty, !context.isReader {
+            try await correctAlarms(after: span, found, group)
+        }
+        return found
+    }
+
+    /// The answers have shown the size of the network, which the request had to guess.
+    private func correctAlarms(after sent: Duration?, _ found: [Announcement], _ group: HolderGroup) async throws {
+        let isLarge = group.isLarge(with: found)
+        let span = isLarge ? .zero : context.settings.missedAfter
+        guard span != sent ?? .zero else { return }
+        _ = try await gather(expecting: Set(found.map(\.node))) {
+            try await listen(to: nil, missedAfter: span, $0)
+        }
+        if isLarge { _ = try await ask(group.holding, of: group) }
+    }
+
+    /// Collects the announcements that `listen` hears, and by how much this machine's clock is ahead of each.
+    func gather(
+        expecting expected: Set<NodeID>, quorum: Int = .max,
+        first: @escaping @Sendable ([Announcement]) async -> Void = { _ in },
+        listen: @escaping @Sendable (@escaping @Sendable (Announcement) -> Void) async throws -> Void
+    ) async throws -> (answers: [Announcement], leads: [NodeID: Duration]) {
         let found = Gathered<Announcement>()
         let leads = Gathered<(NodeID, Duration)>()
         let areHere = Promise<Void>()
         let (time, asked) = (context.time, context.time.now)
         let listening = Task {
             do {
-                try await listen(to: isForThem ? expected : nil) { one in
+                try await listen { one in
                     leads.add((one.node, ClockRule.lead(asked: asked, answered: time.now, other: one.time)))
                     let all = found.add(one)
                     // Holders at this site answer first, and must not get the first chunks for it.
@@ -45,9 +79,7 @@ package struct Discovery: Sendable {
         }
         defer { listening.cancel() }
         try await areHere.value()
-        if !isForThem { context.attendance.note(answering: found.all.count) }
-        if !isForThem { try await compare(Dictionary(leads.all, uniquingKeysWith: { first, _ in first })) }
-        return Self.sorted(found.all)
+        return (Self.sorted(found.all), Dictionary(leads.all, uniquingKeysWith: { first, _ in first }))
     }
 
     /// The holders that have room. One on a slow line can miss the usual wait every time, so those that were here
@@ -65,7 +97,7 @@ package struct Discovery: Sendable {
 
     /// The words of those count that proved to hold chunks of this owner: other ids cost nothing, and receipts little. Where there are
     /// none yet, the broker has to agree before this machine's clock is held to be wrong.
-    private func compare(_ leads: [NodeID: Duration]) async throws {
+    func compare(_ leads: [NodeID: Duration]) async throws {
         context.clock.noteForReading(leads)
         let nodes = try await context.catalog.summary().byNode
         let proved = Set(nodes.filter { $0.replicas.valid > 0 }.map(\.node.id))
@@ -98,18 +130,19 @@ package struct Discovery: Sendable {
         found.sorted { ($0.freeBytes, $0.node) > ($1.freeBytes, $1.node) }
     }
 
+    /// - Parameter span: nil leaves the node's alarm for this owner as it is.
+    func request(for node: NodeID?, at address: ReturnAddress, missedAfter span: Duration?) -> [UInt8] {
+        let head = RequestContext.fresh(
+            for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+        return OpenRequest(.announceRequest, context: head, body: span.map(OpenRequest.missed) ?? []).encoded
+    }
+
     private func listen(
-        to these: Set<NodeID>?, _ each: @Sendable (Announcement) -> Void
+        to these: Set<NodeID>?, missedAfter span: Duration?, _ each: @Sendable (Announcement) -> Void
     ) async throws(FabricError) {
         let (context, sent, ownNode, heard) = (context, Captured(), context.ownNode, Heard<NodeID>())
         _ = try await context.fabric.askAll(.announce, patience: patience, limit: 1024) { address in
-            let head = RequestContext.fresh(
-                for: nil, returnAddress: address, time: context.clock, entropy: context.entropy)
-            return sent.keep {
-                OpenRequest(
-                    .announceRequest, context: head, body: OpenRequest.missed(after: context.settings.missedAfter)
-                ).encoded
-            }
+            sent.keep { request(for: nil, at: address, missedAfter: span) }
         } accept: { answer -> Announcement? in
             guard let announcement = try? Announcement.verified(answer, request: sent.hash),
                 announcement.node != ownNode, these?.contains(announcement.node) ?? true,

@@ -16,11 +16,13 @@ package struct Roll: Sendable, Equatable {
     package var clocksOff: [NodeID: Duration] = [:]
     /// Of those that answered, have something of this owner's and want it moved away.
     package var leaving: [NodeID: LeaveNotice] = [:]
+    /// In a large network: the nodes that were asked to miss this owner.
+    var watching: Set<NodeID> = []
     package init() {}
 }
 
 /// Looks around, and keeps count of the silence of nodes that hold something: one question to all, and one more to those that
-/// did not answer it.
+/// did not answer it. In a large network, it usually asks only the `HolderGroup`.
 package struct RollCall: Sendable {
     private let context: OwnerContext
     /// How often the running node looks around, at least.
@@ -44,19 +46,16 @@ package struct RollCall: Sendable {
 
     /// - Throws: `FabricError` when nobody answers and the broker does not work either, `ClockIsOff` when this machine's clock
     ///   is the reason: then nothing is known of anybody.
-    package func run() async throws -> Roll {
+    package func run(asksEverybody: Bool = false) async throws -> Roll {
         try await dropRetired()
         let (askedAt, partial) = (context.time.uptime, context.partialBroadcasts)
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
         let expected = holding.union(try await recentlyGivenUp())
-        var found = try await Discovery(context).holders(expecting: expected)
-        let missing = expected.subtracting(found.map(\.node))
-        if !missing.isEmpty {
-            found += try await Discovery(context, patience: Self.secondPatience).holders(
-                expecting: missing, isForThem: true)
-        }
+        let before = try await context.holderGroup()
+        let found = try await call(expected, of: before, asksEverybody: asksEverybody)
         var roll = Roll()
+        if before.isLarge { roll.watching = before.holding.union(watching.subtracting(found.map(\.node))) }
         roll.present = Set(found.map(\.node))
         if roll.present.isEmpty { try await compareClocks() }
         try context.clock.check()
@@ -65,7 +64,10 @@ package struct RollCall: Sendable {
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
         let now = context.time.now
         try await context.catalog.saw(found.map { $0.known(at: now) })
-        try await Greeting(context).greet(found)
+        // A greeting opens a link.
+        let group = try await context.holderGroup()
+        let partners = group.isLarge ? group.members.union(expected) : roll.present
+        try await Greeting(context).greet(found.filter { partners.contains($0.node) })
         context.attendance.space.note(found)
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
@@ -83,6 +85,34 @@ package struct RollCall: Sendable {
         }
         context.attendance.keep(roll, at: context.time.uptime)
         return roll
+    }
+
+    private var watching: Set<NodeID> { context.attendance.roll(since: .zero)?.watching ?? [] }
+
+    private func call(
+        _ expected: Set<NodeID>, of group: HolderGroup, asksEverybody: Bool
+    ) async throws -> [Announcement] {
+        let discovery = Discovery(context)
+        var found: [Announcement] = []
+        var missing = expected
+        if group.isLarge {
+            // To meet new members. One call in as many as there are holders costs one response a call, on average.
+            if asksEverybody || !context.hasCalledRoll || context.entropy.unit() * Double(group.known.count) < 1 {
+                found = try await discovery.holders(endsAlarms: true)
+            }
+            let releasing = try await context.catalog.pendingReleases().keys
+            let nodes = group.members.union(expected).union(watching).union(releasing)
+            let named = try await discovery.ask(nodes.filter { $0 != context.ownNode }, of: group)
+            let heard = Set(named.answers.map(\.node))
+            found = named.answers + found.filter { !heard.contains($0.node) }
+            missing.subtract(named.offline)
+        } else {
+            found = try await discovery.holders(expecting: expected)
+        }
+        missing.subtract(found.map(\.node))
+        guard !missing.isEmpty else { return found }
+        return try await found
+            + Discovery(context, patience: Self.secondPatience).holders(expecting: missing, isForThem: true)
     }
 
     /// Brings up to date which holders answer, so that a backup counts no copy on one that does not.

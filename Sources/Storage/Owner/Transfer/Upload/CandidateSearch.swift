@@ -37,6 +37,10 @@ actor CandidateSearch {
     private var candidates: Candidates
     /// Removed members for which no other holder was found.
     private var irreplaceable: Set<NodeID> = []
+    /// Holders that cannot serve this run, and for which a `HolderGroup` needs others.
+    private var doubted: Set<NodeID> = []
+    /// The bytes on each holder when the run was last found stalled.
+    private var storedAtStall: [NodeID: Int64]?
 
     /// Holders with room, best first.
     var found: [Candidates.Holder] { candidates.withRoom }
@@ -61,6 +65,13 @@ actor CandidateSearch {
     /// others may take what is to be placed: each order names how many it wants, and who may not be among them.
     func all(for orders: [(wanted: Int, excluded: Set<NodeID>)]) async throws -> [Candidates.Holder] {
         try await everyone.value()
+        let unmet = orders.filter { order in found.count { !order.excluded.contains($0.node) } < order.wanted }
+        let space = context.attendance.space.holders
+        let unfit = unmet.flatMap(\.excluded) + found.map(\.node).filter { space[$0]?.isFull == true }
+        if !doubted.isSuperset(of: unfit) {
+            doubted.formUnion(unfit)
+            if try await context.holderGroup().isLarge { try await look(within: nil) }
+        }
         while orders.contains(where: { order in found.count { !order.excluded.contains($0.node) } < order.wanted }),
             try await lookLonger(most: 4)
         {}
@@ -132,7 +143,18 @@ actor CandidateSearch {
     /// Looks again, but not all the time.
     func renew() async throws {
         guard context.time.uptime - lastLook >= .seconds(10) else { return }
+        try await doubtIdleHolders()
         try await look(within: nil)
+    }
+
+    /// A group whose holders announce space and store nothing must not keep the run from the rest of the network.
+    private func doubtIdleHolders() async throws {
+        let nodes = try await context.catalog.summary().byNode
+        let stored = Dictionary(nodes.map { ($0.node.id, $0.sealedBytes) }, uniquingKeysWith: { $1 })
+        defer { storedAtStall = stored }
+        guard let before = storedAtStall, context.links?.isUploading != true else { return }
+        let idle = found.map(\.node).filter { stored[$0, default: 0] <= before[$0, default: 0] }
+        if found.count - idle.count < context.settings.places { doubted.formUnion(idle) }
     }
 
     /// Looks for holders to stand in for those that were removed from the fabric during the run.
@@ -174,8 +196,8 @@ actor CandidateSearch {
         let askedAt = context.time.uptime
         lastLook = askedAt
         let discovery = Discovery(context, patience: patience)
-        let answers = try await discovery.holders(
-            expecting: patience == nil ? discovery.expected() : [], quorum: context.settings.places
+        let answers = try await discovery.candidates(
+            expecting: patience == nil ? discovery.expected() : [], doubting: doubted.union(candidates.avoided)
         ) { [context] first in
             // The call below reports a catalog that fails.
             try? await Greeting(context).greet(first)
