@@ -21,6 +21,7 @@ enum Main {
         if arguments.first == "--year" { exit(YearReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--cheats" { exit(CheatReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--durability" { exit(DurabilityReport.run(Array(arguments.dropFirst()))) }
+        if arguments.first == "--scale" { exit(ScaleReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--crashes" { exit(CrashReport.run(Array(arguments.dropFirst()))) }
         guard let request = Request(arguments) else {
             StandardStream.error.write(Request.usage)

@@ -13,6 +13,7 @@ struct Request {
                scripts/simulate [--debug] --cheats [SEEDS]
                scripts/simulate [--debug] --crashes [EVERY [FIRST]]
                scripts/simulate [--debug] --durability [NODES [PERCENT [YEARS]]]
+               scripts/simulate [--debug] --scale [NODES [CHUNKS]]
 
           --debug         runs a debug build; the first option, if given
           --seconds S     goes on for so long (60)
@@ -28,6 +29,7 @@ struct Request {
           --cheats SEEDS  lets a holder cheat in every way that is known, under so many seeds (100), and counts how often audits catch it
           --crashes       ends an owner at every write, or every so many from the first on, while chunks in pieces are placed, healed and forgotten, and starts it again
           --durability    loses and replaces friends' nodes, so many percent in a month (9 nodes, 5 %), and counts how often chunks go with them
+          --scale         checks a statistical model against --durability, then runs it for a year (100,000 nodes, a billion chunks)
           --until NAME    ends with the first seed in which the invariant of that name does not hold
 
         Exit status 1 when an invariant does not hold.

@@ -37,6 +37,9 @@ package struct Durability: Sendable {
     private var events: [(at: Double, event: Event)] = []
     /// Chunks that miss a place since no node was free.
     private var waiting: [Int] = []
+    /// Over all stretches: the chunks that went in the loss that ended one, and the places that went before.
+    private(set) var lostChunks = 0
+    private(set) var repairs = 0
     /// As everything was placed at first.
     private var start: (chunks: [UInt64], loads: [Int])
 
@@ -129,13 +132,16 @@ package struct Durability: Sendable {
         var lost: [Int] = []
         for chunk in chunks.indices where chunks[chunk] & bit != 0 {
             chunks[chunk] &= ~bit
-            guard chunks[chunk].nonzeroBitCount >= plan.needed else { return nil }
             lost.append(chunk)
         }
+        let gone = lost.count { chunks[$0].nonzeroBitCount < plan.needed }
+        lostChunks += gone
+        guard gone == 0 else { return nil }
+        repairs += lost.count
         return lost
     }
 }
 
 extension Duration {
-    fileprivate var inDays: Double { inSeconds / 86_400 }
+    var inDays: Double { inSeconds / 86_400 }
 }
