@@ -179,12 +179,12 @@ def read(path):
         return file.read()
 
 
-def wait_until(condition, seconds, complaint):
+def wait_until(condition, seconds, complaint, pause=0.1):
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
             raise Failure(complaint)
-        time.sleep(0.1)
+        time.sleep(pause)
 
 
 def free_port():

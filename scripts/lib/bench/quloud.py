@@ -30,7 +30,7 @@ class Quloud(Contender):
     def program(self):
         return self.options.quloud
 
-    def begin(self):
+    def prepare(self):
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith("QULOUD_")}
         self.environment["QULOUD_HOLDER_RESERVE_FREE"] = "64 MiB"
         # Out of Avahi's reach, no build announces anything on the machine's real network.
@@ -40,6 +40,9 @@ class Quloud(Contender):
             self.environment["QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM"] = "true"
         helped = subprocess.run([self.program, "help", "invite"], capture_output=True, check=False)
         self.can_invite = helped.returncode == 0
+
+    def begin(self):
+        self.prepare()
         self.found()
         for name in self.holders:
             self.node(name, "--no-owner")

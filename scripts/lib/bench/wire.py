@@ -14,9 +14,14 @@ def exchanged(daemon):
     return count([daemon], "acked|received")
 
 
-def count(daemons, counters):
+def connections(daemons):
     shown = subprocess.run(
         ["ss", "--tcp", "--info", "--processes", "--numeric", "--no-header", "--oneline", "state", "established"],
         capture_output=True, text=True, check=True).stdout
-    own = [line for line in shown.splitlines() if any(f"pid={daemon.pid}," in line for daemon in daemons)]
+    pids = {str(daemon.pid) for daemon in daemons}
+    return [line for line in shown.splitlines() if pids.intersection(re.findall(r"pid=(\d+),", line))]
+
+
+def count(daemons, counters):
+    own = connections(daemons)
     return sum(int(number) for line in own for number in re.findall(rf"\bbytes_(?:{counters}):(\d+)", line))
