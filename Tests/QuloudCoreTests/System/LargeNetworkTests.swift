@@ -48,6 +48,11 @@ extension SystemTests {
                 owner.tree.write("/home/other", testBytes(3000, seed: 2))
                 #expect(try await owner.backup().isProtected)
                 #expect(Set(requests(.announce, in: world)).count == 12)
+                #expect(requests(.head, in: world).isEmpty)
+                let log = InMemoryLog(owner.context.keys.head)
+                log.append(0..<5)
+                _ = try await AskWitnesses(owner.context, log: log).run()
+                #expect(Set(requests(.witness, in: world)).count == 12)
             }
         }
 

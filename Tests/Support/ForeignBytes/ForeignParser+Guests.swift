@@ -3,7 +3,7 @@ import QuloudCrypto
 
 extension ForeignParser {
     /// What comes from strangers at the door of a broker, and what people type to get in.
-    static let guests = [doorMessage, inviteCode, roster, fabricEscrow] + hosting
+    static let guests = [doorMessage, inviteCode, roster, rosterDelta, rosterNotice, fabricEscrow] + hosting
 
     private static let invitation = Invitation(
         code: InviteCode(number: 7, words: ["river", "ladder"]), name: "garden",
@@ -34,6 +34,25 @@ extension ForeignParser {
         let fabric = try Ed25519.KeyPair(seed: SecretBytes(copying: [UInt8](repeating: 3, count: 32)))
         let roster = try Roster.verified(bytes, by: fabric.publicKey)
         return .canonical(roster.signed(by: fabric), bytes)
+    }
+
+    private static let rosterDelta = ForeignParser("roster-delta") {
+        [RosterDelta.make(from: Array(0...255), to: Array(9...99) + Array(120...255))]
+    } parse: { bytes in
+        let old: [UInt8] = Array(0...255)
+        guard let new = RosterDelta.apply(bytes, to: old) else { return .refused }
+        return .promise(RosterDelta.apply(RosterDelta.make(from: old, to: new), to: old) == new, "a delta loses bytes")
+    }
+
+    private static let rosterNotice = ForeignParser("roster-notice") {
+        let fabric = try Ed25519.KeyPair(seed: SecretBytes(copying: [UInt8](repeating: 4, count: 32)))
+        let node = NodeID(ForeignKeys.requestHash)
+        let roster = Roster(number: 7, issued: ForeignKeys.now, host: node, hostName: "a", addresses: [], members: [])
+        return [RosterNotice(roster).signed(by: fabric)]
+    } parse: { bytes in
+        let fabric = try Ed25519.KeyPair(seed: SecretBytes(copying: [UInt8](repeating: 4, count: 32)))
+        guard let notice = RosterNotice(pushed: bytes, by: fabric.publicKey) else { return .refused }
+        return .canonical(notice.signed(by: fabric), bytes)
     }
 
     private static let fabricEscrow = ForeignParser("fabric-escrow") {

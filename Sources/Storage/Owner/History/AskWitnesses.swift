@@ -33,7 +33,7 @@ package struct AskWitnesses: Sendable {
         guard try await log.newestCheckpoint() != nil else { return round }
         let words = Dictionary(
             try await context.catalog.witnessWords().map { ($0.witness, $0) }, uniquingKeysWith: { $1 })
-        let nodes = try await context.catalog.nodes().map(\.id).filter { $0 != context.ownNode }
+        let nodes = try await context.witnesses()
         try await withThrowingTaskGroup(of: WitnessRound.self) { group in
             // Ids cost nothing at some brokers, and there may be thousands.
             var rest = nodes[...]

@@ -41,7 +41,7 @@ package actor HistoryGuard {
             if hasAsked {
                 try await survey.ask(known)
             } else {
-                try await survey.askAll(expecting: known, others: context.settings.placement.discovery)
+                try await survey.askHolders(known, in: context)
                 hasAsked = true
             }
         } catch is FabricError {

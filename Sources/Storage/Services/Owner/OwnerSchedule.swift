@@ -278,7 +278,7 @@ package actor OwnerSchedule {
         let isSiteOnly = try await owner.needsOffSiteCopies()
         let moves = try await owner.hasCopiesToMove() || isSiteOnly
         guard isBelow || !isWhole || moves else { return }
-        let holders = try await Discovery(context).takers()
+        let holders = try await Discovery(context).usualTakers()
         let now = context.time.uptime
         guard !holders.isEmpty || moves, holders != holdersAtLastHeal || now >= nextHeal else { return }
         holdersAtLastHeal = holders
