@@ -29,6 +29,7 @@ let package = Package(
         debianLibrary("CArchive", pkgConfig: "libarchive", package: "libarchive-dev"),
         debianLibrary("CISAL", pkgConfig: "libisal", package: "libisal-dev"),
         debianLibrary("CCurl", pkgConfig: "libcurl", package: "libcurl4-openssl-dev"),
+        debianLibrary("CExpat", package: "libexpat1-dev"),
         debianLibrary("CAvahi", package: "libavahi-client-dev"),
         debianLibrary("CMicroHTTPD", pkgConfig: "libmicrohttpd", package: "libmicrohttpd-dev"),
         debianLibrary("CNATS", package: "libnats-dev"),
@@ -131,6 +132,9 @@ let package = Package(
             name: "QuloudNetwork", dependencies: ["QuloudCore", "QuloudSystem", "CMiniUPnP"],
             path: "Sources/Adapters/Network"),
         .target(name: "QuloudHTTP", dependencies: ["QuloudSystem", "CCurl"], path: "Sources/Adapters/HTTP"),
+        .target(
+            name: "QuloudS3", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CCurl", "CExpat"],
+            path: "Sources/Adapters/S3"),
         .target(name: "QuloudDiscovery", dependencies: ["CAvahi"], path: "Sources/Adapters/Discovery"),
         .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"], path: "Sources/Adapters/Mount"),
         .target(
@@ -162,7 +166,7 @@ let package = Package(
                 "QuloudHTTP", "QuloudHolder", "QuloudJobs", "QuloudLinks", "QuloudMigration", "QuloudNATS",
                 "QuloudNetwork", "QuloudObjects", "QuloudOwner", "QuloudPage", "QuloudPresentation", "QuloudSQLite",
                 "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTLS",
-                "QuloudWorker", "QuloudBFV", "QuloudRooms", "CTOML",
+                "QuloudWorker", "QuloudBFV", "QuloudRooms", "QuloudS3", "CTOML",
             ], path: "Sources/App/Daemon"),
         .executableTarget(
             name: "quloud",
@@ -192,7 +196,7 @@ let package = Package(
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudJobs",
                 "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudRooms", "QuloudSystem", "QuloudZstd",
+                "QuloudRooms", "QuloudS3", "QuloudSystem", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",
@@ -229,6 +233,9 @@ let package = Package(
             name: "QuloudNATSTests",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudNATS", "QuloudOwner", "QuloudSystem", "QuloudTestKit"]),
         .testTarget(
+            name: "QuloudS3Tests",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudS3", "QuloudSystem", "QuloudTestKit"]),
+        .testTarget(
             name: "QuloudTLSTests",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "QuloudTLS", "QuloudTestKit"]),
         .testTarget(
@@ -246,7 +253,7 @@ let package = Package(
             ]),
         .testTarget(
             name: "QuloudPresentationTests",
-            dependencies: ["QuloudCore", "QuloudOwner", "QuloudPresentation", "QuloudServices"]),
+            dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudPresentation", "QuloudServices"]),
         .testTarget(
             name: "QuloudPageTests",
             dependencies: [

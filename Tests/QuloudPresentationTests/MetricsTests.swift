@@ -1,5 +1,6 @@
 import Foundation
 import QuloudCore
+import QuloudHolder
 import Testing
 
 @testable import QuloudPresentation
@@ -29,6 +30,9 @@ import Testing
         var report = StatusReport(
             node: Samples.id, dataDirectory: "/d", isRunning: true, owner: owner, holder: Samples.holder,
             machine: machine)
+        report.holder?.bucket = BucketStatus(
+            address: "s3://b", endpoint: "https://s3.example", reads: MonthlyReads(month: "2023-11"), limit: nil,
+            storedBytes: 0)
         report.runs = [RunReport(kind: "backup", set: "mail", finishedAt: 4000, seconds: 12.5)]
         return report.examined(time)
     }

@@ -15,7 +15,7 @@ STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
 STORAGE = modules("Core Owner Holder Services")
 EXTENSIONS = modules("Databases EventLogs Jobs Objects Rooms Search Sharing")
-ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network")
+ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network S3")
 ADAPTER = STANDARD | modules("Core Crypto System")
 EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
 VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
@@ -44,6 +44,7 @@ IMPORTS = {
     "Sources/Adapters/NATS": ADAPTER | {"CNATS"},
     "Sources/Adapters/TLS": ADAPTER | {"CSSL"},
     "Sources/Adapters/Network": ADAPTER | {"CMiniUPnP"},
+    "Sources/Adapters/S3": ADAPTER | {"CCurl", "CExpat"},
     "Sources/Adapters/SQLite": ADAPTER | {"CSQLite"},
     "Sources/Adapters/Files": ADAPTER,
     "Sources/Adapters/Migration": ADAPTER,

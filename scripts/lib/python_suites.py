@@ -22,6 +22,7 @@ SUITES = {
     "BFVEngineTests": TESTS / "BFV/bfv.py",
     "PackageTests": TESTS / "Package/bundling.py",
     "MigrationTests": TESTS / "Migration/migration.py",
+    "BucketTests": TESTS / "Buckets/buckets.py",
     "HouseholdTests": TESTS / "Household/household.py",
 }
 # Debian's own interpreter, which sees the modules that apt installs.

@@ -3,7 +3,7 @@
 # What the build needs, besides Swift itself.
 quloud_build_packages=(
     libsodium-dev libssl-dev libzstd-dev libsqlite3-dev libnats-dev libtomlplusplus-dev libqrencode-dev libarchive-dev libfuse3-dev
-    libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev libminiupnpc-dev pkg-config
+    libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev libminiupnpc-dev libexpat1-dev pkg-config
 )
 # What running a broker needs, and the scripts themselves.
 quloud_run_packages=(nats-server python3 fuse3)
@@ -23,6 +23,8 @@ quloud_test_packages+=("${quloud_job_packages[@]}")
 quloud_test_packages+=(python3-venv)
 # A router's UPnP daemon, without the package miniupnpd and its service.
 quloud_test_packages+=(miniupnpd-nftables)
+# Preparing the S3 servers.
+quloud_test_packages+=(curl)
 # Programs whose repositories are migrated.
 quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What making a Debian package and rehearsing it needs.

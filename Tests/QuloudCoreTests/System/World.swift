@@ -39,9 +39,10 @@ final class World: Sendable {
     /// A further holder.
     /// - Parameter time: its clocks; those of the world if not given.
     func join(
-        _ number: UInt8, time: (any TimeSource)? = nil, edit: (inout HolderSettings) -> Void = { _ in }
+        _ number: UInt8, time: (any TimeSource)? = nil, edit: (inout HolderSettings) -> Void = { _ in },
+        store: (any BlobStore) -> any BlobStore = { $0 }
     ) async throws -> TestHolder {
-        let holder = try TestHolder(number, in: self, time: time ?? self.time, edit: edit)
+        let holder = try TestHolder(number, in: self, time: time ?? self.time, edit: edit, store: store)
         running.withLock { $0.append(holder) }
         await fabric.waitUntilServing([holder.id])
         return holder
@@ -89,7 +90,8 @@ final class TestHolder: Sendable {
     var id: NodeID { keys.id }
 
     fileprivate init(
-        _ number: UInt8, in world: World, time: any TimeSource, edit: (inout HolderSettings) -> Void
+        _ number: UInt8, in world: World, time: any TimeSource, edit: (inout HolderSettings) -> Void,
+        store: (any BlobStore) -> any BlobStore
     ) throws {
         keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
         connection = world.fabric.holder()
@@ -100,7 +102,7 @@ final class TestHolder: Sendable {
         edit(&settings)
         let isOwn = isOwnMailbox
         context = HolderContext(
-            keys: keys, index: index, heads: index, blobs: blobs, fabric: connection, time: time,
+            keys: keys, index: index, heads: index, blobs: store(blobs), fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
             isOwn: { await isOwn.value($0) }, witnessing: witnessing,
             requestHandlers: SharingExtension(trustee: Trustee(keys, over: deeds) { _ in }).requestHandlers,

@@ -24,12 +24,14 @@ extension Session {
         if let loaded = try? existingNode() { return loaded.configuration.node.dataDirectory }
         let file = try? existingFile()
         if file == ConfigurationPaths.workerFile { return ConfigurationPaths.workerDataDirectory }
+        if file == ConfigurationPaths.bucketFile { return ConfigurationPaths.bucketDataDirectory }
         return file == ConfigurationPaths.machineFile ? ConfigurationPaths.machineDataDirectory : nil
     }
 
     /// How the node with this configuration is started.
     func startCommand(for file: String) -> String {
         if file == ConfigurationPaths.workerFile { return "systemctl start quloud-worker" }
+        if file == ConfigurationPaths.bucketFile { return "systemctl start quloud-bucket" }
         let isService =
             file == ConfigurationPaths.machineFile && access("/lib/systemd/system/quloud.service", F_OK) == 0
         return isService ? "systemctl start quloud" : "quloud node" + flag(for: file)

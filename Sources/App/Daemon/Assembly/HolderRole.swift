@@ -14,8 +14,30 @@ struct HolderRole: Sendable {
     private let index: SQLiteChunkIndex
     let fabric: ConnectedFabric<any HolderFabric>
     private let closed: ClosedMark
-    /// Keeps the blobs to this node, wherever they lie.
-    private let lock: DirectoryLock
+    private let store: Store
+
+    private enum Store {
+        /// The lock keeps the blobs to this node, wherever they lie.
+        case disk(FileBlobStore, SavedHeads, DirectoryLock)
+        case bucket(BucketUpkeep)
+
+        init(_ holder: Configuration.Holder, _ opening: IndexOpening, _ opened: IndexOpening.Opened) async throws {
+            if let bucket = ConfiguredBucket(holder) {
+                self = .bucket(try BucketUpkeep(bucket, opening, opened))
+                return
+            }
+            let (directory, place) = (opening.directory, opening.directory.blobs(holder))
+            let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: opened.index)
+            self = .disk(blobs, SavedHeads(opened.index, in: directory.heads), try DirectoryLock(Array(place.utf8)))
+        }
+
+        var ports: (any BlobStore, any HeadStore, (any RemoteStore)?) {
+            switch self {
+            case .disk(let blobs, let heads, _): (blobs, heads, nil)
+            case .bucket(let upkeep): (upkeep.gate, upkeep.heads, upkeep)
+            }
+        }
+    }
 
     static func open(
         _ configuration: Configuration, directory: DataDirectory, keys: NodeKeys, provider: NATSProvider,
@@ -28,10 +50,8 @@ struct HolderRole: Sendable {
         let index = opened.index
         do {
             try await check(index, belongsTo: keys, directory)
-            let place = directory.blobs(configuration.holder)
-            let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: index)
-            let lock = try DirectoryLock(Array(place.utf8))
-            let heads = SavedHeads(index, in: directory.heads)
+            let store = try await Store(configuration.holder, opening, opened)
+            let (blobs, heads, remote) = store.ports
             let side = try await network.holder(at: provider, time: SystemTime())
             let fabric = side.connection
             var settings = HolderSettings(configuration)
@@ -45,11 +65,13 @@ struct HolderRole: Sendable {
                 requestHandlers: extensions.requestHandlers,
                 note: log)
             let role = HolderRole(
-                service: HolderService(context, scrubWithin: configuration.holder.scrubWithin, logger: logger),
-                index: index, fabric: fabric, closed: directory.indexClosed, lock: lock)
+                service: HolderService(
+                    context, scrubWithin: configuration.holder.scrubWithin, remote: remote, logger: logger),
+                index: index, fabric: fabric, closed: directory.indexClosed, store: store)
+            guard case .disk(_, let saved, _) = store else { return role }
             do {
                 try await opening.complete(opened, in: context)
-                if opened.mayLackRows { try await heads.recall() }
+                if opened.mayLackRows { try await saved.recall() }
             } catch {
                 await fabric.close()
                 throw error
@@ -74,6 +96,12 @@ struct HolderRole: Sendable {
             usage: try await index.usage(), problem: context.watch.problem, unreadable: values.unreadable,
             capacityBytes: context.settings.capacityBytes, freeBytes: free, leavesAt: context.departure.end,
             dropped: values.dropped)
+        if case .bucket(let upkeep) = store {
+            status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)
+            if status.problem == nil, upkeep.indexed.current == nil {
+                status.problem = "the holder answers no peers until it has checked its index against the bucket"
+            }
+        }
         let missed =
             fabric.broker().isAway
             ? [:] : context.absences.missed(at: context.time.now, listeningFor: context.time.uptime - context.startedAt)
@@ -101,23 +129,40 @@ struct HolderRole: Sendable {
         let settings = HolderSettings(configuration)
         var problem: String?
         var free: Int64 = 0
+        var bucketStatus: BucketStatus?
         do {
-            let hasStore = try StoreOpening(directory: directory, blobs: blobs).inspect() != nil
-            let place = try FileDescriptor.open(Array((hasStore ? blobs : directory.path).utf8), O_RDONLY | O_DIRECTORY)
-            free = try place.room().free - settings.reserveFreeBytes
+            if let bucket = ConfiguredBucket(configuration.holder) {
+                bucketStatus = bucket.status(try ReadsFile(directory).read(), storedBytes: usage.storedBytes)
+                free = .max
+            } else {
+                let hasStore = try StoreOpening(directory: directory, blobs: blobs).inspect() != nil
+                let place = try FileDescriptor.open(
+                    Array((hasStore ? blobs : directory.path).utf8), O_RDONLY | O_DIRECTORY)
+                free = try place.room().free - settings.reserveFreeBytes
+            }
         } catch {
             problem = Failure(explaining: error).message
         }
-        return HolderStatus(
+        var status = HolderStatus(
             usage: usage, problem: problem, unreadable: 0, capacityBytes: settings.capacityBytes,
             freeBytes: max(0, min(settings.capacityBytes - usage.storedBytes, free)),
             leavesAt: try DepartureMark(directory).read(), dropped: [:])
+        status.bucket = bucketStatus
+        return status
     }
 
     func close() async {
         await fabric.close()
+        if case .bucket(let upkeep) = store {
+            await upkeep.saveReads()
+            // Without the mark, the next start completes the index.
+            guard upkeep.indexed.current != nil else {
+                try? await index.close()
+                return
+            }
+        }
         await closed.closing { try await index.close() }
-        lock.close()
+        if case .disk(_, _, let lock) = store { lock.close() }
     }
 
     private static func check(

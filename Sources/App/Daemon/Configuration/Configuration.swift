@@ -118,6 +118,12 @@ package struct Configuration: Sendable, Equatable {
         package var reserveFree = 1 << 30
         package var grant = 0
         package var blobDirectory = ""
+        /// See `BucketAddress`; empty for a store in `blobDirectory`.
+        package var store = ""
+        package var s3Endpoint = ""
+        package var s3Region = "us-east-1"
+        package var s3CredentialsFile = ""
+        package var s3ReadLimit = 0
         package var trash = Duration.seconds(7 * 86_400)
         package var scrubWithin = Duration.seconds(30 * 86_400)
         /// 0: as fast as it goes.

@@ -5,7 +5,8 @@ import QuloudServices
 extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
-        nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + ownerKeys + auditKeys + limitKeys + pageKeys
+        nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + bucketKeys + ownerKeys + auditKeys + limitKeys
+        + pageKeys
         + logKeys + searchKeys + workerKeys + tableKeys
 
     /// The key with the path `section.name`.

@@ -23,6 +23,9 @@ package struct ConfigurationPaths: Sendable {
     /// The same for the second node that the package quloud-worker runs.
     package static let workerDataDirectory = "/var/lib/quloud-worker"
     package static let workerFile = "/etc/quloud/worker.toml"
+    /// The same for the holder that quloud-bucket.service runs.
+    package static let bucketDataDirectory = "/var/lib/quloud-bucket"
+    package static let bucketFile = "/etc/quloud/bucket.toml"
 
     /// The paths of this process. Without HOME, "~" is the working directory.
     package static func current(environment: [String: String]) -> Self {

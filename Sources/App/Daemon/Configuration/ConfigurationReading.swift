@@ -37,6 +37,9 @@ extension ConfigurationKey {
     package func value(of text: String) throws(ValueProblem) -> ConfigurationValue {
         switch kind {
         case .text(let check):
+            if ["holder.store", "holder.s3_endpoint"].contains(path), text.contains(where: "@?".contains) {
+                throw ValueProblem("the URL must not contain an access key or a query; use s3_credentials_file")
+            }
             if let complaint = check(text) { throw ValueProblem("\(quoted(text)) \(complaint)") }
             return .text(text)
         case .path: return .text(try checkedPath(text))

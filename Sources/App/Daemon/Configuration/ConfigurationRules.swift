@@ -8,6 +8,13 @@ enum ConfigurationRules {
     static func complaints(about configuration: Configuration) -> [(key: String, message: String)] {
         fabric(configuration.fabric) + broker(configuration) + roles(configuration) + sets(configuration)
             + notifies(configuration.notifies) + page(configuration.page) + models(configuration)
+            + bucket(configuration.holder)
+    }
+
+    private static func bucket(_ holder: Configuration.Holder) -> [(key: String, message: String)] {
+        guard !holder.store.isEmpty else { return [] }
+        return [("s3_endpoint", holder.s3Endpoint), ("s3_credentials_file", holder.s3CredentialsFile)]
+            .filter(\.1.isEmpty).map { ("holder.store", "[holder] store: set \($0.0) first") }
     }
 
     private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {

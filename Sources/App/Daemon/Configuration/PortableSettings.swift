@@ -17,6 +17,7 @@ struct PortableSettings: Sendable {
     private static let localKeys: Set = [
         "node.data_dir", "holder.enabled", "holder.blob_dir", "holder.allow_unsafe_filesystem", "owner.enabled",
         "owner.passphrase_file", "owner.read_only",
+        "holder.store", "holder.s3_endpoint", "holder.s3_region", "holder.s3_credentials_file", "holder.s3_read_limit",
         // Consent to open ports is for one router. The other [links] keys are privacy choices, which must come back.
         "links.listen", "links.public_host", "links.map_ports",
     ]

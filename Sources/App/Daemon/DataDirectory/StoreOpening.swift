@@ -25,7 +25,15 @@ package struct StoreOpening: Sendable {
     package func open(for index: SQLiteChunkIndex) async throws -> FileBlobStore {
         let known = try await index.storeID()
         let noted = try note()
-        let store = try await FileBlobStore.open(Array(blobs.utf8), expecting: known ?? noted, runner: runner)
+        let place = StorePlace(directory)
+        let store: FileBlobStore
+        do {
+            store = try await FileBlobStore.open(Array(blobs.utf8), expecting: known ?? noted, runner: runner)
+        } catch let refusal as StoreRefusal {
+            guard refusal.reason != .readOnly, try place.bucket() != nil else { throw refusal }
+            throw try place.refusal(of: nil, "\(blobs) does not contain this node's store")
+        }
+        try await place.move(to: nil, store, index: index)
         if noted != store.id { try write(store.id) }
         if known != store.id { try await index.belong(to: store.id) }
         return store
@@ -38,7 +46,7 @@ package struct StoreOpening: Sendable {
         return noted
     }
 
-    private func note() throws -> StoreID? {
+    func note() throws -> StoreID? {
         let path = directory.storeNote
         do {
             guard let bytes = try AtomicFile.read(Array(path.utf8), sizeMax: 128) else { return nil }
@@ -54,7 +62,7 @@ package struct StoreOpening: Sendable {
         }
     }
 
-    private func write(_ id: StoreID) throws {
+    func write(_ id: StoreID) throws {
         let path = directory.storeNote
         do {
             try AtomicFile.write(Array("\(id)\n".utf8), to: Array(path.utf8), permissions: 0o600)

@@ -17,6 +17,7 @@ struct Doctor: Sendable {
         let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
         let sets = await examineSets()
+        let store = await examineStore()
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
         let parts: [[Finding]] = [
             [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
@@ -139,8 +140,9 @@ struct Doctor: Sendable {
     }
 
     /// Asked of the files: the index is not to be opened beside a node that runs.
-    private var store: [Finding] {
+    private func examineStore() async -> [Finding] {
         guard configuration.holder.enabled, directory.hasNode else { return [] }
+        if let bucket = ConfiguredBucket(configuration.holder) { return [await bucket.examine(directory)] }
         let blobs = directory.blobs(configuration.holder)
         do {
             guard let id = try StoreOpening(directory: directory, blobs: blobs).inspect() else {
@@ -171,7 +173,9 @@ struct Doctor: Sendable {
         let free = Int(clamping: UInt64(status.f_bavail) * UInt64(status.f_frsize))
         let reserve = configuration.holder.reserveFree
         let text = "\(path): \(HumanText.bytes(free)) free"
-        guard configuration.holder.enabled, free < reserve else { return Finding(.good, "disk", text) }
+        guard configuration.holder.enabled, configuration.holder.store.isEmpty, free < reserve else {
+            return Finding(.good, "disk", text)
+        }
         return Finding(
             .note, "disk", text + ", less than [holder] reserve_free; the node accepts no new chunks",
             hint: "free up space, or lower reserve_free")

@@ -51,7 +51,9 @@ function figures() {
   return h("div.tiles", {},
     owner && tile("backups", "Your backups", bytes(owner.sealedBytes), `${count(owner.snapshots, "snapshot")}, ${count(owner.sets.length, "set")}`),
     tile("friends", "Friends", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
-    holder && tile("friends", "Stored for friends", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`));
+    holder && tile("friends", "Stored for friends", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
+    holder?.bucket && tile("friends", "Bucket reads this month", bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes),
+      `audits and scrubs of ${holder.bucket.address}${holder.bucket.limitBytes ? `; limit ${bytes(holder.bucket.limitBytes)}` : ""}`));
 }
 
 /** @type {(lost: string) => Promise<Child>} */

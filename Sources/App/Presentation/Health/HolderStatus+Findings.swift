@@ -4,7 +4,9 @@ import QuloudServices
 extension HolderStatus {
     func findings(_ time: TimeText) -> [Finding] {
         var findings: [Finding] = []
-        if let problem {
+        if let problem, bucket != nil {
+            findings.append(Finding(.attention, .storeTroubled, problem, hint: BucketStatus.troubleHint))
+        } else if let problem {
             findings.append(
                 Finding(
                     .attention, .storeTroubled, problem,
@@ -16,8 +18,11 @@ extension HolderStatus {
             findings.append(
                 Finding(
                     .note, .storeFull, "this node has no space left for its peers' backups",
-                    hint: "free some disk space, or change [holder] capacity or reserve_free"))
+                    hint: bucket != nil
+                        ? "raise [holder] capacity"
+                        : "free some disk space, or change [holder] capacity or reserve_free"))
         }
+        if let capped = bucket?.finding(storedBytes: storedBytes) { findings.append(capped) }
         findings += missed.map { missed in
             let name = missed.name ?? "node \(shortID(missed.node))"
             let span = HumanText.duration(Duration(reported: Double(time.now - missed.lastHeardAt) / 1000))
@@ -36,7 +41,9 @@ extension HolderStatus {
                     .note, .storeDamaged,
                     "some data stored here for peers is damaged or missing "
                         + "(\(HumanText.count(damagedChunks + missingChunks, "chunk"))); its owners will replace it",
-                    hint: "if the number grows, check the disk with `smartctl -a`"))
+                    hint: bucket != nil
+                        ? "check that no lifecycle rule or other program changes the bucket"
+                        : "if the number grows, check the disk with `smartctl -a`"))
         }
         return findings
     }

@@ -91,6 +91,7 @@ extension HolderStatus {
         for (state, count) in states { metrics.add(.heldChunks, count, state) }
         metrics.add(.heldFree, freeBytes)
         metrics.add(.capacity, capacityBytes)
+        if let bucket { metrics.add(.bucketRead, bucket.auditedBytes + bucket.scrubbedBytes) }
         for (reason, count) in dropped.sorted(by: { $0.key < $1.key }) { metrics.add(.dropped, count, reason) }
         metrics.add(.unreadable, unreadable)
     }

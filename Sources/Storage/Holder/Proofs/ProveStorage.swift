@@ -13,6 +13,7 @@ struct ProveStorage: Sendable {
     func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
         let (request, tags) = try ProofRequest.parse(question.request)
         try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        guard !context.ignoresChallenges() else { return nil }
         let claims = try await claims(request, tags)
         let proved = claims.compactMap(\.?.holding.key)
         if !proved.isEmpty { try replays.admit(request.context, by: proved, now: context.time.now) }

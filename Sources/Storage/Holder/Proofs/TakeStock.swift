@@ -14,6 +14,7 @@ struct TakeStock: Sendable {
     func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
         let request = try StockRequest.parse(question.request)
         try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        guard !context.ignoresChallenges() else { return nil }
         guard let member = question.sender else { return nil }
         let turn = HoldingKey(member.value)
         try replays.admit(request.context, by: [turn], from: question.sender, now: context.time.now)

@@ -51,14 +51,16 @@ extension HolderContext {
             guard let current = known[holding.chunk]?.first(where: { $0.key == holding.key }) else {
                 return heard(found)
             }
-            return await settle(current, terms)
+            return await reconcile(current, terms)
         }
     }
 
     /// The same for a proof: at the pace that the operator allows, and counted.
     func readToProve(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        guard budget?.allows(.audit) != false else { return .unreadable }
         try? await reading.pass(holding.size)
         let held = await read(holding, terms)
+        budget?.count(held, of: holding, for: .audit)
         guard case .sealed = held else { return held }
         let now = time.now
         counters.update {
@@ -68,15 +70,32 @@ extension HolderContext {
         return held
     }
 
-    /// Examines a holding, and brings its row in line with the disk. Its lock must be held.
+    /// Examines a holding before it gets another receipt. Its lock must be held.
+    ///
+    /// An owner asks again for replicas that it could not audit, so these reads count as audits, or a limit would save
+    /// nothing. The repeated requests of a running backup are exempt.
     func settle(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        let budget = time.now.since(holding.storedAt) > .seconds(86_400) ? budget : nil
+        guard budget?.allows(.audit) != false else { return .unreadable }
+        let held = await reconcile(holding, terms)
+        budget?.count(held, of: holding, for: .audit)
+        return held
+    }
+
+    /// Examines a holding, and brings its row in line with the disk. Its lock must be held.
+    private func reconcile(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
         let found = await find(holding, terms)
         let held = heard(found)
         switch found {
         case .right(_, let stored, let inQuarantine) where !holding.state.isWhole || inQuarantine:
             return await takeBack(holding, stored: stored, inQuarantine: inQuarantine) ? held : .unreadable
         case .wrong(let inQuarantine):
-            if !inQuarantine { try? await blobs.quarantine(holding.key) }
+            do throws(BlobStoreError) {
+                if !inQuarantine { try await blobs.quarantine(holding.key) }
+            } catch {
+                // The wrong bytes may have come from whatever is in the store's place.
+                if error.kind == .absent { return heard(.unreadable(error)) }
+            }
             if holding.state != .damaged { await mark(holding, .damaged) }
         case .nothing where holding.state != .missing:
             guard !holding.state.isWhole || mayJudgeGone() else { return .unreadable }

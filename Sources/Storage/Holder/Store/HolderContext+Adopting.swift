@@ -34,6 +34,8 @@ enum LoneBlob: Sendable {
     /// Not even its header opens under this node's keys.
     case foreign
     case unreadable(String)
+    /// The whole store is out of reach.
+    case absent(BlobStoreError)
     case gone
 }
 
@@ -82,6 +84,8 @@ extension HolderContext {
                             .blobUnreadable, subject: "blob \(name.short)",
                             "cannot read the blob, so it was skipped: \(reason)"))
                     result.unreadable += 1
+                // Skipping it would leave an index that denies a chunk which is still there.
+                case .absent(let error): throw error
                 case .gone: continue
                 }
             }
@@ -97,6 +101,7 @@ extension HolderContext {
             guard let bytes = try await blobs.read(name) else { return .gone }
             blob = bytes
         } catch {
+            if error.kind == .absent { return .absent(error) }
             return error.kind == .tooLarge ? .foreign : .unreadable(error.description)
         }
         let header: StoredBlob.Header

@@ -12,21 +12,26 @@ package actor Scrub {
     /// Ten times a tenth is a little less than one.
     private static let rounding = 1e-9
 
+    /// Why the last `advance` left blobs of a bucket unchecked.
+    package private(set) var gap: String?
+
     package init(_ context: HolderContext) { self.context = context }
 
     /// Reads as many as are due after `elapsed` more time; returns how many were found damaged or gone that were not known to be.
     package func advance(by elapsed: Duration, within period: Duration) async throws -> Int {
-        let count = Double(max(1, try await context.index.usage().chunks))
+        let usage = try await context.index.usage()
+        let count = Double(max(1, usage.chunks))
+        gap = nil
         due += count * elapsed.inSeconds / max(period.inSeconds, 1)
         var damaged = 0
         while due + Self.rounding >= 1, !Task.isCancelled {
-            let stretch = try await context.stretch(after: position, limit: min(64, Int(due + Self.rounding)))
-            guard position != nil || stretch.count > 0 else {
+            guard mayRead(usage), let stretch = try await nextStretch(), position != nil || stretch.count > 0 else {
                 due = 0
                 break
             }
             damaged += try await context.adopt(stretch.orphans).quarantined
             for holding in stretch.holdings {
+                guard mayRead(usage) else { return damaged }
                 if try await isNewlyLost(holding) { damaged += 1 }
             }
             due -= Double(stretch.count)
@@ -37,9 +42,31 @@ package actor Scrub {
         return damaged
     }
 
+    private func mayRead(_ usage: HolderUsage) -> Bool {
+        guard context.budget?.allows(.scrub, storedBytes: usage.storedBytes) == false else { return true }
+        gap = "what is left of [holder] s3_read_limit is reserved for audits"
+        return false
+    }
+
+    /// Nil during a bucket's outage, which is reported once and not at every step.
+    private func nextStretch() async throws -> StoreStretch? {
+        do {
+            return try await context.stretch(after: position, limit: min(64, Int(due + Self.rounding)))
+        } catch let error as BlobStoreError where context.budget != nil {
+            context.noting(context.watch.isAbsent(error.description))
+            gap = error.description
+            return nil
+        }
+    }
+
     private func isNewlyLost(_ holding: Holding) async throws -> Bool {
         guard let terms = context.terms(of: holding) else { return try await !isSoundBeneath(holding) }
-        switch await context.read(holding, terms) {
+        let held = await context.read(holding, terms)
+        if let budget = context.budget {
+            budget.count(held, of: holding, for: .scrub)
+            if case .unreadable = held { gap = context.watch.problem ?? "a blob could not be read" }
+        }
+        switch held {
         case .damaged, .missing: return holding.state.isWhole
         case .sealed, .unreadable: return false
         }

@@ -33,6 +33,7 @@ package final class StoreWatch: Sendable {
         /// Why nothing is written any more until the node is started again.
         var surrender: String?
         var told: String?
+        var firstExcuse: Duration?
 
         var problem: String? {
             if let absence { return absence }
@@ -59,6 +60,14 @@ package final class StoreWatch: Sendable {
 
     /// So many blobs are gone that it may be the volume. If they are gone for good, a person says so by taking the index away.
     package var isDoubtful: Bool { state.withLock(\.gone.isDoubtful) }
+
+    /// Returns for how long every challenge has found the store unable to prove anything.
+    func challenged(at uptime: Duration, canProve: Bool) -> Duration {
+        state.withLock { state in
+            state.firstExcuse = canProve ? nil : state.firstExcuse ?? uptime
+            return uptime - (state.firstExcuse ?? uptime)
+        }
+    }
 
     /// A blob was there, right or wrong.
     package func answered() -> Change? {

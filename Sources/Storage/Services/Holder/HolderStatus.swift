@@ -20,6 +20,8 @@ package struct HolderStatus: Codable, Sendable, Equatable {
     package var missed: [Missed] = []
     /// Members that store data here; empty if the daemon is not running.
     package var members: [HeldMember] = []
+    /// The bucket that has the blobs; nil if they are on disk.
+    package var bucket: BucketStatus?
 
     /// Owners that use an incompatible protocol version.
     package var incompatible: [Incompatible]?

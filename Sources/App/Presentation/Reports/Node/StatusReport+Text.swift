@@ -157,6 +157,14 @@ extension HolderStatus {
         facts.add(
             "free space",
             "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes)))")
+        if let bucket {
+            facts.add("bucket", "\(bucket.address) at \(bucket.endpoint)")
+            let limit = bucket.limitBytes.map { "limit \(HumanText.bytes(Int($0)))" } ?? "no limit"
+            facts.add(
+                "read this month",
+                "\(HumanText.bytes(Int(bucket.auditedBytes))) for audits, "
+                    + "\(HumanText.bytes(Int(bucket.scrubbedBytes))) for scrubs (\(limit))")
+        }
         facts.add("damage", harm)
         if !dropped.isEmpty {
             let reasons = dropped.sorted { ($1.value, $0.key) < ($0.value, $1.key) }

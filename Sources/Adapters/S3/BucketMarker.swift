@@ -1,0 +1,68 @@
+import QuloudCore
+
+/// The two objects that identify a store. `format` is the same as in a blob directory. `node` names the holder, which
+/// lets it recognise its bucket after losing its data directory, and keeps other nodes out.
+package struct BucketMarker: Sendable {
+    private let client: S3Client
+    private static let heading = "quloud blobs 1\nstore "
+
+    package init(_ client: S3Client) { self.client = client }
+
+    package static func store(in bytes: [UInt8]) -> StoreID? {
+        guard bytes.starts(with: heading.utf8), bytes.last == UInt8(ascii: "\n") else { return nil }
+        return StoreID(hex: String(decoding: bytes.dropFirst(heading.utf8.count).dropLast(), as: UTF8.self))
+    }
+
+    /// The node's store in the bucket; nil if the prefix is empty. Writes nothing, and throws if anything else is there.
+    package func find(for node: NodeID, expecting expected: StoreID?) async throws(BlobStoreError) -> StoreID? {
+        let (store, claim) = (try await store(), try await client.get("node"))
+        if let store, store == expected { return store }
+        guard claim == Self.claim(node) || claim == nil && store == nil else {
+            throw refusal("belongs to another node; use another prefix, or restore that node's node.key")
+        }
+        if let store {
+            guard let expected else { return store }
+            throw foreign(store, expected)
+        }
+        // Web consoles represent a folder by an empty object.
+        let others = try await client.list(limit: 1) { $0.isEmpty || $0.last == "/" || $0 == "node" ? nil : $0 }
+        guard others.isEmpty else {
+            throw refusal(
+                "is not empty, and has no \"format\" object; use an empty prefix, or finish copying the store")
+        }
+        return nil
+    }
+
+    /// Writes what is missing, `format` last. Call `find` first.
+    package func write(_ id: StoreID, for node: NodeID) async throws(BlobStoreError) {
+        if try await client.get("node") != Self.claim(node) { try await client.put("node", Self.claim(node)) }
+        if try await store() == nil { try await client.put("format", Array("\(Self.heading)\(id)\n".utf8)) }
+    }
+
+    func require(_ id: StoreID) async throws(BlobStoreError) {
+        guard let found = try await store() else {
+            throw refusal("no longer has the \"format\" object of store \(id.short); check the bucket's contents")
+        }
+        guard found == id else { throw foreign(found, id) }
+    }
+
+    private func store() async throws(BlobStoreError) -> StoreID? {
+        do throws(BlobStoreError) {
+            guard let bytes = try await client.get("format") else { return nil }
+            if let id = Self.store(in: bytes) { return id }
+        } catch {
+            guard error.kind == .tooLarge else { throw error }
+        }
+        throw refusal("has a \"format\" object that is damaged or from another version; check [holder] store")
+    }
+
+    private static func claim(_ node: NodeID) -> [UInt8] { Array("\(node)\n".utf8) }
+
+    private func foreign(_ found: StoreID, _ expected: StoreID) -> BlobStoreError {
+        refusal("contains store \(found.short), but this node's is \(expected.short); check [holder] store")
+    }
+
+    private func refusal(_ text: String) -> BlobStoreError {
+        BlobStoreError(.absent, "\(client.settings.address) \(text)")
+    }
+}

@@ -1,0 +1,137 @@
+import QuloudCore
+import QuloudSystem
+import Synchronization
+
+/// Operations on the objects below one prefix. Each is idempotent, and is retried after a transient fault.
+///
+/// A failure is `.absent`, which says nothing about any blob. The one exception is an object that is too large.
+package final class S3Client: Sendable {
+    package let settings: S3Settings
+    /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
+    static let width = 8
+    private let reading = BlockingPool(label: "quloud.s3.read", width: width)
+    private let writing = BlockingPool(label: "quloud.s3.write", width: width)
+    private let idle = Mutex<[S3Connection]>([])
+    private let credentials = Mutex<S3Credentials?>(nil)
+    private let closed = Flag()
+    private let time: any TimeSource
+
+    package init(_ settings: S3Settings, time: any TimeSource) { (self.settings, self.time) = (settings, time) }
+
+    /// Sets the key for all further requests. None is sent without one.
+    package func use(_ new: S3Credentials) { credentials.withLock { $0 = new } }
+
+    /// Fails running requests within a second, and all later ones.
+    package func close() { closed.raise() }
+
+    /// Nil only if the service says `NoSuchKey`: a missing bucket and a confused proxy also answer 404.
+    package func get(_ key: String) async throws(BlobStoreError) -> [UInt8]? {
+        let request = S3Request(method: "GET", key: key, responseMax: BucketBlobStore.blobSizeMax)
+        return try await send(request, to: "read") { response -> [UInt8]?? in
+            if Self.isNoSuchKey(response) { return .some(nil) }
+            return response.status == 200 && response.hasETag && response.isDelimited ? .some(response.body) : .none
+        }
+    }
+
+    /// Returns only once the service has confirmed the whole object.
+    package func put(_ key: String, _ bytes: [UInt8]) async throws(BlobStoreError) {
+        try await confirm(S3Request(method: "PUT", key: key, body: bytes), to: "write") {
+            $0.status == 200 && $0.hasETag && S3Document($0.body)?["Error"].first == nil
+        }
+    }
+
+    package func delete(_ key: String) async throws(BlobStoreError) {
+        try await confirm(S3Request(method: "DELETE", key: key), to: "delete") {
+            $0.status == 204 || $0.status == 200 && $0.body.isEmpty || Self.isNoSuchKey($0)
+        }
+    }
+
+    /// A copy can fail after its status of 200 was sent, so only the body confirms it.
+    func copy(_ key: String, to target: String) async throws(BlobStoreError) {
+        let source = S3Request(method: "GET", key: key).target(in: settings.address)
+        let request = S3Request(method: "PUT", key: target, headers: ["x-amz-copy-source: \(source)"])
+        try await confirm(request, to: "write") {
+            $0.status == 200 && S3Document($0.body)?["CopyObjectResult/ETag"].first != nil
+        }
+    }
+
+    /// The first `limit` keys in `folder` that `parse` accepts, over as many pages as that takes.
+    package func list<Item>(
+        _ folder: String = "", after start: String? = nil, limit: Int, _ parse: (String) -> Item?
+    ) async throws(BlobStoreError) -> [Item] {
+        let prefix = settings.address.prefix
+        var query = ["list-type": "2", "max-keys": String(min(limit, 1000))]
+        if !(prefix + folder).isEmpty { query["prefix"] = prefix + folder }
+        query["start-after"] = start.map { prefix + $0 }
+        var (items, tokens) = ([Item](), Set<String>())
+        while items.count < limit {
+            let request = S3Request(method: "GET", key: nil, query: query)
+            let page = try await send(request, to: "list") { $0.status == 200 ? S3Listing($0.body) : nil }
+            items += page.keys.filter { $0.hasPrefix(prefix) }.compactMap { parse(String($0.dropFirst(prefix.count))) }
+            guard let token = page.next else { break }
+            guard tokens.insert(token).inserted, tokens.count < 10_000 else {
+                throw BlobStoreError(.absent, "cannot list \(settings.address): the service's listing does not end")
+            }
+            (query["continuation-token"], query["start-after"], query["max-keys"]) = (token, nil, "1000")
+        }
+        return Array(items.prefix(max(0, limit)))
+    }
+
+    private static func isNoSuchKey(_ response: S3Response) -> Bool {
+        response.status == 404 && S3Document(response.body)?["Error/Code"] == ["NoSuchKey"]
+    }
+
+    private func confirm(
+        _ request: S3Request, to verb: String, by isDone: (S3Response) -> Bool
+    ) async throws(BlobStoreError) {
+        _ = try await send(request, to: verb) { isDone($0) ? true : nil }
+    }
+
+    /// - Parameter accept: nil for a response that is not a success.
+    private func send<Value>(
+        _ request: S3Request, to verb: String, accept: (S3Response) -> Value?
+    ) async throws(BlobStoreError) -> Value {
+        let failed = "cannot \(verb) \(settings.address)\(request.key.map { "/" + $0 } ?? "")"
+        guard let credentials = credentials.withLock({ $0 }) else {
+            throw BlobStoreError(.absent, "\(failed): no credentials were read")
+        }
+        let start = time.uptime
+        var attempt = 0
+        while true {
+            attempt += 1
+            let fault: S3Fault
+            var retryAfter: Duration?
+            switch await exchange(request, credentials) {
+            case .success(let response):
+                if let value = accept(response) { return value }
+                (fault, retryAfter) = (S3Fault(response, hiding: credentials), response.retryAfter)
+            case .failure(let error): fault = error
+            }
+            let pause = settings.pause(
+                afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))
+            guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
+                throw BlobStoreError(fault == .tooLarge ? .tooLarge : .absent, "\(failed): \(fault.explanation)")
+            }
+        }
+    }
+
+    private func exchange(_ request: S3Request, _ credentials: S3Credentials) async -> Result<S3Response, S3Fault> {
+        let cancelled = Flag()
+        return await withTaskCancellationHandler {
+            await (request.method == "GET" ? reading : writing).run { [self] in
+                let connection = idle.withLock { $0.popLast() } ?? S3Connection()
+                defer { idle.withLock { $0.append(connection) } }
+                return connection.send(request, settings, credentials) { cancelled.isRaised || self.closed.isRaised }
+            }
+        } onCancel: {
+            cancelled.raise()
+        }
+    }
+}
+
+private final class Flag: Sendable {
+    private let value = Atomic(false)
+
+    var isRaised: Bool { value.load(ordering: .relaxed) }
+    func raise() { value.store(true, ordering: .relaxed) }
+}

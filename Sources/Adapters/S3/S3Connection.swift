@@ -1,0 +1,123 @@
+import CCurl
+import QuloudCrypto
+import Synchronization
+
+/// A libcurl handle, which keeps its connection open between requests.
+final class S3Connection: Sendable {
+    private let handle = Mutex<UnsafeMutableRawPointer?>(nil)
+    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
+
+    deinit { handle.withLock { curl_easy_cleanup($0) } }
+
+    /// Blocks. Follows no redirect and uses no proxy, so requests reach only the configured endpoint.
+    func send(
+        _ request: S3Request, _ settings: S3Settings, _ credentials: S3Credentials,
+        isCancelled: @escaping @Sendable () -> Bool
+    ) -> Result<S3Response, S3Fault> {
+        guard !isCancelled() else { return .failure(.cancelled) }
+        return handle.withLock { handle in
+            if handle == nil, Self.isReady { handle = curl_easy_init() }
+            guard let handle else { return .failure(.transport("cannot initialize libcurl")) }
+            var headers: UnsafeMutablePointer<curl_slist>?
+            defer {
+                curl_easy_reset(handle)
+                curl_slist_free_all(headers)
+            }
+            for header in Self.headers(of: request, credentials) { headers = curl_slist_append(headers, header) }
+            quloud_curl_pointer(handle, CURLOPT_HTTPHEADER, headers)
+            quloud_curl_text(handle, CURLOPT_URL, "\(settings.endpoint)\(request.target(in: settings.address))")
+            quloud_curl_text(handle, CURLOPT_CUSTOMREQUEST, request.method)
+            quloud_curl_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(settings.region):s3")
+            quloud_curl_text(handle, CURLOPT_USERNAME, credentials.keyID)
+            quloud_curl_text(handle, CURLOPT_PASSWORD, credentials.secret)
+            Self.configure(handle, settings)
+            return Self.perform(request, on: handle, Transfer(handle, request.responseMax, isCancelled))
+        }
+    }
+
+    /// libcurl 7.88 does not add the payload's hash, by which the server verifies what it received.
+    private static func headers(of request: S3Request, _ credentials: S3Credentials) -> [String] {
+        var headers = request.headers + ["x-amz-content-sha256: \(SHA256.hash(request.body).hex)"]
+        if request.method == "PUT" { headers.append("Content-Type: application/octet-stream") }
+        if let token = credentials.sessionToken { headers.append("x-amz-security-token: \(token)") }
+        return headers
+    }
+
+    private static func configure(_ handle: UnsafeMutableRawPointer, _ settings: S3Settings) {
+        quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+        quloud_curl_text(handle, CURLOPT_PROXY, "")
+        quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
+        let numbers: [(CURLoption, Int)] = [
+            (CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0), (CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
+            (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds), (CURLOPT_LOW_SPEED_TIME, settings.stallSeconds),
+            (CURLOPT_LOW_SPEED_LIMIT, 100), (CURLOPT_TIMEOUT, 900),
+            (CURLOPT_BUFFERSIZE, 256 << 10), (CURLOPT_UPLOAD_BUFFERSIZE, 256 << 10),
+        ]
+        for (option, number) in numbers { quloud_curl_number(handle, option, number) }
+    }
+
+    private static func perform(
+        _ request: S3Request, on handle: UnsafeMutableRawPointer, _ transfer: Transfer
+    ) -> Result<S3Response, S3Fault> {
+        let context = Unmanaged.passUnretained(transfer).toOpaque()
+        defer { withExtendedLifetime(transfer) {} }
+        quloud_curl_pointer(handle, CURLOPT_WRITEDATA, context)
+        quloud_curl_pointer(handle, CURLOPT_XFERINFODATA, context)
+        quloud_curl_on_data(handle) { data, size, count, context in
+            Transfer.at(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) ?? 0
+        }
+        quloud_curl_on_progress(handle) { context, _, _, _, _ in Transfer.at(context)?.isCancelled() == false ? 0 : 1 }
+        // Given a null pointer, libcurl would read the body from standard input.
+        let code = (request.body.isEmpty ? [0] : request.body).withUnsafeBytes { body in
+            if request.method == "PUT" {
+                quloud_curl_number(handle, CURLOPT_POSTFIELDSIZE, request.body.count)
+                quloud_curl_pointer(handle, CURLOPT_POSTFIELDS, UnsafeMutableRawPointer(mutating: body.baseAddress))
+            }
+            return curl_easy_perform(handle)
+        }
+        let (status, hasETag) = (quloud_curl_status(handle), transfer.header("ETag") != nil)
+        switch code {
+        case CURLE_OK:
+            return .success(
+                S3Response(
+                    status: status, body: transfer.body, hasETag: hasETag,
+                    isDelimited: transfer.header("Content-Length") ?? transfer.header("Transfer-Encoding") != nil,
+                    retryAfter: transfer.header("Retry-After").flatMap { UInt16($0) }.map { .seconds($0) }))
+        case CURLE_WRITE_ERROR: return .failure(status == 200 && hasETag ? .tooLarge : .unconfirmed)
+        case CURLE_ABORTED_BY_CALLBACK: return .failure(.cancelled)
+        default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))
+        }
+    }
+}
+
+/// The state of libcurl's callbacks during one request.
+private final class Transfer {
+    private let handle: UnsafeMutableRawPointer
+    private let sizeMax: Int
+    let isCancelled: () -> Bool
+    private(set) var body: [UInt8] = []
+
+    init(_ handle: UnsafeMutableRawPointer, _ sizeMax: Int, _ isCancelled: @escaping () -> Bool) {
+        (self.handle, self.sizeMax, self.isCancelled) = (handle, sizeMax, isCancelled)
+    }
+
+    static func at(_ context: UnsafeMutableRawPointer?) -> Transfer? {
+        context.map { Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
+    }
+
+    func header(_ name: String) -> String? {
+        var found: UnsafeMutablePointer<curl_header>?
+        guard curl_easy_header(handle, name, 0, UInt32(CURLH_HEADER), -1, &found) == CURLHE_OK else { return nil }
+        return found?.pointee.value.map { String(cString: $0) }
+    }
+
+    /// Returns how many bytes it took; fewer than given end the transfer.
+    func take(_ bytes: UnsafeRawBufferPointer) -> Int {
+        guard body.count + bytes.count <= sizeMax else { return 0 }
+        if body.isEmpty, let length = header("Content-Length").flatMap({ UInt32($0) }) {
+            body.reserveCapacity(min(sizeMax, Int(length)))
+        }
+        body += bytes
+        return bytes.count
+    }
+}

@@ -1,0 +1,58 @@
+import CExpat
+
+/// An XML response, reduced to the texts of its elements by path, such as `Error/Code`.
+package struct S3Document: Sendable {
+    private let texts: [String: [String]]
+
+    /// Nil unless the bytes are one complete document. S3 sends no DTD, so entities cannot be declared.
+    package init?(_ bytes: [UInt8]) {
+        // A server may send white space to keep the connection alive before the document.
+        let bytes = bytes.drop { $0 <= 0x20 }
+        guard let count = Int32(exactly: bytes.count), count > 0, let parser = XML_ParserCreate(nil) else { return nil }
+        defer { XML_ParserFree(parser) }
+        let collector = Collector(parser)
+        XML_SetUserData(parser, Unmanaged.passUnretained(collector).toOpaque())
+        XML_SetStartDoctypeDeclHandler(parser) { context, _, _, _, _ in Collector.at(context)?.refuse() }
+        XML_SetStartElementHandler(parser) { context, name, _ in
+            Collector.at(context)?.open(name.map { String(cString: $0) } ?? "")
+        }
+        XML_SetEndElementHandler(parser) { context, _ in Collector.at(context)?.close() }
+        XML_SetCharacterDataHandler(parser) { context, text, count in
+            Collector.at(context)?.text += UnsafeRawBufferPointer(start: text, count: Int(count))
+        }
+        let status = bytes.withUnsafeBytes { raw in
+            raw.withMemoryRebound(to: CChar.self) { XML_Parse(parser, $0.baseAddress, count, 1) }
+        }
+        texts = collector.texts
+        guard status == XML_STATUS_OK else { return nil }
+    }
+
+    subscript(path: String) -> [String] { texts[path] ?? [] }
+}
+
+private final class Collector {
+    var texts: [String: [String]] = [:]
+    var text: [UInt8] = []
+    private var path: [String] = []
+    private let parser: XML_Parser
+
+    init(_ parser: XML_Parser) { self.parser = parser }
+
+    static func at(_ context: UnsafeMutableRawPointer?) -> Collector? {
+        context.map { Unmanaged<Collector>.fromOpaque($0).takeUnretainedValue() }
+    }
+
+    func refuse() { XML_StopParser(parser, 0) }
+
+    func open(_ name: String) {
+        guard path.count < 8, name.utf8.count <= 64 else { return refuse() }
+        path.append(name)
+        text = []
+    }
+
+    func close() {
+        texts[path.joined(separator: "/"), default: []].append(String(decoding: text, as: UTF8.self))
+        _ = path.popLast()
+        text = []
+    }
+}

@@ -1,0 +1,73 @@
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudS3
+import QuloudServices
+import QuloudSystem
+
+/// The bucket that `[holder] store` names.
+struct ConfiguredBucket: Sendable {
+    let settings: S3Settings
+    let readLimit: Int64?
+    private let credentialsFile: String
+    /// For the small files that belong to a bucket.
+    static let files = BlockingPool(label: "quloud.bucket", width: 1)
+
+    /// Nil for a holder on disk.
+    init?(_ holder: Configuration.Holder) {
+        guard let address = BucketAddress(holder.store), let endpoint = S3Endpoint(holder.s3Endpoint) else {
+            return nil
+        }
+        settings = S3Settings(address: address, endpoint: endpoint, region: holder.s3Region)
+        readLimit = holder.s3ReadLimit > 0 ? Int64(holder.s3ReadLimit) : nil
+        credentialsFile = holder.s3CredentialsFile
+    }
+
+    var place: String { "\(settings.address) at \(settings.endpoint)" }
+
+    func credentials() async throws -> S3Credentials {
+        let bytes = try await Self.files.run { try SmallFile.readSecret(credentialsFile) }
+        do {
+            return try S3Credentials(file: bytes)
+        } catch {
+            throw Failure(.usage, "cannot use the credentials in \(credentialsFile): \(error)")
+        }
+    }
+
+    func status(_ reads: MonthlyReads, storedBytes: Int64) -> BucketStatus {
+        BucketStatus(
+            address: "\(settings.address)", endpoint: "\(settings.endpoint)", reads: reads, limit: readLimit,
+            storedBytes: storedBytes)
+    }
+
+    /// For `quloud doctor`: reads and lists, but writes nothing.
+    func examine(_ directory: DataDirectory) async -> Finding {
+        var impatient = settings
+        (impatient.attemptsMax, impatient.stallSeconds) = (2, 10)
+        let client = S3Client(impatient, time: SystemTime())
+        do {
+            client.use(try await credentials())
+            let node = try NodeKeys(secret: SecretFile.node.read(directory.nodeKey)).id
+            let expected = try StoreOpening(directory: directory, blobs: place).note()
+            guard let id = try await BucketMarker(client).find(for: node, expecting: expected) else {
+                guard let expected else {
+                    return Finding(.good, "store", "none yet; the node creates one in \(place) when it starts")
+                }
+                return Finding(
+                    .note, "store", "\(place) is empty, but this node already has store \(expected.short)",
+                    hint: "if that store has chunks, \(StorePlace.howToMove)")
+            }
+            _ = try await BucketBlobStore(client, id: id).names(after: nil, limit: 1)
+            return Finding(.good, "store", "\(place) contains the expected store (\(id.short))")
+        } catch {
+            return Finding(.attention, "store", Self.explain(error), hint: "see docs/guide/object-storage.md")
+        }
+    }
+
+    /// One line with the cause and the remedy. The hints of `BlobStoreError` are about disks.
+    static func explain(_ error: any Error) -> String {
+        if let error = error as? BlobStoreError { return error.description }
+        let failure = Failure(explaining: error)
+        return failure.message + (failure.hint.map { "; " + $0 } ?? "")
+    }
+}

@@ -1,0 +1,79 @@
+"""A user with one friend adds a bucket, and later has nothing else to recover from."""
+
+import readme
+from bucket_guide import (
+    ADDING,
+    BucketService,
+    audit,
+    commands,
+    expect_no_credentials,
+    holder,
+    households,
+    is_well,
+    provide_bucket,
+    reports,
+)
+from s3_servers import BUCKET, KEY_ID
+from story import eventually, expect
+
+BACKUP = f"quloud backup {readme.DOCUMENTS} {readme.PICTURES}"
+
+
+def story(internet):
+    hub, garden = households(internet)
+    garden.sudo(BACKUP)
+    server, bucket = provide_bucket(garden), BucketService(garden)
+    bucket.set_up(hub, server)
+
+    def the_bucket_gets_a_second_copy():
+        for line in commands(ADDING)[-2:]:
+            garden.sudo(line)
+        eventually("both hold everything", lambda: holder(bucket)["chunks"] == holder(hub)["chunks"] > 0)
+        bucket.sudo("quloud-bucket doctor", None).says("s3://backups/quloud at .* contains the expected store")
+        bucket.sudo("quloud-bucket status").says("bucket +s3://backups/quloud")
+
+    def a_refused_write_gets_no_receipt():
+        server.admin(f"bucket deny --write {BUCKET} --key {KEY_ID}")
+        before = holder(bucket)["chunks"]
+        garden.write(f"{readme.PICTURES}/new.jpg", "another beach\n")
+        backup = garden.begin(BACKUP)
+        reports(bucket, "cannot write")
+        expect(holder(bucket)["chunks"] == before, "nothing new counts as stored")
+        bucket.sudo("quloud-bucket scrub").says("no damage")
+        server.admin(f"bucket allow --write {BUCKET} --key {KEY_ID}")
+        is_well(bucket)
+        backup.ends((0, 3))
+        garden.sudo(BACKUP)
+
+    def reads_are_counted_across_restarts_and_capped():
+        proved = audit(garden)
+        bucket.sudo(commands("Limit downloads")[0].replace("1500 GiB", "1 MiB"))
+        is_well(bucket)
+        reads = holder(bucket)["bucket"]
+        expect(min(reads["auditedBytes"], reads["scrubbedBytes"]) > 2_000_000, f"both are counted: {reads}")
+        bucket.sudo("quloud-bucket status --json", None).says("bucket_capped")
+        bucket.sudo("quloud-bucket scrub", 1).says("s3_read_limit")
+        expect(audit(garden) < proved, "the bucket proves nothing")
+        hub.sudo("quloud config set holder.enabled false")
+        eventually("the bucket alone restores the files", lambda: readme.restores(garden, "latest"))
+        expect(holder(bucket)["bucket"] == reads, "nothing more was counted")
+
+    def the_bucket_alone_brings_back_a_lost_machine():
+        for service in garden, bucket:
+            service.kill()
+        expect_no_credentials(garden)
+        garden.namespaces.shell("rm -r /var/lib/quloud*/* /etc/quloud/*")
+        for line in commands("After losing the machine"):
+            bucket.sudo(line)
+        is_well(bucket)
+        inviting, code = readme.invite(hub, "garden --replace")
+        garden.sudo(f"quloud join hub.example {code} --recover --words-file -", (0, 3),
+                    given=" ".join(readme.words_in(garden.printed)))
+        inviting.ends()
+        expect(readme.restores(garden, "latest"), "the newest snapshot comes back")
+        bucket.stop()
+
+    yield the_bucket_gets_a_second_copy
+    yield a_refused_write_gets_no_receipt
+    yield reads_are_counted_across_restarts_and_capped
+    yield the_bucket_alone_brings_back_a_lost_machine

@@ -1,0 +1,130 @@
+import QuloudCore
+import QuloudS3
+import QuloudTestKit
+import Testing
+
+@Suite struct BucketFaultTests {
+    /// Its key contains "/00/".
+    private let blob = NamedBlob(name: .numbered(1), bytes: [1, 2, 3])
+    private let transient = [
+        "503:SlowDown", "500:InternalError", "400:RequestTimeout", "409:OperationAborted", "502:", "200:InternalError",
+        "drop", "cut", "portal",
+    ]
+    private let lasting = [
+        "403:AccessDenied", "403:InvalidAccessKeyId", "403:RequestTimeTooSkewed", "403:InvalidObjectState",
+        "404:NoSuchBucket", "400:ExpiredToken", "507:", "403:\(TestServer.keyID)", "redirect", "proxy",
+    ]
+
+    private func withStore(_ body: (TestServer, BucketBlobStore) async throws -> Void) async throws {
+        try await TestServer.with("faulty") { server in
+            let store = try await server.store()
+            try await store.write([blob])
+            try await body(server, store)
+        }
+    }
+
+    @Test func transientFaultsAreRetried() async throws {
+        try await withStore { server, store in
+            for fault in transient {
+                try await server.inject(
+                    ["PUT /00/", "GET /00/", "GET ?", "DELETE /"].map { "\($0) 2 \(fault)\n" }.joined())
+                try await store.remove([blob.name])
+                try await store.write([NamedBlob(name: blob.name, bytes: Array(fault.utf8))])
+                #expect(try await store.read(blob.name) == Array(fault.utf8))
+                #expect(try await store.names(after: nil, limit: 9) == [blob.name])
+            }
+        }
+    }
+
+    @Test func throttlingBacksOffAndHonoursRetryAfter() async throws {
+        try await withStore { server, store in
+            try await server.inject("GET /00/ 99 503:SlowDown")
+            await expectAbsent(saying: "SlowDown") { try await store.read(blob.name) }
+            let pauses = server.time.pauses.value
+            #expect(pauses.count == 5 && pauses == pauses.sorted() && pauses[4] > pauses[0] * 8)
+            try await server.inject("GET /00/ 1 wait")
+            #expect(try await store.read(blob.name) == blob.bytes)
+            #expect(server.time.pauses.value.last == .seconds(7))
+        }
+    }
+
+    @Test func onlyNoSuchKeyInTheRightStoreMeansGone() async throws {
+        try await withStore { server, store in
+            for fault in transient + lasting + ["unframed"] {
+                try await server.inject("GET /00/ 99 \(fault)")
+                await expectAbsent { try await store.read(blob.name) }
+                if lasting.contains(fault) { #expect(try await server.requests().count == 1, "\(fault)") }
+            }
+            try await server.inject("GET / 99 404:NoSuchKey")
+            await expectAbsent { try await store.read(blob.name) }
+            try await server.inject("GET /00/ 1 404:NoSuchKey")
+            #expect(try await store.read(blob.name) == blob.bytes)
+        }
+    }
+
+    @Test func oneUnconfirmedWriteFailsTheCommit() async throws {
+        try await withStore { server, store in
+            for (number, fault) in (transient + lasting).enumerated() {
+                try await server.inject("PUT \(HoldingKey.numbered(UInt64(number))) 99 \(fault)")
+                await expectAbsent { try await store.put((0..<20).map { NamedBlob(name: .numbered($0), bytes: [1]) }) }
+            }
+        }
+    }
+
+    @Test func aCopyThatFailsLateKeepsTheOriginal() async throws {
+        try await withStore { server, store in
+            try await server.inject("PUT quarantine 99 200:InternalError")
+            await expectAbsent { try await store.quarantine(blob.name) }
+            #expect(try await store.read(blob.name) == blob.bytes)
+        }
+    }
+
+    @Test func aBrokenListingIsNeverTakenForAShortOne() async throws {
+        try await withStore { server, store in
+            try await store.write([NamedBlob(name: .numbered(2), bytes: [])])
+            for fault in ["endless", "unordered", "tokenless", "broken-xml", "portal", "404:NoSuchBucket"] {
+                try await server.inject("GET ? 99 \(fault)")
+                await expectAbsent { try await store.names(after: nil, limit: 9) }
+            }
+        }
+    }
+
+    @Test func anOversizedObjectCanBeQuarantined() async throws {
+        try await withStore { server, store in
+            try await server.client().put("00/\(blob.name)", [UInt8](repeating: 0, count: 2 << 20))
+            let error = await #expect(throws: BlobStoreError.self) { try await store.read(blob.name) }
+            #expect(error?.kind == .tooLarge)
+            try await store.quarantine(blob.name)
+            #expect(try await store.read(blob.name) == nil)
+        }
+    }
+
+    @Test func aStalledRequestIsRepeatedOrCancelled() async throws {
+        try await withStore { server, store in
+            try await server.inject("GET /00/ 1 stall")
+            #expect(try await server.client(stall: 2).get("00/\(blob.name)") == blob.bytes)
+            try await server.inject("GET /00/ 1 stall")
+            let reading = Task { [blob] in try await store.read(blob.name) }
+            while try await server.requests().isEmpty {}
+            reading.cancel()
+            await expectAbsent(saying: "cancelled") { try await reading.value }
+        }
+    }
+
+    @Test func connectionsAreReusedAndBatchesWrittenInParallel() async throws {
+        try await withStore { server, store in
+            try await server.inject("PUT /00/ 4 together")
+            for _ in 0..<10 { _ = try await store.read(blob.name) }
+            #expect(Set(try await server.requests().map { $0.prefix { $0 != " " } }).count == 1)
+            try await store.write((0..<4).map { NamedBlob(name: .numbered($0), bytes: [1]) })
+            #expect(server.time.pauses.value.isEmpty)
+        }
+    }
+
+    @Test func aSessionTokenIsSigned() async throws {
+        try await withStore { server, _ in
+            let client = try server.client(extra: "aws_session_token = " + String(repeating: "a/+=", count: 300))
+            #expect(try await client.get("00/\(blob.name)") == blob.bytes)
+        }
+    }
+}
