@@ -40,11 +40,11 @@ import Testing
         try await withStore { server, store in
             try await server.inject("GET /00/ 99 503:SlowDown")
             await expectAbsent(saying: "SlowDown") { try await store.read(blob.name) }
-            let pauses = server.time.pauses.value
+            let pauses = server.time.pauses
             #expect(pauses.count == 5 && pauses == pauses.sorted() && pauses[4] > pauses[0] * 8)
             try await server.inject("GET /00/ 1 wait")
             #expect(try await store.read(blob.name) == blob.bytes)
-            #expect(server.time.pauses.value.last == .seconds(7))
+            #expect(server.time.pauses.last == .seconds(7))
         }
     }
 
@@ -117,7 +117,7 @@ import Testing
             for _ in 0..<10 { _ = try await store.read(blob.name) }
             #expect(Set(try await server.requests().map { $0.prefix { $0 != " " } }).count == 1)
             try await store.write((0..<4).map { NamedBlob(name: .numbered($0), bytes: [1]) })
-            #expect(server.time.pauses.value.isEmpty)
+            #expect(server.time.pauses.isEmpty)
         }
     }
 

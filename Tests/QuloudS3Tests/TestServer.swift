@@ -3,7 +3,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudS3
 import QuloudSystem
-import QuloudTestKit
+import Synchronization
 import Testing
 
 /// An S3 server on loopback, which lives as long as a test.
@@ -61,12 +61,13 @@ struct TestServer: Sendable {
 }
 
 /// A clock that records pauses instead of making them.
-struct SkippedTime: TimeSource {
-    let pauses = Shared<[Duration]>([])
+final class SkippedTime: TimeSource {
+    private let recorded = Mutex<[Duration]>([])
+    var pauses: [Duration] { recorded.withLock { $0 } }
     var now: Timestamp { Timestamp(seconds: 0) }
-    var uptime: Duration { pauses.value.reduce(.zero, +) }
+    var uptime: Duration { pauses.reduce(.zero, +) }
 
-    func sleep(for duration: Duration) async throws { pauses.withLock { $0.append(duration) } }
+    func sleep(for duration: Duration) async throws { recorded.withLock { $0.append(duration) } }
 }
 
 func expectAbsent(
