@@ -22,6 +22,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser")]
 import clusters
+import delegate
 import disasters
 import discovery
 import getting_started
@@ -45,7 +46,7 @@ from story import Skipped, transcript
 # The longest come first, so that the others run while those wait.
 SHORT_FORM = clusters.SHORT_FORM | {
     "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "rooms": rooms.story,
-    "tables": tables.story, "web-ui": web_ui.story, "cuts": outages.cuts,
+    "tables": tables.story, "web-ui": web_ui.story, "delegate": delegate.story, "cuts": outages.cuts,
     "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
     "ipv6": links.ipv6, "links-off": versions.links_off,

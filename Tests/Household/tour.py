@@ -357,6 +357,17 @@ class Tour:
         expect(self.json("quloud grant attic 200 GB")[0]["grantBytes"] == 200 * 10**9, "a size needs no quotes")
         self.sudo("quloud friends").says(r"hub .* 1(\.00)? GiB")
 
+    def repair_tokens_are_given_revoked_and_declined(self):
+        self.sudo("quloud delegate list").says("no repair tokens")
+        self.sudo("quloud delegate revoke attic", 10).says("no repair token for attic")
+        self.sudo("quloud delegate add attic --for 2y", 2)
+        self.sudo("quloud delegate add attic --for 30d").says("attic may repair your backups")
+        self.attic.sudo("quloud delegate").says("garden: valid until")
+        self.sudo("quloud delegate revoke attic").says("confirmed by attic, hub")
+        self.hub.sudo("quloud delegate add garden").says("this machine hosts the broker")
+        self.sudo("quloud delegate decline hub").says("hub: declined")
+        self.hub.sudo("quloud delegate revoke garden")
+
     def a_holder_extends_leases_and_lifts_the_deletion_lock(self):
         self.sudo("quloud holdings extend hub --for 390d")
         days = (self.json("quloud holdings")[0]["firstLeaseEndsAt"] / 1000 - time.time()) / 86400

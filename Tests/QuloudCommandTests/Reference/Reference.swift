@@ -86,6 +86,8 @@ enum Reference {
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
         ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
         ("friends admit", [AdmitReport.self]), ("status --if-lost", [IfLostReport.self]),
+        ("delegate", [DelegatesReport.self]), ("delegate add", [GivenTokenReport.self]),
+        ("delegate revoke", [GivenTokenReport.self]), ("delegate decline", [DelegatesReport.self]),
         ("heal", [HealReport.self]), ("drill", [DrillReport.self]), ("pause", [PauseReport.self]),
         ("log append", [LogAppendReport.self]), ("log list", [LogReport.self]), ("log verify", [LogVerifyReport.self]),
         ("log prove", [LogProofReport.self]), ("log check", [ProvenEventReport.self]), ("log trim", [LogReport.self]),

@@ -143,8 +143,8 @@ extension SystemTests {
                 }
                 let dropped = holders[0].context.counters.values.dropped
                 // No request for a key is as long as the longest of them.
-                // Links, jobs, rooms and tables are not read here.
-                #expect(dropped["malformed"] == 5 * (QuestionKind.allCases.count - 4) - 1)
+                // Links, jobs, rooms, tables and repairs are not read here.
+                #expect(dropped["malformed"] == 5 * (QuestionKind.allCases.count - 5) - 1)
                 #expect(dropped["oversized"] == 1)
                 // Tickets and receipts that are nothing.
                 let connection = world.fabric.owner()

@@ -9,7 +9,7 @@ import Testing
     @Test func eachRoleMayAskWhatItNeeds() {
         let reading: Set<QuestionKind> = [.retrieve, .prove, .announce, .locate]
         let recovering = reading.union([.head, .keep, .hello])
-        let owning = recovering.union([.renew, .release, .commit, .witness, .trust, .job, .room, .table])
+        let owning = recovering.union([.renew, .release, .commit, .witness, .trust, .job, .room, .table, .repair])
         #expect(allowed(.member([.audit])) == reading)
         #expect(allowed(.guest) == recovering)
         #expect(allowed(.member([.own])) == owning)

@@ -36,7 +36,7 @@ struct CommandDefinition: Sendable {
             "Peers",
             [
                 FriendsCommand.definition, GrantCommand.definition, HoldingsCommand.definition, ScrubCommand.definition,
-                LeaveCommand.definition, HubCommand.definition, MembersCommand.definition,
+                LeaveCommand.definition, HubCommand.definition, MembersCommand.definition, DelegateCommand.definition,
             ]
         ),
         (

@@ -95,6 +95,7 @@ struct NodeAssembly: Sendable {
                     extensions.list, for: owner?.service, as: keys.id, network: network, hasHolder: holder != nil)
             }
             let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id)
+            try extensions.list.required(RepairExtension.self).use(friends)
             if let fabric = holder?.fabric {
                 links?.start(following: friends, over: fabric)
             } else if let fabric = owner?.fabric {

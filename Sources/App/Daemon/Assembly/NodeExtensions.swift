@@ -18,6 +18,8 @@ package struct NodeExtensions: Sendable {
     package var objects = ObjectExtension()
     package var jobs = JobExtension()
     package var rooms = RoomExtension()
+    /// nil until it has the node's keys and a store.
+    package var repair: RepairExtension?
 
     package init() {
         search.openShared = { vault, owner, node in
@@ -27,5 +29,9 @@ package struct NodeExtensions: Sendable {
         }
     }
 
-    package var list: ExtensionList { ExtensionList([databases, search, sharing, eventLogs, objects, jobs, rooms]) }
+    package var list: ExtensionList {
+        var all: [any NodeExtension] = [databases, search, sharing, eventLogs, objects, jobs, rooms]
+        if let repair { all.append(repair) }
+        return ExtensionList(all)
+    }
 }

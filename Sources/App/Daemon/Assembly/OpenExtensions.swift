@@ -32,6 +32,8 @@ struct OpenExtensions: Sendable {
         extensions.rooms = RoomExtension(
             .init(
                 keys, time: SystemTime(), engine: configuration.engine, evaluatesFor: configuration.tables.evaluateFor))
+        extensions.repair = RepairExtension(
+            keys, store: FileRepairStore(directory.repair), canBeDelegate: hasOwner && !configuration.owner.readOnly)
         guard hasOwner else { return OpenExtensions(list: extensions.list, spool: nil) }
         let trustees = TrusteeFile(directory, logger: logger)
         extensions.sharing.resume(trustees.read()) { trustees.write($0) }

@@ -58,6 +58,8 @@ package struct DataDirectory: Sendable {
     /// Copies of databases, each there while a backup reads it.
     var copies: String { path + "/copies" }
     var tokens: String { path + "/tokens.json" }
+    /// Repair tokens that this node holds, and revocations.
+    var repair: String { path + "/repair" }
     /// A trustee's records of jobs, until their owners have them.
     var releases: String { path + "/releases" }
     /// A requester's recent jobs, to resume them.

@@ -127,6 +127,33 @@ function ownStorage() {
   ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
 }
 
+/** @type {(token: RepairToken) => string} */
+function validity({ state, expiresAt }) {
+  return { active: `Valid until ${date(expiresAt)}`, expired: `Expired on ${date(expiresAt)}`, revoked: "Revoked", declined: "Declined" }[state];
+}
+
+/** @type {(token: GivenToken) => string} */
+function coverage({ state, isCurrent, pieces, olderHolders, unconfirmed }) {
+  if (state !== "active") return unconfirmed.length ? `Revocation not confirmed by ${unconfirmed.join(", ")}` : "Nothing";
+  return [
+    isCurrent ? "All backups" : "Not the newest backup",
+    pieces > 0 && "erasure-coded pieces cannot be repaired",
+    olderHolders.length > 0 && `older releases take no part: ${olderHolders.join(", ")}`,
+  ].filter(Boolean).join("; ");
+}
+
+/** @type {() => Child} */
+function repairTokens() {
+  const { now, status } = overview;
+  const { given = [], held = [] } = status.owner?.repairTokens ?? {};
+  return [
+    given.length > 0 && card("Who repairs while you are away", table(["Delegate", "Repair token", "Covers"],
+      given.map((token) => [token.name, validity(token), coverage(token)]))),
+    held.length > 0 && card("Repairs for others", table(["Owner", "Repair token", "Last seen", "Copies restored", "Chunks not repaired"],
+      held.map((token) => [token.name, validity(token), relative(Math.min(token.ownerSeenAt, now), now), `${token.restored}`, `${token.unrepaired}`]))),
+  ];
+}
+
 /** @type {(members: Members) => Child} */
 function invitations({ invited = [] }) {
   return invited.length > 0 && card("Open invitations", table(["For", "Valid until", ""], invited.map(({ name, expiresAt }) => [
@@ -148,6 +175,7 @@ export async function friendsView() {
       workCard((title) => title.startsWith("Removal")),
       overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
         : emptyState("friends", "No friends yet", "Backups need at least one other machine. Invite a friend's NAS, or a second one of your own."),
+      repairTokens(),
       ownStorage(),
     ]),
   ];

@@ -24,9 +24,12 @@ interface Safety {
   kind: string; name: string; isRestorable: boolean; survivesMachineLoss: boolean; spareHolders: number;
 }
 interface KeyRequest { id: string; vault: string; person: string; readyAt?: number; isOpen: boolean }
+interface RepairToken { name: string; state: "active" | "expired" | "revoked" | "declined"; expiresAt: number; chunks: number }
+interface GivenToken extends RepairToken { isCurrent: boolean; pieces: number; olderHolders: string[]; unconfirmed: string[] }
+interface HeldToken extends RepairToken { ownerSeenAt: number; restored: number; unrepaired: number }
 interface OwnerState {
   quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };
-  lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[];
+  lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[]; repairTokens?: { given: GivenToken[]; held: HeldToken[] };
   holders: { node: string; runs?: { version: string; isCompatible: boolean } }[];
   recoverability?: { items: Safety[]; site: string };
 }

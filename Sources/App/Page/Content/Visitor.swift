@@ -42,6 +42,10 @@ extension StatusReport {
         report.owner?.keyDisclosures = nil
         report.owner?.revokedWorkers = nil
         report.owner?.oldKeys = nil
+        report.owner?.repairTokens?.problem = owner.repairTokens?.problem.map { _ in Self.hidden }
+        for (index, given) in (owner.repairTokens?.given ?? []).enumerated() where given.problem != nil {
+            report.owner?.repairTokens?.given[index].problem = Self.hidden
+        }
         report.owner?.recoverability = owner.recoverability?.withoutNames
         report.owner?.logProblem = owner.logProblem.map { _ in
             "an event log or the custody log has a problem: \(Self.hidden)"

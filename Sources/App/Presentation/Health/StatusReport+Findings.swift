@@ -6,7 +6,8 @@ extension StatusReport {
     /// shows them.
     package func examined(_ time: TimeText) -> StatusReport {
         var report = self
-        let ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
+        var ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
+        ofOwner += owner?.repairTokens?.findings(time) ?? []
         let found = running + messages(time) + ofOwner + (holder?.findings(time) ?? []) + machine.findings(time)
         // In the order of their importance where they are equally bad. That the broker is away is one thing, whoever waits for it.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in

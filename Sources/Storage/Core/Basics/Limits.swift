@@ -36,6 +36,9 @@ package enum Limits {
     package static let clockSkew: Duration = .seconds(120)
     /// The longest lease that a holder grants.
     package static let leaseMax: Duration = .seconds(400 * 86_400)
+    package static let repairTokenLifeMax: Duration = .seconds(400 * 86_400)
+    /// Pages in the list of one repair token. Their marks fit into one message.
+    package static let repairPagesMax = 24_576
     package static let nameSizeMax = 4096
     package static let pathSizeMax = 1 << 16
     package static let xattrValueSizeMax = 64 * 1024

@@ -160,6 +160,12 @@ extension NodeEvent {
         case .jobEnded:
             .init(
                 .info, "This worker finished an attested job, or the job failed.", [.subject, .vault, .person, .error])
+        case .delegateRepaired:
+            .init(.info, "This node restored lost copies for an owner that is away.", [.subject, .replicas])
+        case .delegateCopiesProved:
+            .init(.info, "Holders proved copies that this owner's delegate had restored.", [.subject, .replicas])
+        case .delegateRefused:
+            .init(.warning, "This node refused a request under a repair token.", [.subject], isKept: false)
         case .leasesRenewed: .init(.info, "Holders renewed leases.", [.replicas], isKept: false)
         case .copiesReleased:
             .init(.info, "Holders released copies that are no longer needed.", [.replicas], isKept: false)

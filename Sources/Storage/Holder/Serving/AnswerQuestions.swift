@@ -68,7 +68,7 @@ package struct AnswerQuestions: Sendable {
             case .head: return try await KeepHeads(context).answer(question)
             case .keep: return try await keepHead(question)
             case .witness: return try await BearWitness(context).answer(question, replays: replays)
-            case .trust, .job, .room, .table:
+            case .trust, .job, .room, .table, .repair:
                 return try await context.requestHandlers[question.kind]?(question, context, replays)
             case .presence:
                 if let presence { return try presence.answer(question) }

@@ -12,7 +12,7 @@ package enum LinkRights: Sendable, Equatable {
         case .chain: has(.hold)
         case .retrieve, .prove, .announce, .locate: self == .guest || has(.own) || has(.audit)
         case .head, .keep, .hello: self == .guest || has(.own)
-        case .renew, .release, .commit, .witness, .trust, .job, .room, .table: has(.own)
+        case .renew, .release, .commit, .witness, .trust, .job, .room, .table, .repair: has(.own)
         }
     }
 

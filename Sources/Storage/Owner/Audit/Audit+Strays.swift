@@ -38,10 +38,12 @@ extension Audit {
     }
 
     /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.
-    private func settled(_ strays: [ChunkID]) async throws(CatalogError) -> [ChunkID] {
+    /// A delegate may also have made copies of wanted chunks that it has not reported yet.
+    private func settled(_ strays: [ChunkID]) async throws -> [ChunkID] {
+        let hasDelegate = try await context.catalog.repairTokens().contains { $0.revokedAt == nil }
         let longAgo = context.time.now.advanced(by: .seconds(-86_400))
         let isQuiet = try await context.catalog.mailboxes().first.map { $0.createdAt < longAgo } ?? true
         let wanted = try await context.catalog.chunks(strays)
-        return strays.filter { wanted[$0].map { isQuiet && $0.createdAt < longAgo } ?? true }
+        return strays.filter { wanted[$0].map { !hasDelegate && isQuiet && $0.createdAt < longAgo } ?? true }
     }
 }

@@ -63,6 +63,11 @@ extension Finding {
         case portUnmapped = "port_unmapped"
         case workerRevoked = "worker_revoked"
         case keysOld = "keys_old"
+        case repairTokenEnds = "repair_token_ends"
+        case revocationOpen = "revocation_open"
+        case delegateBehind = "delegate_behind"
+        case delegateLimited = "delegate_limited"
+        case delegateStuck = "delegate_stuck"
     }
 }
 
@@ -141,6 +146,11 @@ extension Finding.Name {
         case .workerRevoked:
             ("vaults", "A worker was revoked. It needs attention until the trustees have confirmed that.")
         case .keysOld: ("keys", "The keys of a vault are older than `[owner] rotate_after`.")
+        case .repairTokenEnds: ("delegates", "A repair token expires soon, or has expired.")
+        case .revocationOpen: ("delegates", "Some holders have not confirmed the revocation of a repair token.")
+        case .delegateBehind: ("delegates", "A delegate does not have the current list of chunks.")
+        case .delegateLimited: ("delegates", "A delegate cannot repair pieces, or use holders of an older release.")
+        case .delegateStuck: ("delegates", "This node cannot repair all chunks of an owner that is away.")
         case .portUnmapped: ("network", "`[links] map_ports` is on, but the router does not forward a port.")
         }
     }

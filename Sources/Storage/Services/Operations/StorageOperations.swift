@@ -13,6 +13,8 @@ package enum StorageOperations {
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self,
+        // Delegation
+        DelegatesRequest.self, AddDelegateRequest.self, RevokeDelegateRequest.self, DeclineTokenRequest.self,
         // History
         SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
         ApplyPolicyRequest.self, PinRequest.self,

@@ -3,6 +3,7 @@ import QuloudCrypto
 import QuloudDaemon
 import QuloudHolder
 import QuloudLinks
+import QuloudOwner
 import QuloudServices
 import QuloudSharing
 import QuloudSystem
@@ -15,6 +16,8 @@ struct GreenHolder: Sendable {
     let connection: SimulatedConnection
     let services: NodeServices
     let isTrustee: Bool
+    let index = InMemoryChunkIndex()
+    let repair: RepairExtension?
     var isOff = false
     private let machine: LinkMachine?
     private let work: Task<Void, Never>
@@ -37,11 +40,14 @@ struct GreenHolder: Sendable {
         var settings = HolderSettings()
         if fabric is LinkedHolderFabric { settings.desks = HolderSettings.desksWithLinks }
         (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
-        let index = InMemoryChunkIndex()
         var extensions = NodeExtensions()
         if isTrustee {
             extensions.sharing = SharingExtension(trustee: Trustee(keys, over: InMemoryDeedStore()) { _ in })
         }
+        if stage.plan.hasDelegate {
+            extensions.repair = RepairExtension(keys, store: InMemoryRepairStore(), canBeDelegate: true)
+        }
+        repair = extensions.repair
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: fabric, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
@@ -53,6 +59,15 @@ struct GreenHolder: Sendable {
         self.services = services
         work = Task { _ = await service.run {} }
         machine?.run()
+    }
+
+    /// The role through which it works as a delegate. It has keys of its own, and uses the relay.
+    func ownerRole(on stage: GreenStage) throws -> OwnerService {
+        let context = OwnerContext(
+            keys: try GreenMachine.keys(201), catalog: InMemoryOwnerCatalog(),
+            fabric: stage.fabric.owner(as: member.node),
+            time: stage.clock, entropy: stage.freshEntropy(), settings: OwnerSettings(), ownNode: member.node)
+        return OwnerService(context, tree: InMemoryTree(), logger: stage.logger(name))
     }
 
     /// Neither the broker nor any link reaches it.

@@ -15,6 +15,8 @@ struct GreenMachine: Sendable {
     /// What outlives a process, and is lost with the machine.
     final class Disk: Sendable {
         let node: NodeID
+        let keys: NodeKeys
+        let repairStore = InMemoryRepairStore()
         /// nil if it has no links.
         let machine: LinkMachine?
         let catalog: any OwnerCatalog
@@ -24,12 +26,12 @@ struct GreenMachine: Sendable {
 
         init(_ catalog: any OwnerCatalog = InMemoryOwnerCatalog(), on stage: GreenStage) throws {
             let number = NodeID.numbered(stage.draw { $0.next() })
+            keys = try NodeKeys(secret: SecretBytes(copying: number.value.bytes))
             if let links = stage.links {
-                let keys = try NodeKeys(secret: SecretBytes(copying: number.value.bytes))
                 node = keys.id
                 machine = links.join("owner's machine", keys: keys, as: .owner, speed: 1_000_000)
             } else {
-                node = number
+                node = stage.plan.hasDelegate ? keys.id : number
                 machine = nil
             }
             self.catalog = catalog
@@ -39,6 +41,7 @@ struct GreenMachine: Sendable {
 
     let disk: Disk
     let service: OwnerService
+    let repair: RepairExtension?
     private let name: String
     private let stage: GreenStage
     private let connection: SimulatedConnection
@@ -52,7 +55,7 @@ struct GreenMachine: Sendable {
         (self.name, self.disk, self.stage) = (name, disk, stage)
         try await disk.catalog.setQuorum(to: stage.plan.settings.quorum)
         let line = SimulatedLine(speed: 1_000_000, delay: .milliseconds(10))
-        let connection = stage.fabric.owner(as: disk.machine?.node, over: line)
+        let connection = stage.fabric.owner(as: stage.plan.hasDelegate ? disk.node : disk.machine?.node, over: line)
         self.connection = connection
         let links = disk.machine?.start(over: connection, clock: stage.clock)
         let linked = links.map { LinkedOwnerFabric(connection, links: $0) }
@@ -67,6 +70,10 @@ struct GreenMachine: Sendable {
         extensions.sharing.resume(disk.confirmations.withLock { $0 }) { saved in
             disk.confirmations.withLock { $0 = saved }
         }
+        if stage.plan.hasDelegate {
+            extensions.repair = RepairExtension(disk.keys, store: disk.repairStore, canBeDelegate: false)
+        }
+        repair = extensions.repair
         let service = OwnerService(
             context, tree: tree, sets: BackupSets(sets), extensions: extensions.list,
             logger: stage.logger(name).recording(disk.journal.record))
@@ -86,6 +93,7 @@ struct GreenMachine: Sendable {
 
     mutating func join(_ hub: HubService, asHost isHost: Bool) {
         (services.hub, services.friends) = (isHost ? hub : nil, hub.friends)
+        repair?.use(hub.friends)
     }
 
     @discardableResult

@@ -29,4 +29,7 @@ enum GreenMilestone: String, CaseIterable {
     case drained = "member drained and retired"
     case holderLost = "holder lost"
     case hostLost = "host lost"
+    case delegateRepaired = "a delegate restored full redundancy"
+    case repairsLearnt = "the owner learnt of its delegate's copies"
+    case tokenRevoked = "a revoked token made no copies"
 }

@@ -21,6 +21,8 @@ struct GreenPlan: Sendable {
     let holdersOffSite: Int
     /// In order. Stories are short, since every recovery costs real cryptography.
     let episodes: [GreenEpisode]
+    /// The story ends with delegated repair.
+    let hasDelegate: Bool
 
     init(seed: UInt64, _ draw: inout Draw) {
         // Consecutive seeds take turns, so that a small sample has every episode.
@@ -28,6 +30,7 @@ struct GreenPlan: Sendable {
         var episodes = (0..<draw.int(1...4)).compactMap { _ in draw.one(of: all) }
         episodes.insert(all[Int(seed % UInt64(all.count))], at: draw.index(2))
         self.episodes = episodes
+        hasDelegate = [1, 4].contains(seed % 5)
         var settings = OwnerSettings()
         settings.quorum = draw.one(of: [1, 1, 2, 2, 3]) ?? 1
         (settings.site, settings.compressionLevel) = (Self.site, 1)

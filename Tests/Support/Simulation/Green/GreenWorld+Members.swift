@@ -114,7 +114,7 @@ extension GreenWorld {
         try publishRoster()
     }
 
-    private func replace(_ holder: GreenHolder) async throws {
+    func replace(_ holder: GreenHolder) async throws {
         drop(holder)
         try addHolder(isOnSite: holder.isOnSite)
         if holder.member.node == host { host = holders.last?.member.node }

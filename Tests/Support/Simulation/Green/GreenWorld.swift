@@ -62,6 +62,7 @@ final class GreenWorld {
         }
         try await examine()
         if draw({ $0.chance(0.3) }) { try await checkHealthyIsGreen() }
+        if plan.hasDelegate { try await playDelegation() }
     }
 
     func end() async {
@@ -71,7 +72,7 @@ final class GreenWorld {
         for database in databases { try? await database.close() }
     }
 
-    private func play(_ episode: GreenEpisode) async throws {
+    func play(_ episode: GreenEpisode) async throws {
         switch episode {
         case .backup: try await editAndBackUp(someSet())
         case .upkeep: try await runSchedule()

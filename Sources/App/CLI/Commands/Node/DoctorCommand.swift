@@ -66,7 +66,8 @@ extension DoctorCommand {
     private func status(_ session: Session, besides findings: [Finding]) async -> [Finding] {
         do {
             let status = try await session.perform(StatusRequest(surveysLinks: true)).examined(.current)
-            let found = status.findings + (status.machine.hub?.diagnosis ?? [])
+            let tokens: [Finding] = status.owner?.repairTokens?.diagnosis(.current) ?? []
+            let found = status.findings + (status.machine.hub?.diagnosis ?? []) + tokens
             guard status.isRunning, let links = status.machine.links else { return found }
             return found + links.diagnosis
         } catch {

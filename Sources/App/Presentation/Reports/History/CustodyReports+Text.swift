@@ -67,6 +67,8 @@ extension CustodyEntryReport {
             "the job policy of vault \(about.dropFirst(ExtensionRecord.jobPolicy.count)) was set"
         case .extended where about.hasPrefix(ExtensionRecord.worker):
             "the approval of worker \(shortID(String(about.dropFirst(ExtensionRecord.worker.count)))) was given or revoked"
+        case .extended where about.hasPrefix(ExtensionRecord.repairToken):
+            "repair token \(shortID(String(about.dropFirst(ExtensionRecord.repairToken.count)))) was given or revoked"
         case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }

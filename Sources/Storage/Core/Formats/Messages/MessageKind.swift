@@ -45,6 +45,9 @@ package enum MessageKind: UInt8, Sendable {
     case jobResponse = 43
     case roomRequest = 44
     case roomResponse = 45
+    case repairToken = 46
+    case repairRequest = 47
+    case repairResponse = 48
     case clusterRequest = 56
     case clusterPlan = 57
     case hostOffer = 58

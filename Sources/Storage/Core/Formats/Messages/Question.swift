@@ -35,13 +35,15 @@ package enum QuestionKind: String, Sendable, CaseIterable {
     case room
     /// A step of a query of an encrypted table, at an evaluator.
     case table
+    /// An action under a repair token, at a holder or a delegate.
+    case repair
 
     /// Asked of every node at once.
     package var isBroadcast: Bool {
         switch self {
         case .locate, .announce, .head: true
         case .retrieve, .prove, .renew, .release, .commit, .keep, .witness, .trust, .presence, .hello, .link, .chain,
-            .job, .room, .table:
+            .job, .room, .table, .repair:
             false
         }
     }

@@ -2,6 +2,8 @@
 package enum Feature: String, Sendable, CaseIterable {
     /// As an owner, it understands `SpaceRefusal`.
     case storeRefusal = "store-refusal"
+    /// As a holder, it answers `RepairRequest`.
+    case repair
 }
 
 /// What a node says about its version. Every version, past and future, has to be able to read this.

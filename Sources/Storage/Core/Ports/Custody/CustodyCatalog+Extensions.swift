@@ -4,9 +4,11 @@ package enum ExtensionRecord {
     package static let jobPolicy = "jobs/policy/"
     /// Followed by a node's id.
     package static let worker = "jobs/worker/"
+    /// Followed by a repair token's id.
+    package static let repairToken = "repair/token/"
 
     package static func isKnown(_ name: String) -> Bool {
-        [jobPolicy, worker].contains { name.utf8.starts(with: $0.utf8) }
+        [jobPolicy, worker, repairToken].contains { name.utf8.starts(with: $0.utf8) }
     }
 }
 

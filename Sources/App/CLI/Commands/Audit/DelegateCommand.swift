@@ -1,0 +1,83 @@
+import QuloudCore
+import QuloudDaemon
+import QuloudPresentation
+import QuloudServices
+
+/// `quloud delegate`: repair while this machine is off.
+struct DelegateCommand: Command {
+    static let definition = CommandDefinition(
+        name: "delegate", summary: "let a member repair your backups while you are away",
+        options: [Option("for", value: "TIME")],
+        help: """
+            Usage: quloud delegate [list]
+                   quloud delegate add NAME [--for TIME]
+                   quloud delegate revoke NAME
+                   quloud delegate decline NAME
+
+            A member with your repair token audits your copies, renews their leases and replaces lost ones
+            while this machine is off. It gets none of your keys, and cannot read or delete your data or change
+            your snapshots. Erasure-coded pieces cannot be repaired this way, and holders that run an older
+            release take no part.
+
+            list        show the repair tokens that this node has given, and those that it holds
+            add         give the member NAME a token, or replace the one that it has. The token also covers
+                        later backups
+            revoke      revoke the token of NAME at every holder. Exits with status 3 if some holders have not
+                        confirmed; the daemon keeps trying them
+            decline     stop working under the token that the owner NAME gave this node
+
+            Options:
+              --for TIME          how long the token is valid (default: 365d, at most 400d)
+
+            Examples:
+              quloud delegate add garden --for 90d
+              quloud delegate revoke garden
+            """
+    ) { arguments throws(UsageError) in
+        let action = try arguments.nextIfAny("ACTION") ?? "list"
+        if action != "add" { try arguments.refuse(["for"], with: action) }
+        switch action {
+        case "list": return DelegateCommand()
+        case "add":
+            let name = try arguments.next("NAME")
+            let span = try arguments.duration("for", in: AddDelegateRequest.spans)
+            return AddDelegateCommand(name: name, span: span ?? .days(365))
+        case "revoke": return RevokeDelegateCommand(name: try arguments.next("NAME"))
+        case "decline": return DeclineTokenCommand(name: try arguments.next("NAME"))
+        case let other: throw UsageError("delegate: unknown action \"\(other)\"", hint: arguments.helpHint)
+        }
+    }
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(DelegatesRequest())
+        session.output.result(report, text: report.text(.current))
+    }
+}
+
+struct AddDelegateCommand: Command {
+    var name: String
+    var span: Duration
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(AddDelegateRequest(name, for: span))
+        try session.conclude(report, text: report.additionText(.current), report.additionShortfall)
+    }
+}
+
+struct RevokeDelegateCommand: Command {
+    var name: String
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(RevokeDelegateRequest(name))
+        try session.conclude(report, text: report.revocationText, report.revocationShortfall)
+    }
+}
+
+struct DeclineTokenCommand: Command {
+    var name: String
+
+    func run(_ session: Session) async throws {
+        let report = try await session.perform(DeclineTokenRequest(name))
+        session.output.result(report, text: report.text(.current))
+    }
+}

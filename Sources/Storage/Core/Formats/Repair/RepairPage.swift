@@ -1,0 +1,90 @@
+import QuloudCrypto
+
+/// One part of the list of chunks that a delegate looks after.
+package struct RepairPage: Sendable, Equatable {
+    package struct Entry: Sendable, Equatable {
+        package let permit: RepairPermit
+        /// Holders that the owner counts on, without those that the delegate found to lack the chunk.
+        package var holders: [NodeID]
+        /// Holders that got the chunk from the delegate, and have not proved it to the owner.
+        package var added: [NodeID]
+
+        package init(_ permit: RepairPermit, holders: [NodeID], added: [NodeID] = []) {
+            (self.permit, self.holders, self.added) = (permit, holders, added)
+        }
+
+        package var places: [NodeID] { holders + added }
+    }
+
+    /// What a delegate reports of a page, so that the owner sends only those that differ.
+    package struct Mark: Sendable, Equatable {
+        package let number: UInt64
+        package let digest: UInt64
+        package let count: Int
+        /// The page has findings of the delegate that the owner has not taken over.
+        package var hasNews: Bool
+
+        package init(number: UInt64, digest: UInt64, count: Int, hasNews: Bool) {
+            (self.number, self.digest, self.count, self.hasNews) = (number, digest, count, hasNews)
+        }
+    }
+
+    package static let entriesMax = 512
+    /// For each of an entry's two lists. A full page then still fits into a message.
+    package static let holdersMax = 12
+
+    package let number: UInt64
+    package var entries: [Entry]
+
+    package init(_ number: UInt64, _ entries: [Entry]) { (self.number, self.entries) = (number, entries) }
+
+    package var mark: Mark {
+        Mark(
+            number: number, digest: Self.digest(entries.map { ($0.permit.chunk, $0.permit.copies, $0.places) }),
+            count: entries.count, hasNews: entries.contains { !$0.added.isEmpty })
+    }
+
+    /// Leaves out the permits, so that the owner can compare a page without signing it again.
+    package static func digest(_ rows: [(chunk: ChunkID, copies: Int, places: [NodeID])]) -> UInt64 {
+        var writer = WireWriter(capacity: rows.count * 160)
+        for row in rows {
+            writer.put(row.chunk)
+            writer.put(UInt8(clamping: row.copies))
+            writer.put(counted: row.places) { $0.put($1) }
+        }
+        return SHA256.hash(writer.bytes).bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    }
+
+    package func write(to writer: inout WireWriter) {
+        writer.put(number)
+        writer.put(counted: entries) { writer, entry in
+            writer.put(raw: entry.permit.encoded)
+            writer.put(counted: entry.holders) { $0.put($1) }
+            writer.put(counted: entry.added) { $0.put($1) }
+        }
+    }
+
+    package init(from reader: inout WireReader) throws {
+        number = try reader.integer()
+        entries = try reader.counted(atMost: Self.entriesMax) { reader in
+            try Entry(
+                RepairPermit(from: &reader), holders: reader.counted(atMost: Self.holdersMax) { try $0.id() },
+                added: reader.counted(atMost: Self.holdersMax) { try $0.id() })
+        }
+    }
+}
+
+extension RepairPage.Mark {
+    package func write(to writer: inout WireWriter) {
+        writer.put(number)
+        writer.put(digest)
+        writer.put(UInt16(clamping: count))
+        writer.put(UInt8(hasNews ? 1 : 0))
+    }
+
+    package init(from reader: inout WireReader) throws {
+        try self.init(
+            number: reader.integer(), digest: reader.integer(), count: Int(reader.integer(UInt16.self)),
+            hasNews: reader.zeroOrOne())
+    }
+}

@@ -1,0 +1,179 @@
+import QuloudCore
+import QuloudCrypto
+
+/// A holder's side of the actions that `TokenRule` has accepted. Each may throw a `RepairRefusal`.
+package struct RepairDesk: Sendable {
+    private let context: HolderContext
+    private let token: RepairToken
+    /// The request came over the LAN, where rate limits do not apply.
+    private let isLocal: Bool
+    /// The delegate waits a little longer than this.
+    private static let readingMax: Duration = .seconds(120)
+
+    package init(_ context: HolderContext, token: RepairToken, isLocal: Bool) {
+        (self.context, self.token, self.isLocal) = (context, token, isLocal)
+    }
+
+    package func probe() async throws -> RepairResponse {
+        let free = try await context.freeBytes()
+        guard context.watch.problem == nil else { throw RepairRefusal.unavailable }
+        let quota = context.grantLeft(to: token.owner, try await context.index.usageByMember())
+        return .space(max(0, min(free, quota)), label: context.settings.label)
+    }
+
+    package func check(_ permits: [RepairPermit], reads: Bool) async throws -> RepairResponse {
+        let keys = try permits.map(key)
+        var unread: Set<HoldingKey> = []
+        if reads {
+            let start = context.time.uptime
+            for case let holding? in try await holdings(permits, keys) where holding.state != .trashed {
+                guard context.time.uptime - start < Self.readingMax, let terms = context.terms(of: holding) else {
+                    unread.insert(holding.key)
+                    continue
+                }
+                // Reading records damage in the index, where the renewal finds it.
+                if case .unreadable = await context.readToProve(holding, terms) { unread.insert(holding.key) }
+            }
+        }
+        let states = try await context.changes.changing(Set(keys)) { try await renew(permits, keys) }
+        return .copies(zip(keys, states).map { unread.contains($0) && $1 != .lost ? .busy : $1 })
+    }
+
+    private func renew(_ permits: [RepairPermit], _ keys: [HoldingKey]) async throws -> [RepairResponse.CopyState] {
+        var changed: [Holding] = []
+        let states = try await holdings(permits, keys).map { holding -> RepairResponse.CopyState in
+            guard let holding, holding.state.isWhole else { return .lost }
+            let renewed = TokenRule.renewed(
+                holding, by: token.terms, leaseMax: context.settings.leaseMax, now: context.time.now)
+            guard let renewed else { return holding.state == .stored ? .stored : .released }
+            changed.append(renewed)
+            return .renewed
+        }
+        if !changed.isEmpty {
+            try await context.index.commit(changed)
+            context.members.leasesChanged()
+        }
+        return states
+    }
+
+    package func fetch(_ permit: RepairPermit) async throws -> RepairResponse {
+        guard let holding = try await holdings([permit], [key(permit)])[0], let terms = context.terms(of: holding)
+        else { return .copies([.lost]) }
+        guard holding.state != .trashed else { return .copies([.released]) }
+        switch await context.read(holding, terms) {
+        case .sealed(let bytes):
+            if !isLocal { try await context.limits.up.pass(bytes.count) }
+            return .chunk(bytes)
+        case .damaged, .missing: return .copies([.lost])
+        case .unreadable: return .copies([.busy])
+        }
+    }
+
+    package func store(
+        _ permit: RepairPermit, part: [UInt8], at offset: Int, head: [UInt8], among incoming: IncomingCopies
+    ) async throws -> RepairResponse {
+        let request = try request(for: permit)
+        let permitted = HeadPermit.verified(head, for: token.id)
+        guard head.isEmpty || permitted != nil else { throw RepairRefusal.beyondRights }
+        if !isLocal { try await context.limits.down.pass(part.count) }
+        guard let sealed = try incoming.add(part, at: offset, of: permit, from: token.terms.delegate) else {
+            return .done
+        }
+        guard sealed.count == permit.size, SealedChunk.id(of: sealed) == permit.chunk else {
+            throw RepairRefusal.beyondRights
+        }
+        try await incoming.turn.enter(1)
+        defer { incoming.turn.leave(1) }
+        let key = context.keys.holdingKey(chunk: permit.chunk, ownershipKey: request.ownershipKey)
+        let state = try await context.changes.changing([key]) {
+            try await keep(sealed, request, as: key, head: permitted)
+        }
+        return .copies([state])
+    }
+
+    private func keep(
+        _ sealed: [UInt8], _ request: StoreRequest, as key: HoldingKey, head: (key: HeadKey, head: [UInt8])?
+    ) async throws -> RepairResponse.CopyState {
+        let all = try await context.index.holdings(of: [request.chunk])[request.chunk, default: []]
+        let held = all.first { $0.key == key }
+        if held?.state == .trashed { return .released }
+        if let held, held.state == .stored, let terms = context.terms(of: held) {
+            switch await context.settle(held, terms) {
+            case .sealed: return .stored
+            case .unreadable: return .busy
+            case .damaged, .missing: break
+            }
+        }
+        try await requireSpace(for: request, beside: all.filter { $0.key != key })
+        try await write(sealed, request, as: key, replacing: held)
+        // Only a new holding, and only where there is no head: a delegate must not displace or unanchor one.
+        if held == nil, let head {
+            _ = try await context.heads.keep(
+                head.head, for: head.key, vouchedBy: [key], replacing: nil, at: context.time.now)
+        }
+        return .stored
+    }
+
+    private func requireSpace(for request: StoreRequest, beside others: [Holding]) async throws {
+        // The reserve for small chunks beyond a quota is left to the owner, which needs it to forget snapshots.
+        let quota = context.grantLeft(to: token.owner, try await context.index.usageByMember())
+        guard quota >= PromisedRoom.bytes(for: request.size) else { throw RepairRefusal.overQuota }
+        var facts = TicketRule.Facts(
+            node: context.keys.id, address: request.address, attempt: 1, held: nil, isOwn: false, groupTaken: false,
+            otherClaims: others.count, freeBytes: try await context.freeBytes(), now: request.issued)
+        let tag = context.keys.memberTag(token.owner)
+        facts.memberClaims = others.count { $0.memberTag == tag }
+        guard TicketRule.decide(request, facts) == .store else { throw RepairRefusal.noSpace }
+    }
+
+    private func write(
+        _ sealed: [UInt8], _ request: StoreRequest, as key: HoldingKey, replacing old: Holding?
+    ) async throws {
+        let now = context.time.now
+        let leaseUntil = max(now.advanced(by: request.lease), old?.leaseUntil ?? now)
+        let terms = HoldingTerms(request: request, from: token.owner, leaseUntil: leaseUntil, storedAt: now)
+        let sealedTerms = try terms.sealed(by: context.keys, key: key)
+        let blob = try StoredBlob.wrap(
+            sealed, chunk: request.chunk, terms: terms, sealedTerms: sealedTerms, keys: context.keys)
+        let batch = context.blobs.batch()
+        try await batch.add(NamedBlob(name: key, bytes: blob))
+        try await batch.commit()
+        try await context.index.commit([
+            Holding(
+                key: key, chunk: request.chunk, size: sealed.count, storedSize: blob.count, sealedTerms: sealedTerms,
+                groupTag: nil, leaseUntil: leaseUntil, storedAt: now,
+                guardedUntil: GuardRule.end(request.guardFor, lease: request.lease, from: now),
+                memberTag: context.keys.memberTag(token.owner))
+        ])
+        context.counters.update {
+            $0.stored += 1
+            $0.storedBytes += Int64(sealed.count)
+        }
+    }
+
+    /// The store request that a permit stands for. Its mailbox is random, so that no `commit` can name it.
+    private func request(for permit: RepairPermit) throws -> StoreRequest {
+        guard let keys = permit.keys(under: token.id) else { throw RepairRefusal.beyondRights }
+        return StoreRequest(
+            chunk: permit.chunk, node: context.keys.id, size: permit.size, slot: 0,
+            lease: min(token.terms.lease, context.settings.leaseMax), guardFor: token.terms.guardFor,
+            retrievalKey: keys.retrieval, ownershipKey: keys.ownership, mailbox: MailboxID(context.entropy.bytes32()),
+            excluded: [], issued: context.time.now, expires: token.terms.expires)
+    }
+
+    private func key(_ permit: RepairPermit) throws -> HoldingKey {
+        guard let keys = permit.keys(under: token.id) else { throw RepairRefusal.beyondRights }
+        return context.keys.holdingKey(chunk: permit.chunk, ownershipKey: keys.ownership)
+    }
+
+    private func holdings(_ permits: [RepairPermit], _ keys: [HoldingKey]) async throws -> [Holding?] {
+        let found = try await context.index.holdings(of: permits.map(\.chunk))
+        return zip(permits, keys).map { permit, key in found[permit.chunk]?.first { $0.key == key } }
+    }
+}
+
+extension HolderContext {
+    package func signed(_ response: RepairResponse, to question: Question) -> [UInt8] {
+        response.signed(by: keys.identity, at: time.now, request: SHA256.hash(question.request))
+    }
+}

@@ -1,0 +1,170 @@
+import QuloudCore
+
+/// One pass of a delegate over an owner's list: it audits and renews each copy, and restores those that are lost.
+///
+/// The delegate is usually a holder too, so it must not have the secrets that verify aggregate proofs: they would let
+/// it forge its own. Holders check their disks instead, and the delegate hashes a sample of their chunks.
+package actor DelegatePass {
+    package struct Totals: Sendable, Equatable {
+        package var restored = 0
+        /// Chunks that still lack copies, and lost pieces.
+        package var short = 0
+        /// Copies that count, although their holder did not confirm them.
+        package var unchecked = 0
+        package var refusals: [NodeID: RepairRefusal] = [:]
+        package init() {}
+    }
+
+    private typealias States = [ChunkID: RepairResponse.CopyState]
+
+    private let line: RepairLine
+    private let head: [UInt8]
+    private let lost: Set<NodeID>
+    /// A holder that misses a request is not asked again in this pass.
+    private var holders: [NodeID: DelegateRule.Holder]
+    package private(set) var totals = Totals()
+
+    private static let (readBatch, copiesAtOnce) = (64, 4)
+
+    /// - Parameter lost: holders that have been unresponsive for the grace period.
+    package init(_ line: RepairLine, roll: DelegateRoll, lost: Set<NodeID>, head: [UInt8]) {
+        self.line = line
+        self.head = head
+        self.lost = lost
+        holders = roll.holders
+    }
+
+    /// Returns the page with the places that its chunks have afterwards.
+    package func run(_ page: RepairPage, reads: Bool) async throws -> RepairPage {
+        let states = try await withThrowingTaskGroup(of: (NodeID, States).self) { group in
+            for node in Set(page.entries.flatMap(\.places)).sorted() {
+                let permits = page.entries.filter { $0.places.contains(node) }.map(\.permit)
+                group.addTask { (node, try await self.audit(permits, at: node, reads: reads)) }
+            }
+            var states: [NodeID: States] = [:]
+            for try await (node, found) in group { states[node] = found }
+            return states
+        }
+        return try await withThrowingTaskGroup(of: (Int, RepairPage.Entry).self) { group in
+            var result = page
+            for (index, entry) in page.entries.enumerated() {
+                if index >= Self.copiesAtOnce, let done = try await group.next() { result.entries[done.0] = done.1 }
+                let own = states.compactMapValues { $0[entry.permit.chunk] }
+                group.addTask { (index, try await self.repair(entry, own)) }
+            }
+            for try await done in group { result.entries[done.0] = done.1 }
+            return result
+        }
+    }
+
+    private func audit(_ permits: [RepairPermit], at node: NodeID, reads: Bool) async throws -> States {
+        var states = States()
+        let step = reads ? Self.readBatch : RepairPage.entriesMax
+        for start in stride(from: 0, to: permits.count, by: step) {
+            let batch = Array(permits[start...].prefix(step))
+            guard case .copies(let found)? = try await ask(node, .check(batch, reads: reads)),
+                found.count == batch.count
+            else { break }
+            for (permit, state) in zip(batch, found) { states[permit.chunk] = state }
+        }
+        let claimed = permits.filter { $0.copies > 0 && states[$0.chunk]?.isStored == true }
+        guard reads, !claimed.isEmpty else { return states }
+        let sample = claimed[Int(line.context.entropy.uint64() % UInt64(claimed.count))]
+        if case .chunk? = try await fetch(sample, from: node) { return states }
+        // The holder's word was wrong once, so only the bytes count for this page.
+        for permit in claimed {
+            let response = try await fetch(permit, from: node)
+            if case .chunk? = response { continue }
+            states[permit.chunk] = response == .copies([.lost]) ? .lost : .busy
+        }
+        return states
+    }
+
+    private func repair(
+        _ listed: RepairPage.Entry, _ states: [NodeID: RepairResponse.CopyState]
+    ) async throws -> RepairPage.Entry {
+        var entry = listed
+        var failed = Set(states.filter { $0.value == .lost || $0.value == .released }.keys)
+        entry.remove(failed)
+        totals.unchecked += entry.places.count { !lost.contains($0) && states[$0]?.isStored != true }
+        let sources = entry.places.filter { states[$0]?.isStored == true }
+        // The owner has pruned the chunk since it sent the list.
+        if sources.isEmpty, states.values.contains(.released) { return listed }
+        let own = line.token.terms.delegate
+        // A node has no link to itself, so its own copy would cross the broker.
+        for source in sources.filter({ $0 != own }) + sources.filter({ $0 == own }) {
+            guard !targets(for: entry, failed).isEmpty else { break }
+            let response = try await fetch(entry.permit, from: source)
+            if case .chunk(let sealed)? = response {
+                entry = try await place(sealed, of: entry, failed)
+                break
+            }
+            if response == .copies([.lost]) {
+                failed.insert(source)
+                entry.remove(failed)
+            }
+        }
+        if DelegateRule.missingCopies(of: entry, lost: lost) > 0 || lost.isSuperset(of: entry.places) {
+            totals.short += 1
+        }
+        return entry
+    }
+
+    /// Empty once the chunk has enough copies.
+    private func targets(for entry: RepairPage.Entry, _ failed: Set<NodeID>) -> [NodeID] {
+        guard DelegateRule.missingCopies(of: entry, lost: lost) > 0, entry.added.count < RepairPage.holdersMax else {
+            return []
+        }
+        return DelegateRule.targets(for: entry, among: holders, failed: failed, token: line.token)
+    }
+
+    private func place(
+        _ sealed: [UInt8], of listed: RepairPage.Entry, _ failed: Set<NodeID>
+    ) async throws -> RepairPage.Entry {
+        var entry = listed
+        var asked: Set<NodeID> = []
+        while let target = targets(for: entry, failed).first(where: { !asked.contains($0) }) {
+            asked.insert(target)
+            var response: RepairResponse? = .done
+            for offset in stride(from: 0, to: sealed.count, by: RepairRequest.partSizeMax) where response == .done {
+                let part = Array(sealed[offset...].prefix(RepairRequest.partSizeMax))
+                if line.context.links?.isLocal(target) != true { try await line.context.limits.up.pass(part.count) }
+                response = try await ask(target, .store(entry.permit, offset: offset, bytes: part, head: head))
+            }
+            guard response == .copies([.stored]) else { continue }
+            entry.added.append(target)
+            holders[target]?.space -= Int64(sealed.count)
+            totals.restored += 1
+        }
+        return entry
+    }
+
+    private func fetch(_ permit: RepairPermit, from node: NodeID) async throws -> RepairResponse? {
+        if holders[node] != nil, line.context.links?.isLocal(node) != true {
+            try await line.context.limits.down.pass(permit.size)
+        }
+        return try await ask(node, .fetch(permit))
+    }
+
+    private func ask(_ node: NodeID, _ action: RepairRequest.Action) async throws -> RepairResponse? {
+        guard holders[node] != nil else { return nil }
+        let response = try await line.ask(node, action)
+        if response == nil { holders[node] = nil }
+        if case .refused(let reason)? = response {
+            totals.refusals[node] = reason
+            if reason == .overQuota || reason == .noSpace { holders[node]?.space = 0 } else { holders[node] = nil }
+        }
+        return response
+    }
+}
+
+extension RepairResponse.CopyState {
+    fileprivate var isStored: Bool { self == .stored || self == .renewed }
+}
+
+extension RepairPage.Entry {
+    fileprivate mutating func remove(_ nodes: Set<NodeID>) {
+        holders.removeAll(where: nodes.contains)
+        added.removeAll(where: nodes.contains)
+    }
+}

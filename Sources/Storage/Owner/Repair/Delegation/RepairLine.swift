@@ -1,0 +1,48 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Sends requests under one repair token, for its owner or its delegate.
+package struct RepairLine: Sendable {
+    let context: OwnerContext
+    let token: RepairToken
+
+    package init(_ context: OwnerContext, token: RepairToken) { (self.context, self.token) = (context, token) }
+
+    /// Returns nil if the node does not respond. Throws if the broker is to blame, which says nothing about the node.
+    package func ask(_ node: NodeID, _ action: RepairRequest.Action) async throws -> RepairResponse? {
+        let sent = Captured()
+        do {
+            return try await context.fabric.ask(node, .repair, timeout: Self.timeout(of: action)) { address in
+                let head = RequestContext.fresh(
+                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
+                return sent.keep { RepairRequest(action, under: token, context: head).encoded }
+            } accept: { bytes -> RepairResponse? in
+                if case .fetch(let permit) = action, SealedChunk.id(of: bytes) == permit.chunk {
+                    return .chunk(Array(bytes))
+                }
+                return try? RepairResponse.verified(Array(bytes), from: node, request: sent.hash)
+            }
+        } catch {
+            try Task.checkCancellation()
+            guard error.kind == .timeout || error.kind == .nobody else { throw error }
+            return nil
+        }
+    }
+
+    /// Asks all at once, and returns the responses that came.
+    package func ask(_ nodes: Set<NodeID>, _ action: RepairRequest.Action) async throws -> [NodeID: RepairResponse] {
+        try await withThrowingTaskGroup(of: (NodeID, RepairResponse?).self) { group in
+            for node in nodes.sorted() { group.addTask { (node, try await ask(node, action)) } }
+            return try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        }
+    }
+
+    private static func timeout(of action: RepairRequest.Action) -> Duration {
+        switch action {
+        case .probe, .revoke, .other: .seconds(10)
+        case .offer: .seconds(20)
+        case .readPage, .writePage: .seconds(60)
+        case .check, .fetch, .store: ProofQuestion.longPatience
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import QuloudCore
+
+/// The owner's catalog as pages for a delegate. Pages follow the catalog's numbering, so a backup changes few of them.
+struct RepairList: Sendable {
+    struct Row: Sendable {
+        let chunk: CatalogChunk
+        let holders: [NodeID]
+        var copies: Int { chunk.piece == nil ? min(chunk.quorum, RepairPage.holdersMax) : 0 }
+    }
+
+    private let context: OwnerContext
+    private var position = 0
+    private static let span = RepairPage.entriesMax
+
+    init(_ context: OwnerContext) { self.context = context }
+
+    /// The pages of the next range of chunk numbers; several if its chunks have pieces. nil at the end.
+    mutating func next() async throws -> [(number: UInt64, rows: [Row])]? {
+        // The custody log and event batches may be newer than the newest snapshot.
+        let newest = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.span)
+        let older = try await context.catalog.chunks(numberedAfter: position, limit: Self.span)
+        guard let range = (older + newest).map({ $0.number / Self.span }).min() else { return nil }
+        position = (range + 1) * Self.span - 1
+        let rows = try await rows(of: Set((older + newest).filter { $0.number <= position }.map(\.id)).sorted())
+        return stride(from: 0, to: rows.count, by: Self.span).map { start in
+            (UInt64(range) << 8 + UInt64(start / Self.span), Array(rows[start...].prefix(Self.span)))
+        }
+    }
+
+    private func rows(of ids: [ChunkID]) async throws -> [Row] {
+        let pieces = try await context.catalog.pieces(of: ids)
+        let whole = try await context.catalog.chunks(ids.filter { pieces[$0] == nil })
+        // Ending a share relies on the owner knowing every copy of the share's own chunks.
+        let shares = try await context.vaults.all().shares
+        let chunks = ids.flatMap { pieces[$0] ?? [whole[$0]].compactMap(\.self) }.filter { !shares.contains($0.epoch) }
+        let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
+        return chunks.compactMap { chunk in
+            let holders = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
+            return holders.isEmpty ? nil : Row(chunk: chunk, holders: Array(holders.prefix(RepairPage.holdersMax)))
+        }
+    }
+
+    func entries(of rows: [Row], for token: RepairTokenID) async throws -> [RepairPage.Entry] {
+        let handles = rows.map(\.chunk.handle)
+        let (reading, owning) = (
+            try await context.vaults.right(to: handles), try await context.vaults.claims(to: handles)
+        )
+        return try rows.map { row in
+            let id = row.chunk.id
+            let permit = try RepairPermit(
+                id, size: row.chunk.sealedSize, copies: row.copies, retrievalKey: reading.keys(of: id).publicPoint,
+                ownership: owning.keys(of: id), token: token, entropy: context.entropy)
+            return RepairPage.Entry(permit, holders: row.holders)
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package struct DelegatesReport: Codable, Sendable, Equatable {
+    /// One entry for each member that this owner has given a repair token.
+    package var given: [GivenTokenReport] = []
+    /// One entry for each owner whose repair token this node holds.
+    package var held: [HeldTokenReport] = []
+    /// Why the tokens cannot be listed; nil if they can.
+    package var problem: String?
+}
+
+package enum RepairTokenState: String, Codable, Sendable {
+    case active, expired, revoked, declined
+}
+
+package struct GivenTokenReport: Codable, Sendable, Equatable {
+    /// The id of the member's newest token.
+    package var token: String
+    /// The delegate's node id.
+    package var node: String
+    package var name: String
+    package var state: RepairTokenState
+    package var issuedAt: Int64
+    package var expiresAt: Int64
+    package var revokedAt: Int64?
+    /// The token was given before a recovery, so this machine cannot update its list.
+    package var isFromEarlierMachine = false
+    /// When the delegate last got the whole list of chunks; nil if it never has.
+    package var listedAt: Int64?
+    /// The delegate's list includes the newest backup.
+    package var isCurrent = false
+    /// Chunks on the list that the delegate can repair.
+    package var chunks = 0
+    /// Erasure-coded pieces on the list. The delegate audits and renews them, but cannot repair them.
+    package var pieces = 0
+    /// Why the last update of the list failed; nil if it did not.
+    package var problem: String?
+    /// Holders that run an older release, and take no part.
+    package var olderHolders: [String] = []
+    /// Holders that have confirmed all revocations of this member's tokens.
+    package var confirmed: [String] = []
+    /// Holders that have not, and may still accept a revoked token.
+    package var unconfirmed: [String] = []
+}
+
+package struct HeldTokenReport: Codable, Sendable, Equatable {
+    package struct Refusal: Codable, Sendable, Equatable {
+        package var holder: String
+        /// Such as `token_revoked` or `over_quota`.
+        package var reason: String
+    }
+
+    package var token: String
+    /// The owner's node id.
+    package var node: String
+    package var name: String
+    package var state: RepairTokenState
+    package var expiresAt: Int64
+    package var ownerSeenAt: Int64
+    /// This node audits and repairs only while the owner is away.
+    package var isOwnerAway: Bool
+    /// Chunks and pieces on the list.
+    package var chunks: Int
+    /// When the last regular audit ended; nil if there has been none.
+    package var auditedAt: Int64?
+    /// Copies that this node has restored under the token.
+    package var restored: Int
+    /// Chunks that still lacked copies after the last pass, and lost pieces.
+    package var unrepaired: Int
+    /// Copies that the last pass could not check, because their holders are offline, busy or too old.
+    package var unchecked: Int
+    /// Requests that holders have refused in the last pass, or since.
+    package var refusals: [Refusal]
+}

@@ -1,0 +1,189 @@
+import QuloudCore
+import Synchronization
+
+/// The repair tokens that this node holds for other owners, with their lists.
+final class HeldTokens: Sendable {
+    private let records: RepairRecords
+    private let cached = Mutex<[RepairTokenID: HeldToken]?>(nil)
+    /// Held for each change.
+    private let turn = ByteGate(capacity: 1)
+
+    private static let index = "held"
+    /// An owner has two while it replaces one.
+    private static let (countMax, perOwnerMax) = (64, 2)
+    /// About what an entry takes on disk.
+    private static let entrySize: Int64 = 300
+
+    init(_ records: RepairRecords) { self.records = records }
+
+    /// Oldest first.
+    func all() async throws -> [HeldToken] {
+        try await loaded().values.sorted { ($0.token.terms.issued, $0.token.id) < ($1.token.terms.issued, $1.token.id) }
+    }
+
+    func held(_ id: RepairTokenID) async throws -> HeldToken? { try await loaded()[id] }
+
+    /// A page that cannot be read is taken off the list, so that the owner sends it again.
+    func page(_ number: UInt64, of id: RepairTokenID) async throws -> RepairPage? {
+        try await locked {
+            guard var held = try await held(id), held.marks.contains(where: { $0.number == number }) else { return nil }
+            do {
+                if let page = try await read(number, of: id) { return page }
+                throw Failure(.failed, "the file repair/\(Self.name(number, id)) in the data directory is missing")
+            } catch let failure as Failure {
+                held.marks.removeAll { $0.number == number }
+                try await save(held)
+                throw failure
+            }
+        }
+    }
+
+    // MARK: For the owner
+
+    func accept(_ token: RepairToken, head: [UInt8], now: Timestamp) async throws -> [RepairPage.Mark] {
+        try await locked {
+            if try await held(token.id) == nil { try await add(token, now: now) }
+            var held = try await active(token.id)
+            held.heardAt = now
+            if !head.isEmpty { held.head = head }
+            try await save(held)
+            return held.marks
+        }
+    }
+
+    private func add(_ token: RepairToken, now: Timestamp) async throws {
+        guard !token.isExpired(at: now) else { throw RepairRefusal.expired }
+        let own = try await all().filter { $0.token.owner == token.owner }
+        let spare = own.filter { $0.end != nil } + own.filter { $0.end == nil }.dropLast(Self.perOwnerMax - 1)
+        for old in spare { try await remove(old) }
+        let ids = try await all().map(\.token.id)
+        guard ids.count < Self.countMax else { throw RepairRefusal.noSpace }
+        try await writeIndex(ids + [token.id])
+        try await save(HeldToken(token, heardAt: now))
+    }
+
+    /// - Parameter bytesMax: for the whole list.
+    func write(_ page: RepairPage, seen: UInt64, of id: RepairTokenID, bytesMax: Int64) async throws {
+        try await locked {
+            let held = try await active(id)
+            let old = held.marks.first { $0.number == page.number }
+            // A pass has changed the page since the owner looked. The owner learns of that first.
+            guard (old?.digest ?? 0) == seen else { throw RepairRefusal.unavailable }
+            let growth = page.entries.count - (old?.count ?? 0)
+            guard growth <= 0 || Int64(held.entries + growth) * Self.entrySize <= bytesMax else {
+                throw RepairRefusal.overQuota
+            }
+            guard old != nil || held.marks.count < Limits.repairPagesMax else { throw RepairRefusal.noSpace }
+            try await keep(page, hasNews: page.mark.hasNews, in: held)
+        }
+    }
+
+    // MARK: For the delegate
+
+    /// Records the findings of a pass. If the owner has replaced the page meanwhile, it gets the new copies.
+    func record(_ found: RepairPage, from read: RepairPage, of id: RepairTokenID) async throws {
+        try await locked {
+            guard let held = try await held(id), var page = try await self.read(found.number, of: id) else { return }
+            guard page != read else { return try await keep(found, hasNews: true, in: held) }
+            let added = Dictionary(found.entries.map { ($0.permit.chunk, $0.added) }, uniquingKeysWith: { $1 })
+            for (index, entry) in page.entries.enumerated() {
+                let new = added[entry.permit.chunk, default: []].filter { !entry.places.contains($0) }
+                page.entries[index].added = Array((entry.added + new).prefix(RepairPage.holdersMax))
+            }
+            try await keep(page, hasNews: true, in: held)
+        }
+    }
+
+    func change(_ id: RepairTokenID, _ change: (inout HeldToken) -> Void) async throws {
+        try await locked {
+            guard let old = try await held(id) else { return }
+            var new = old
+            change(&new)
+            if new != old { try await save(new) }
+        }
+    }
+
+    /// Deletes the list. The token stays, so that status can say why it ended.
+    func end(_ id: RepairTokenID, as reason: RepairRefusal) async throws {
+        try await locked {
+            guard var held = try await held(id) else { return }
+            try await removePages(of: held)
+            (held.end, held.marks, held.silences, held.head) = (reason, [], [:], [])
+            try await save(held)
+        }
+    }
+
+    func forget(_ id: RepairTokenID) async throws {
+        try await locked { if let held = try await held(id) { try await remove(held) } }
+    }
+
+    // MARK: Records
+
+    private func active(_ id: RepairTokenID) async throws -> HeldToken {
+        guard let held = try await held(id) else { throw RepairRefusal.unavailable }
+        if let end = held.end { throw end }
+        return held
+    }
+
+    private func keep(_ page: RepairPage, hasNews: Bool, in old: HeldToken) async throws {
+        var (held, mark) = (old, page.mark)
+        mark.hasNews = hasNews
+        held.marks.removeAll { $0.number == page.number }
+        let name = Self.name(page.number, held.token.id)
+        guard !page.entries.isEmpty else {
+            try await save(held)
+            return try await records.remove(name)
+        }
+        held.marks.insert(mark, at: held.marks.firstIndex { $0.number > page.number } ?? held.marks.count)
+        for node in Set(page.entries.flatMap(\.places)).subtracting(held.silences.keys) {
+            held.silences.updateValue(nil, forKey: node)
+        }
+        guard held.silences.count <= 2 * Roster.membersMax else { throw RepairRefusal.noSpace }
+        try await records.write(name, page.write)
+        try await save(held)
+    }
+
+    private func remove(_ held: HeldToken) async throws {
+        try await removePages(of: held)
+        try await records.remove(Self.name(held.token.id))
+        cached.withLock { $0?[held.token.id] = nil }
+        try await writeIndex(all().map(\.token.id))
+    }
+
+    private func removePages(of held: HeldToken) async throws {
+        for mark in held.marks { try await records.remove(Self.name(mark.number, held.token.id)) }
+    }
+
+    private func read(_ number: UInt64, of id: RepairTokenID) async throws -> RepairPage? {
+        try await records.read(Self.name(number, id), RepairPage.init(from:))
+    }
+
+    private func save(_ held: HeldToken) async throws {
+        try await records.write(Self.name(held.token.id), held.write)
+        cached.withLock { $0?[held.token.id] = held }
+    }
+
+    private func writeIndex(_ ids: [RepairTokenID]) async throws {
+        try await records.write(Self.index) { $0.put(counted: ids) { $0.put($1) } }
+    }
+
+    private func loaded() async throws -> [RepairTokenID: HeldToken] {
+        if let known = cached.withLock({ $0 }) { return known }
+        var read: [RepairTokenID: HeldToken] = [:]
+        let ids = try await records.read(Self.index) { try $0.counted { try $0.id(RepairTokenID.self) } }
+        for id in ids ?? [] { read[id] = try await records.read(Self.name(id), HeldToken.init(from:)) }
+        return cached.withLock { cached in
+            cached = cached ?? read
+            return cached ?? read
+        }
+    }
+
+    private func locked<Value>(_ body: () async throws -> Value) async throws -> Value {
+        try await turn.enter(1)
+        defer { turn.leave(1) }
+        return try await body()
+    }
+
+    private static func name(_ id: RepairTokenID) -> String { "held-\(id)" }
+    private static func name(_ number: UInt64, _ id: RepairTokenID) -> String { "held-\(id)-\(number)" }
+}

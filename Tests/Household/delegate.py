@@ -1,0 +1,129 @@
+"""An owner is away while its holders are lost, and the member with its repair token restores the copies."""
+
+import shlex
+
+import circle
+import peers
+import readme
+from machine import Machine
+from network import BROKER_PORT
+from story import eventually, expect
+
+COPIES = 3
+PLANTED = "the-plaintext-of-a-letter"
+
+
+def story(internet):
+    absence = Absence(internet)
+    yield from (getattr(absence, name) for name in vars(Absence) if not name.startswith("_"))
+
+
+def findings(machine):
+    return {finding.get("name") for finding in peers.status(machine)["findings"]}
+
+
+def stored(machines):
+    return sum(peers.status(machine)["holder"]["chunks"] for machine in machines)
+
+
+class Absence:
+    """laptop backs up to four holders, and attic has no links. Each public method is a test, in this order."""
+
+    def __init__(self, internet):
+        home = internet.home()
+        self.hub, self.garden, self.attic, self.shed, self.laptop = (
+            Machine(home, name) for name in ("hub", "garden", "attic", "shed", "laptop"))
+        home.forward(BROKER_PORT, self.hub.address)
+        peers.init(self.hub, "--quorum 1")
+        readme.start(self.hub)
+        members = self.garden, self.attic, self.shed, self.laptop
+        for machine in members:
+            peers.join(self.hub, machine, COPIES, self.hub.address)
+        self.attic.sudo("quloud config set links.enabled false")
+        self.laptop.sudo("quloud config set audit.retry_after 10s")
+        self.laptop.sudo("quloud config set audit.grace 15s")
+        circle.start(members)
+        self.survivors = self.hub, self.garden, self.attic
+        eventually("laptop knows garden", lambda: "garden" in self.laptop.sudo("quloud friends").text)
+        self.films = [peers.back_up(self.laptop)]
+        self.chunks = 0
+
+    def _given(self):
+        return self.laptop.json("quloud delegate")[0]["given"][0]
+
+    def _held(self):
+        return self.garden.json("quloud delegate")[0]["held"][0]
+
+    def one_command_gives_a_token_that_covers_later_backups(self):
+        self.laptop.sudo("quloud delegate add laptop", 2).says("is this node")
+        self.laptop.sudo("quloud delegate add garden --for 90d").says("garden may repair your backups")
+        before = self._held()["chunks"]
+        films = peers.Films.write(self.laptop)
+        self.laptop.write(f"{films.folder}/{PLANTED}", PLANTED)
+        self.films.append(films.back_up())
+        eventually("garden has the new list", lambda: self._given()["isCurrent"])
+        self.chunks = self._held()["chunks"]
+        expect(self.chunks > before > 0, "the list has grown")
+        self.laptop.sudo("quloud doctor", None).says("repair token given to garden")
+        self.garden.sudo("quloud doctor", None).says("repair token held for laptop")
+
+    def a_lost_holder_is_replaced_without_the_owner(self):
+        self.laptop.stop()
+        expect(stored([self.shed]) > 0, "shed has copies")
+        self.shed.destroy()
+        circle.crash(self.garden)
+        eventually("garden has restored copies", lambda: self._held()["restored"] > 0)
+        eventually("every chunk has all its copies", lambda: stored(self.survivors) >= COPIES * self.chunks)
+        expect(self._held()["unrepaired"] == 0, "garden reports nothing left to do")
+
+    def no_other_node_has_a_key_or_plaintext(self):
+        keys = [self.laptop.path(f"/var/lib/quloud/{name}.key").read_text().split()[-1] for name in ("owner", "node")]
+        circle.expect_unknown([PLANTED, *keys, *map(bytes.fromhex, keys)], self.survivors)
+
+    def the_owner_proves_the_new_copies_when_it_returns(self):
+        self.laptop.sudo("quloud config set audit.grace 3d")
+        readme.start(self.laptop)
+        eventually("holders have proved the copies", lambda: "delegate.copies_proved" in self.laptop.log.read_text())
+        self.laptop.sudo("quloud friends lost shed")
+        eventually("no chunk lacks a copy", lambda: peers.status(self.laptop)["owner"]["chunksBelowQuorum"] == 0)
+        peers.audit(self.laptop)
+        self.hub.sudo("quloud friends remove shed --force")
+
+    def a_recovery_finds_the_new_copies_and_the_token(self):
+        old = self.laptop
+        old.destroy()
+        self.laptop = Machine(old.home, old.name)
+        code = shlex.quote(self.hub.json("quloud invite laptop --replace --ticket")[0]["code"])
+        self.laptop.sudo(f"quloud join {self.hub.address} {code} --recover --words-file -", given=" ".join(old.words))
+        owner = peers.status(self.laptop)["owner"]
+        expect(owner["valid"] + owner["unproved"] == COPIES * owner["chunks"] > 0, f"all copies are found: {owner}")
+        readme.start(self.laptop)
+        for number, films in enumerate(self.films):
+            self.laptop.sudo(f"quloud restore {films.snapshot} --to /srv/{number}")
+            expect(readme.has_files_of(old, self.laptop, f"/srv/{number}", [films.folder]), "the films are back")
+        expect("delegate_behind" in findings(self.laptop), "status says that the token predates this machine")
+
+    def a_revocation_reaches_a_holder_that_was_off(self):
+        self.attic.stop()
+        report = self.laptop.json("quloud delegate revoke garden", 3)[0]
+        expect((report["confirmed"], report["unconfirmed"]) == (["garden", "hub"], ["attic"]), f"attic is off: {report}")
+        expect("revocation_open" in findings(self.laptop), "status says so")
+        expect(self._held()["state"] == "revoked", "garden has stopped")
+        readme.start(self.attic)
+        eventually("attic has confirmed", lambda: not self._given()["unconfirmed"])
+
+    def holders_refuse_a_revoked_token_after_their_restart(self):
+        for setting in "retry_after 10s", "grace 15s":
+            self.laptop.sudo(f"quloud config set audit.{setting}")
+        circle.crash(self.laptop)
+        circle.insist(self.laptop, "quloud delegate add garden")
+        self.garden.stop()
+        self.laptop.sudo("quloud delegate revoke garden", 3).says("may still work at garden")
+        self.laptop.stop()
+        circle.crash(self.attic)
+
+        def is_refused():
+            return any({"holder": "attic", "reason": "token_revoked"} in held["refusals"]
+                       for held in self.garden.json("quloud delegate")[0]["held"])
+        readme.start(self.garden)
+        eventually("attic refuses garden's token by name", is_refused)

@@ -1,0 +1,130 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
+import QuloudTestKit
+import Testing
+
+@testable import QuloudServices
+
+/// An owner with two copies of a backup on the first two of three holders. The third is its delegate.
+private final class Circle {
+    let time = TestTime(speed: 1)
+    let fabric: SimulatedFabric
+    let tree = InMemoryTree()
+    let owner: OwnerService
+    let repair: RepairExtension
+    private(set) var holders: [(context: HolderContext, blobs: InMemoryBlobStore, repair: RepairExtension)] = []
+    private var running: [Task<Void, Never>] = []
+
+    /// - Parameter isFirstOld: the first holder ignores repair requests, as older releases do.
+    init(isFirstOld: Bool = false, bytes: Int = 2000) async throws {
+        fabric = SimulatedFabric(time: time)
+        repair = RepairExtension(try TokenBench.keys(9), store: InMemoryRepairStore(), canBeDelegate: false)
+        owner = try Self.service(9, fabric, time, tree)
+        try await join(1, isOld: isFirstOld)
+        try await join(2)
+        tree.write("/home/letter", SeededEntropy(seed: 1).bytes(bytes))
+        _ = try await owner.backup(BackupTask([InMemoryTree.path("/home")])) { _ in }
+        try await join(3)
+        // The entry for the token is uploaded too, and must not land on the delegate.
+        try holders[2].context.grants.set(Grant(bytes: 1 << 20), for: TokenBench.keys(9).id)
+        _ = try await repair.given.give(to: holders[2].context.keys.id, for: TokenBench.day * 300, by: owner)
+    }
+
+    deinit { for task in running { task.cancel() } }
+
+    private static func service(
+        _ number: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ tree: InMemoryTree
+    ) throws -> OwnerService {
+        var settings = OwnerSettings()
+        (settings.quorum, settings.grace, settings.coverWithin) = (2, .seconds(3600), .seconds(3600))
+        settings.chunkSizes = ChunkSizes(least: 1024, average: 2048, most: 4096, bundled: 512)
+        settings.placement.giveUpAfter = .seconds(2000)
+        let node = try TokenBench.keys(number).id
+        let context = OwnerContext(
+            keys: try OwnerKeys(root: SecretBytes(copying: TokenBench.bytes(number))), catalog: InMemoryOwnerCatalog(),
+            fabric: fabric.owner(as: node), time: time, entropy: SeededEntropy(seed: 100 + UInt64(number)),
+            settings: settings, ownNode: node)
+        return OwnerService(context, tree: tree)
+    }
+
+    private func join(_ number: UInt8, isOld: Bool = false) async throws {
+        let (keys, index, blobs) = (try TokenBench.keys(number), InMemoryChunkIndex(), InMemoryBlobStore())
+        let repair = RepairExtension(keys, store: InMemoryRepairStore(), canBeDelegate: true)
+        let context = HolderContext(
+            keys: keys, index: index, heads: index, blobs: blobs, fabric: fabric.holder(keys.id), time: time,
+            entropy: SeededEntropy(seed: UInt64(number)), settings: HolderSettings(), isOwn: { _ in false },
+            requestHandlers: isOld ? [:] : repair.requestHandlers, note: { _ in })
+        if number < 3 { running.append(Task { await AcceptChunks(context).run() }) }
+        running.append(Task { try? await AnswerQuestions(context).run() })
+        holders.append((context, blobs, repair))
+        await fabric.waitUntilServing([keys.id])
+    }
+
+    /// The delegate does what is due after each span without the owner.
+    @discardableResult
+    func pass(_ spans: Duration...) async throws -> HeldTokenReport {
+        let delegate = try Self.service(3, fabric, time, InMemoryTree())
+        for span in spans {
+            time.live(span)
+            try await holders[2].repair.repairForOthers(as: delegate)
+        }
+        let report = try await holders[2].repair.report(of: delegate)
+        return try #require(report.held.first)
+    }
+
+    func holdings(at holder: Int) async throws -> [Holding] {
+        try await holders[holder].context.index.holdings(after: nil, limit: 10_000)
+    }
+
+    func state(of chunk: ChunkID, at holder: Int) async throws -> ReplicaState? {
+        let replicas = try await owner.context.catalog.replicas(of: [chunk])[chunk]
+        return replicas?.first { $0.node == holders[holder].context.keys.id }?.state
+    }
+}
+
+@Suite struct DelegationTests {
+    private let hours = Duration.seconds(7200)
+
+    @Test(arguments: [true, false]) func aRestoredCopyCountsOnlyIfItsHolderProvesIt(isIntact: Bool) async throws {
+        let circle = try await Circle()
+        let damaged = try await circle.holdings(at: 0)[0]
+        circle.holders[0].blobs.tamper(with: damaged.key) { $0[$0.count - 1] ^= 1 }
+        #expect(try await circle.pass(.zero).restored == 0, "the owner is still online")
+        #expect(try await circle.pass(hours, hours).restored == 1)
+        let restored = try await circle.holdings(at: 2)
+        try #require(restored.map(\.chunk) == [damaged.chunk])
+        if !isIntact { circle.holders[2].blobs.tamper(with: restored[0].key) { $0[$0.count - 1] ^= 1 } }
+        try await circle.repair.given.tend(for: circle.owner)
+        #expect(try await circle.state(of: damaged.chunk, at: 2) == (isIntact ? .valid : nil))
+        #expect(try await circle.state(of: damaged.chunk, at: 0)?.counts == true, "the delegate's word is no evidence")
+    }
+
+    @Test func theLeasesOnEveryPageAreRenewed() async throws {
+        let circle = try await Circle(bytes: 1_500_000)
+        #expect(try await circle.pass(TokenBench.day * 100).chunks > RepairPage.entriesMax)
+        let earliest = try await circle.holdings(at: 0).map(\.leaseUntil).min()
+        #expect(try #require(earliest).since(circle.time.now) > TokenBench.day * 179)
+    }
+
+    @Test func copiesAtAnOlderHolderCountWithoutBeingChecked() async throws {
+        let circle = try await Circle(isFirstOld: true)
+        let report = try await circle.pass(hours, hours)
+        #expect(report.restored == 0 && report.unrepaired == 0)
+        #expect(report.unchecked == report.chunks)
+    }
+
+    @Test func aNewTokenRevokesTheOneThatItReplaces() async throws {
+        let circle = try await Circle()
+        let delegate = circle.holders[2].context.keys.id
+        _ = try await circle.repair.given.give(to: delegate, for: TokenBench.day, by: circle.owner)
+        try await circle.repair.revocations.retry(for: circle.owner)
+        var revoked: [Bool] = []
+        for given in try await circle.owner.context.catalog.repairTokens() {
+            revoked.append(try await circle.holders[0].repair.revoked.contains(given.token.id))
+        }
+        #expect(revoked == [true, false])
+        #expect(try await circle.repair.report(on: delegate, of: circle.owner).isCurrent)
+    }
+}
