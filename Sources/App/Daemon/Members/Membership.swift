@@ -10,6 +10,7 @@ struct Membership: Sendable {
     private let friends: FriendBook
     private let provider: NATSProvider
     private let isAway: @Sendable () -> Bool
+    private let isClustered: @Sendable () -> Bool
     private let news: @Sendable () -> AsyncStream<HostNews>
     private let logger: Logger
     private let retirement: @Sendable () throws -> NodeRetirement
@@ -24,6 +25,7 @@ struct Membership: Sendable {
         (friends, self.logger) = (assembly.friends, logger)
         retirement = { try NodeRetirement(assembly.directory, owner: assembly.owner, holder: assembly.holder) }
         isAway = { broker().isAway }
+        isClustered = { broker().cluster != nil }
     }
 
     /// Runs until cancelled.
@@ -60,7 +62,9 @@ struct Membership: Sendable {
 
     /// Fetches the current roster for a command, unless the connection to the broker is known to be down.
     func ask() async {
-        if !isAway() { _ = await update() }
+        guard !isAway() else { return }
+        // In a cluster, the broker works while its host is without power.
+        _ = try? await time.limit(.seconds(isClustered() ? 3 : 600)) { await update() }
     }
 
     /// Uses a short-lived connection of its own, because only a new login shows that the host has forgotten this node.

@@ -154,6 +154,14 @@ function repairTokens() {
   ];
 }
 
+/** @type {() => Child} */
+function cluster() {
+  const hosts = overview.status.machine.hub?.hosts ?? [];
+  const states = { online: "Online", behind: "Catching up", offline: "Offline", unknown: "Not checked yet" };
+  return hosts.length > 1 && card("Broker cluster", table(["Machine", "Role", "State"], hosts.map(({ name, state }, index) => [
+    name, index ? "Co-host" : "Host", badge(state === "online" ? "good" : state === "unknown" ? "note" : "attention", states[state])])));
+}
+
 /** @type {(members: Members) => Child} */
 function invitations({ invited = [] }) {
   return invited.length > 0 && card("Open invitations", table(["For", "Valid until", ""], invited.map(({ name, expiresAt }) => [
@@ -175,6 +183,7 @@ export async function friendsView() {
       workCard((title) => title.startsWith("Removal")),
       overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
         : emptyState("friends", "No friends yet", "Backups need at least one other machine. Invite a friend's NAS, or a second one of your own."),
+      cluster(),
       repairTokens(),
       ownStorage(),
     ]),

@@ -24,6 +24,8 @@ interface Safety {
   kind: string; name: string; isRestorable: boolean; survivesMachineLoss: boolean; spareHolders: number;
 }
 interface KeyRequest { id: string; vault: string; person: string; readyAt?: number; isOpen: boolean }
+interface Bucket { address: string; auditedBytes: number; scrubbedBytes: number; limitBytes?: number }
+interface BrokerHost { name: string; state: "online" | "behind" | "offline" | "unknown" }
 interface RepairToken { name: string; state: "active" | "expired" | "revoked" | "declined"; expiresAt: number; chunks: number }
 interface GivenToken extends RepairToken { isCurrent: boolean; pieces: number; olderHolders: string[]; unconfirmed: string[] }
 interface HeldToken extends RepairToken { ownerSeenAt: number; restored: number; unrepaired: number }
@@ -35,9 +37,9 @@ interface OwnerState {
 }
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
-  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number };
+  holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number; bucket?: Bucket };
   waiting?: string;
-  machine: { isBrokerAway?: boolean; links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
+  machine: { isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
 }
 interface Day { proofs: number; failures: number; presence?: number }
 interface Friend {

@@ -36,6 +36,9 @@ extension StatusReport {
             $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
         }
         report.machine.links = machine.links?.withoutAddresses
+        report.machine.hub = machine.hub?.withoutAddresses
+        report.holder?.bucket?.address = "the bucket"
+        report.holder?.bucket?.endpoint = ""
         report.holder?.problem = holder?.problem.map { _ in "the store has a problem: \(Self.hidden)" }
         guard let owner else { return report }
         report.owner?.keyRequests = []
@@ -79,6 +82,16 @@ extension LinksStatus {
         masked.advice.routerAddress = nil
         masked.advice.seenAddress = nil
         masked.advice.broker = nil
+        return masked
+    }
+}
+
+extension HubStatus {
+    fileprivate var withoutAddresses: HubStatus {
+        var masked = self
+        masked.offers = []
+        for index in hosts.indices { (masked.hosts[index].address, masked.hosts[index].problem) = ("ADDRESS", nil) }
+        for index in successors.indices { masked.successors[index].addresses = [] }
         return masked
     }
 }
