@@ -1,6 +1,7 @@
 """A user with one friend adds a bucket, and later has nothing else to recover from."""
 
 import readme
+import tls_front
 from bucket_guide import (
     ADDING,
     BucketService,
@@ -23,6 +24,7 @@ def story(internet):
     hub, garden = households(internet)
     garden.sudo(BACKUP)
     server, bucket = provide_bucket(garden), BucketService(garden)
+    server.endpoint = tls_front.serve(garden, server.ports[0])
     bucket.set_up(hub, server)
 
     def the_bucket_gets_a_second_copy():
@@ -32,6 +34,10 @@ def story(internet):
         bucket.sudo("quloud-bucket doctor", None).says("s3://backups/quloud at .* contains the expected store")
         bucket.sudo("quloud-bucket status").says("bucket +s3://backups/quloud")
 
+    def a_certificate_for_another_name_is_refused():
+        endpoint = server.endpoint.replace("localhost", "127.0.0.1")
+        bucket.sudo(f"env QULOUD_HOLDER_S3_ENDPOINT={endpoint} quloud-bucket doctor", 3).says("cannot read .*certificate")
+
     def a_refused_write_gets_no_receipt():
         server.admin(f"bucket deny --write {BUCKET} --key {KEY_ID}")
         before = holder(bucket)["chunks"]
@@ -39,7 +45,9 @@ def story(internet):
         backup = garden.begin(BACKUP)
         reports(bucket, "cannot write")
         expect(holder(bucket)["chunks"] == before, "nothing new counts as stored")
+        recoveries = bucket.log.read_text().count("store.readable")
         bucket.sudo("quloud-bucket scrub").says("no damage")
+        expect(bucket.log.read_text().count("store.readable") == recoveries, "reads do not end the trouble")
         server.admin(f"bucket allow --write {BUCKET} --key {KEY_ID}")
         is_well(bucket)
         backup.ends((0, 3))
@@ -74,6 +82,7 @@ def story(internet):
         bucket.stop()
 
     yield the_bucket_gets_a_second_copy
+    yield a_certificate_for_another_name_is_refused
     yield a_refused_write_gets_no_receipt
     yield reads_are_counted_across_restarts_and_capped
     yield the_bucket_alone_brings_back_a_lost_machine

@@ -57,10 +57,13 @@ def story(internet):
         garden.sudo(BACKUP)
 
     def a_missing_bucket_and_that_of_another_node_are_no_loss():
+        # Or it might place a chunk on the other node.
+        garden.stop()
         other = BucketService(hub)
         other.set_up(hub, server, address=hub.address)
         other.stop()
         hub.sudo("quloud friends remove bucket --force")
+        garden.start()
         for store, reason in ("missing", "NoSuchBucket"), ("backups/quloud", "belongs to another node"):
             hub.sudo(f"{STORE} s3://{store}")
             is_no_loss(reason)

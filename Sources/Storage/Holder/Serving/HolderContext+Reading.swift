@@ -129,7 +129,7 @@ extension HolderContext {
     /// Tells the watch of the store, and answers.
     private func heard(_ found: Found) -> HeldBytes {
         switch found {
-        case .right, .wrong: noting(watch.answered())
+        case .right, .wrong: noting(watch.answered(endsAbsence: budget == nil))
         case .nothing: break
         case .unreadable(let error):
             counters.update { $0.unreadable += 1 }

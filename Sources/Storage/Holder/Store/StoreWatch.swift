@@ -70,9 +70,10 @@ package final class StoreWatch: Sendable {
     }
 
     /// A blob was there, right or wrong.
-    package func answered() -> Change? {
+    /// - Parameter endsAbsence: false for a bucket, which may return blobs while it refuses new ones.
+    package func answered(endsAbsence: Bool = true) -> Change? {
         state.withLock { state in
-            state.absence = nil
+            if endsAbsence { state.absence = nil }
             state.gone.look(isGone: false)
             return state.change()
         }
