@@ -1,5 +1,6 @@
 """An owner is away while its holders are lost, and the member with its repair token restores the copies."""
 
+import re
 import shlex
 
 import circle
@@ -40,13 +41,17 @@ class Absence:
         for machine in members:
             peers.join(self.hub, machine, COPIES, self.hub.address)
         self.attic.sudo("quloud config set links.enabled false")
-        self.laptop.sudo("quloud config set audit.retry_after 10s")
-        self.laptop.sudo("quloud config set audit.grace 15s")
+        self._shorten_grace("15s")
         circle.start(members)
         self.survivors = self.hub, self.garden, self.attic
         eventually("laptop knows garden", lambda: "garden" in self.laptop.sudo("quloud friends").text)
         self.films = [peers.back_up(self.laptop)]
         self.chunks = 0
+
+    def _shorten_grace(self, grace):
+        """The intervals of a token's work follow from it."""
+        self.laptop.sudo("quloud config set audit.retry_after 10s")
+        self.laptop.sudo(f"quloud config set audit.grace {grace}")
 
     def _given(self):
         return self.laptop.json("quloud delegate")[0]["given"][0]
@@ -70,6 +75,7 @@ class Absence:
     def a_lost_holder_is_replaced_without_the_owner(self):
         self.laptop.stop()
         expect(stored([self.shed]) > 0, "shed has copies")
+        self.shed.kill()
         self.shed.destroy()
         circle.crash(self.garden)
         eventually("garden has restored copies", lambda: self._held()["restored"] > 0)
@@ -83,7 +89,9 @@ class Absence:
     def the_owner_proves_the_new_copies_when_it_returns(self):
         self.laptop.sudo("quloud config set audit.grace 3d")
         readme.start(self.laptop)
-        eventually("holders have proved the copies", lambda: "delegate.copies_proved" in self.laptop.log.read_text())
+        restored = self._held()["restored"]
+        eventually(f"holders have proved all {restored} copies", lambda: restored == sum(
+            map(int, re.findall(r"holders proved (\d+) cop", self.laptop.log.read_text()))))
         self.laptop.sudo("quloud friends lost shed")
         eventually("no chunk lacks a copy", lambda: peers.status(self.laptop)["owner"]["chunksBelowQuorum"] == 0)
         peers.audit(self.laptop)
@@ -97,6 +105,7 @@ class Absence:
         self.laptop.sudo(f"quloud join {self.hub.address} {code} --recover --words-file -", given=" ".join(old.words))
         owner = peers.status(self.laptop)["owner"]
         expect(owner["valid"] + owner["unproved"] == COPIES * owner["chunks"] > 0, f"all copies are found: {owner}")
+        self._shorten_grace("40s")
         readme.start(self.laptop)
         for number, films in enumerate(self.films):
             self.laptop.sudo(f"quloud restore {films.snapshot} --to /srv/{number}")
@@ -106,16 +115,14 @@ class Absence:
     def a_revocation_reaches_a_holder_that_was_off(self):
         self.attic.stop()
         report = self.laptop.json("quloud delegate revoke garden", 3)[0]
-        expect((report["confirmed"], report["unconfirmed"]) == (["garden", "hub"], ["attic"]), f"attic is off: {report}")
+        expect({"garden", "hub"} <= set(report["confirmed"]) and report["unconfirmed"] == ["attic"],
+               f"only attic has not confirmed: {report}")
         expect("revocation_open" in findings(self.laptop), "status says so")
         expect(self._held()["state"] == "revoked", "garden has stopped")
         readme.start(self.attic)
         eventually("attic has confirmed", lambda: not self._given()["unconfirmed"])
 
     def holders_refuse_a_revoked_token_after_their_restart(self):
-        for setting in "retry_after 10s", "grace 15s":
-            self.laptop.sudo(f"quloud config set audit.{setting}")
-        circle.crash(self.laptop)
         circle.insist(self.laptop, "quloud delegate add garden")
         self.garden.stop()
         self.laptop.sudo("quloud delegate revoke garden", 3).says("may still work at garden")

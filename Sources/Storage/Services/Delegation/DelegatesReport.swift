@@ -39,6 +39,8 @@ package struct GivenTokenReport: Codable, Sendable, Equatable {
     package var confirmed: [String] = []
     /// Holders that have not, and may still accept a revoked token.
     package var unconfirmed: [String] = []
+    /// Members that have not confirmed either, but have never been seen as holders.
+    package var otherMembers: [String] = []
 }
 
 package struct HeldTokenReport: Codable, Sendable, Equatable {

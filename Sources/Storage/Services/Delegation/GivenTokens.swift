@@ -113,7 +113,7 @@ actor GivenTokens {
         let copies = try await context.catalog.summary().byNode.map(\.replicas.counting)
         let state = CatalogState(head: head, copies: copies)
         if !isForced, let sent = last?.sent, sent.state == state, sent.marks == marks,
-            start - sent.at < Self.comparedEvery
+            start - sent.at < (marks.contains(where: \.hasNews) ? interval * 3 : Self.comparedEvery)
         {
             problems[token.id] = nil
             return

@@ -3,7 +3,7 @@ import QuloudOwner
 import QuloudSystem
 
 extension OwnerService {
-    func sync(for token: RepairToken) -> DelegateSync { DelegateSync(RepairLine(context, token: token), tree: tree) }
+    func sync(for token: RepairToken) -> DelegateSync { DelegateSync(RepairLine(context, token: token)) }
 
     /// Has holders prove the copies that a delegate reports.
     func learn(_ marks: [RepairPage.Mark], of token: RepairToken) async throws -> DelegateSync.News {

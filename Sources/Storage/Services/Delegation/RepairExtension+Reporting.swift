@@ -51,6 +51,7 @@ extension RepairExtension {
             let progress = try await revocations.progress(of: revoked.token, in: owner)
             confirmed.formUnion(progress.confirmed)
             waiting.formUnion(progress.waiting)
+            report.otherMembers = Set(report.otherMembers + progress.unseen.map(name)).sorted()
         }
         report.confirmed = confirmed.subtracting(waiting).map(name).sorted()
         report.unconfirmed = waiting.map(name).sorted()

@@ -8,6 +8,8 @@ actor Revocations {
         var waiting: Set<NodeID>
         /// Holders of older releases. They accept no token, and are told in case they are upgraded.
         var older: Set<NodeID>
+        /// Members that may be holders, but have never announced themselves to this owner.
+        var unseen: Set<NodeID>
     }
 
     private let records: RepairRecords
@@ -37,7 +39,7 @@ actor Revocations {
         for given in valid {
             // Also those that have confirmed before, since a holder can lose its records.
             let progress = try await progress(of: given.token, in: owner)
-            let holders = progress.waiting.union(progress.confirmed)
+            let holders = progress.waiting.union(progress.confirmed).union(progress.unseen)
             try await tell(holders.subtracting([given.token.terms.delegate]), of: given, by: owner)
         }
         for given in valid {
@@ -56,21 +58,22 @@ actor Revocations {
             guard triedAt[given.token.id].map({ time.uptime - $0 >= pause }) ?? true else { continue }
             triedAt[given.token.id] = time.uptime
             let progress = try await progress(of: given.token, in: owner)
-            try await tell(progress.waiting.union(progress.older), of: given, by: owner)
+            try await tell(progress.waiting.union(progress.older).union(progress.unseen), of: given, by: owner)
         }
     }
 
     func progress(of token: RepairToken, in owner: OwnerService) async throws -> Progress {
-        var holders = Set(try await owner.context.catalog.nodes().map(\.id) + [token.terms.delegate])
+        let known = Set(try await owner.context.catalog.nodes().map(\.id) + [token.terms.delegate])
+        var holders = known
         if let roster = friends.value?.roster, !roster.members.isEmpty {
-            // The roster does not say whether the broker host is a holder.
-            holders = holders.intersection([roster.host]).union(
-                roster.members.filter { $0.roles.contains(.hold) }.map(\.node))
+            holders = Set([roster.host] + roster.members.filter { $0.roles.contains(.hold) }.map(\.node))
         }
         let confirmed = try await confirmed(token.id)
         holders.subtract(confirmed.union([token.owner]))
         let older = try await owner.holdersWithoutRepair().intersection(holders)
-        return Progress(confirmed: confirmed, waiting: holders.subtracting(older), older: older)
+        return Progress(
+            confirmed: confirmed, waiting: holders.intersection(known).subtracting(older), older: older,
+            unseen: holders.subtracting(known))
     }
 
     private func tell(_ nodes: Set<NodeID>, of given: GivenToken, by owner: OwnerService) async throws {

@@ -6,7 +6,6 @@ package final class InMemoryRepairStore: RepairStore {
 
     package init() {}
 
-    package var names: [String] { records.withLock { $0.keys.sorted() } }
-    package func read(_ name: String) -> [UInt8]? { records.withLock { $0[name] } }
+    package func read(_ name: String) throws(ChunkIndexError) -> [UInt8]? { records.withLock { $0[name] } }
     package func write(_ bytes: [UInt8]?, as name: String) { records.withLock { $0[name] = bytes } }
 }

@@ -63,6 +63,9 @@ extension GivenTokenReport {
     package var revocationText: String {
         var lines = ["revoked the repair token of \(SafeText.line(name))"]
         if !confirmed.isEmpty { lines.append("confirmed by \(Self.list(confirmed))") }
+        if !otherMembers.isEmpty {
+            lines.append("no response from members that have never been seen as holders: \(Self.list(otherMembers))")
+        }
         if !olderHolders.isEmpty {
             lines.append("holders that run an older release accept no token: \(Self.list(olderHolders))")
         }

@@ -5,19 +5,18 @@ import QuloudCore
 package struct DelegateSync: Sendable {
     package struct News: Sendable {
         package var proved = 0
-        /// Copies at holders that are offline. They stay on the list until they can be checked.
+        /// Copies at holders that are offline or busy. They stay on the list until they can be checked.
         var open: [ChunkID: [NodeID]] = [:]
         /// Pages whose findings were not checked, and must not be overwritten yet.
         package var unread: Set<UInt64> = []
     }
 
     private let line: RepairLine
-    private let tree: any SourceTree
     private var context: OwnerContext { line.context }
     /// A delegate can claim any amount of news, and must not keep the owner busy with it.
     private static let learningMax: Duration = .seconds(120)
 
-    package init(_ line: RepairLine, tree: any SourceTree) { (self.line, self.tree) = (line, tree) }
+    package init(_ line: RepairLine) { self.line = line }
 
     /// Hands over the token, or reports that the owner is online. Returns the marks of the delegate's pages.
     package func offer(_ head: HeadRecord? = nil) async throws -> [RepairPage.Mark] {
@@ -42,23 +41,28 @@ package struct DelegateSync: Sendable {
 
     private func learn(_ page: RepairPage, present: Set<NodeID>, _ news: inout News) async throws {
         let ids = page.entries.map(\.permit.chunk)
-        func unknown(_ entry: RepairPage.Entry, _ replicas: [ChunkID: [Replica]]) -> [NodeID] {
-            entry.added.filter { node in !replicas[entry.permit.chunk, default: []].contains { $0.node == node } }
-        }
-        let before = try await context.catalog.replicas(of: ids)
-        let doubted = page.entries.flatMap { entry in
-            before[entry.permit.chunk, default: []].filter { !entry.holders.contains($0.node) }
+        var chunks = try await context.catalog.chunks(ids)
+        let replicas = try await context.catalog.replicas(of: ids)
+        var reported: [NodeID: [CatalogChunk]] = [:]
+        var doubted: [Replica] = []
+        for entry in page.entries {
+            guard let chunk = chunks.removeValue(forKey: entry.permit.chunk) else { continue }
+            let counting = replicas[chunk.id, default: []].filter(\.state.counts)
+            doubted += counting.filter { !entry.holders.contains($0.node) }
+            guard chunk.piece == nil, chunk.pieces == nil else { continue }
+            for node in Set(entry.added).subtracting(counting.map(\.node)) { reported[node, default: []].append(chunk) }
         }
         try await context.catalog.apply(doubted.map { ReplicaChange($0, .hasten(to: context.time.now)) })
-        let claimed = page.entries.filter { !present.isDisjoint(with: unknown($0, before)) }.map(\.permit.chunk)
-        var unlisted = UnlistedCopies(context, SourceResealer(context, tree: tree))
-        try await unlisted.learn(context.catalog.chunks(claimed).values.sorted { $0.id < $1.id })
-        let after = try await context.catalog.replicas(of: ids)
-        for entry in page.entries {
-            let left = unknown(entry, after)
-            news.proved += max(0, unknown(entry, before).count - left.count)
-            let open = left.filter { !present.contains($0) && !context.attendance.retired.contains($0) }
-            if !open.isEmpty, after[entry.permit.chunk] != nil { news.open[entry.permit.chunk] = open }
+        let known = try await context.catalog.nodes().filter { present.contains($0.id) && $0.agreementKey.isUsable }
+        for (node, chunks) in reported.sorted(by: { $0.key < $1.key }) where !context.attendance.retired.contains(node)
+        {
+            var open = Set(chunks.map(\.id))
+            if let holder = known.first(where: { $0.id == node }) {
+                let result = try await ReportedCopies(context, at: holder).verify(chunks)
+                news.proved += result.proved
+                open = result.open
+            }
+            for chunk in open { news.open[chunk, default: []].append(node) }
         }
     }
 
@@ -76,7 +80,10 @@ package struct DelegateSync: Sendable {
                 let digest = RepairPage.digest(rows.map { ($0.chunk.id, $0.copies, $0.holders) })
                 guard mark?.digest != digest || mark?.hasNews == true, !news.unread.contains(number) else { continue }
                 var page = RepairPage(number, try await list.entries(of: rows, for: line.token.id))
-                for (index, row) in rows.enumerated() { page.entries[index].added = news.open[row.chunk.id] ?? [] }
+                for (index, row) in rows.enumerated() {
+                    page.entries[index].added = Array(
+                        news.open[row.chunk.id, default: []].prefix(RepairPage.holdersMax))
+                }
                 if page.mark != mark { try await write(page, over: mark) }
             }
         }
