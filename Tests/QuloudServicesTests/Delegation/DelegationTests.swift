@@ -13,6 +13,7 @@ private final class Circle {
     let fabric: SimulatedFabric
     let tree = InMemoryTree()
     let owner: OwnerService
+    private let delegate: OwnerService
     let repair: RepairExtension
     private(set) var holders: [(context: HolderContext, blobs: InMemoryBlobStore, repair: RepairExtension)] = []
     private var running: [Task<Void, Never>] = []
@@ -22,6 +23,7 @@ private final class Circle {
         fabric = SimulatedFabric(time: time)
         repair = RepairExtension(try TokenBench.keys(9), store: InMemoryRepairStore(), canBeDelegate: false)
         owner = try Self.service(9, fabric, time, tree)
+        delegate = try Self.service(3, fabric, time, InMemoryTree())
         try await join(1, isOld: isFirstOld)
         try await join(2)
         tree.write("/home/letter", SeededEntropy(seed: 1).bytes(bytes))
@@ -65,7 +67,6 @@ private final class Circle {
     /// The delegate does what is due after each span without the owner.
     @discardableResult
     func pass(_ spans: Duration...) async throws -> HeldTokenReport {
-        let delegate = try Self.service(3, fabric, time, InMemoryTree())
         for span in spans {
             time.live(span)
             try await holders[2].repair.repairForOthers(as: delegate)

@@ -63,11 +63,13 @@ extension GreenWorld {
         let online = holders.filter { !$0.isOff }.map(\.member.node)
         let chunks = try await owner.disk.catalog.chunks(Set(before.keys.map(\.chunk)).sorted())
         let replicas = try await owner.disk.catalog.replicas(of: chunks.keys.sorted())
+        let shares = try await owner.service.context.vaults.all().shares
         for (id, chunk) in chunks.sorted(by: { $0.key < $1.key }) {
             let new = restored.count { $0.chunk == id }
             let listed = replicas[id, default: []].count { $0.state.counts && before[$0.id] == .stored }
             let states = online.map { before[ReplicaID(id, at: $0)] }
-            let wanted = chunk.piece == nil && listed > 0 ? min(chunk.quorum, states.count { $0 != .trashed }) : 0
+            let canRepair = chunk.piece == nil && !shares.contains(chunk.epoch) && listed > 0
+            let wanted = canRepair ? min(chunk.quorum, states.count { $0 != .trashed }) : 0
             guard states.count(where: { $0 == .stored }) + new >= wanted, new == 0 || listed + new <= chunk.quorum
             else {
                 throw failure("chunk \(id.short) had \(listed) of \(chunk.quorum) copies, and the delegate made \(new)")

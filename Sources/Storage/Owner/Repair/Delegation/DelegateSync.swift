@@ -75,7 +75,7 @@ package struct DelegateSync: Sendable {
             try Task.checkCancellation()
             for (number, rows) in pages {
                 chunks += rows.count { $0.copies > 0 }
-                pieces += rows.count { $0.copies == 0 }
+                pieces += rows.count { $0.chunk.piece != nil }
                 let mark = left.removeValue(forKey: number)
                 let digest = RepairPage.digest(rows.map { ($0.chunk.id, $0.copies, $0.holders) })
                 guard mark?.digest != digest || mark?.hasNews == true, !news.unread.contains(number) else { continue }

@@ -5,7 +5,7 @@ struct RepairList: Sendable {
     struct Row: Sendable {
         let chunk: CatalogChunk
         let holders: [NodeID]
-        var copies: Int { chunk.piece == nil ? min(chunk.quorum, RepairPage.holdersMax) : 0 }
+        let copies: Int
     }
 
     private let context: OwnerContext
@@ -30,13 +30,17 @@ struct RepairList: Sendable {
     private func rows(of ids: [ChunkID]) async throws -> [Row] {
         let pieces = try await context.catalog.pieces(of: ids)
         let whole = try await context.catalog.chunks(ids.filter { pieces[$0] == nil })
-        // Ending a share relies on the owner knowing every copy of the share's own chunks.
         let shares = try await context.vaults.all().shares
-        let chunks = ids.flatMap { pieces[$0] ?? [whole[$0]].compactMap(\.self) }.filter { !shares.contains($0.epoch) }
+        let chunks = ids.flatMap { pieces[$0] ?? [whole[$0]].compactMap(\.self) }
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
         return chunks.compactMap { chunk in
             let holders = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
-            return holders.isEmpty ? nil : Row(chunk: chunk, holders: Array(holders.prefix(RepairPage.holdersMax)))
+            guard !holders.isEmpty else { return nil }
+            // Ending a share relies on the owner knowing every copy of the share's own chunks.
+            let mayCopy = chunk.piece == nil && !shares.contains(chunk.epoch)
+            let limit = RepairPage.holdersMax
+            return Row(
+                chunk: chunk, holders: Array(holders.prefix(limit)), copies: mayCopy ? min(chunk.quorum, limit) : 0)
         }
     }
 
