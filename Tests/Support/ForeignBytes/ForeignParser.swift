@@ -30,7 +30,7 @@ package struct ForeignParser: Sendable {
     package static let all: [ForeignParser] = Array(
         [
             requests, answers, chunks, manifests, control, texts, guests, logs, shares, trusts, links, jobs, rooms,
-            roomFiles, repair,
+            roomFiles, repair, buckets,
         ].joined())
 }
 

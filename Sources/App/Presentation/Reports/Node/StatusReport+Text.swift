@@ -15,6 +15,7 @@ extension StatusReport {
                 parts.append(recoverability.table(time))
             }
             if !owner.holders.isEmpty { parts.append(owner.holderTable(time)) }
+            if let tokens = owner.repairTokens { parts.append(tokens.text(time)) }
         }
         if let hub = machine.hub, hub.isCluster { parts.append(hub.table) }
         if let links = machine.links, !links.peers.isEmpty { parts.append(links.table) }
