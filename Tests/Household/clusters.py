@@ -5,11 +5,11 @@ from functools import partial
 
 import peers
 import readme
-import trio
+import three_hosts
 import versions
 from machine import Machine
 from story import eventually, expect
-from trio import await_whole, findings, hub_status, states
+from three_hosts import await_whole, findings, hub_status, states
 
 
 def names(machine):
@@ -22,24 +22,24 @@ def runs_server(machine):
 
 def faults(internet, is_current):
     if is_current:
-        trio.bundle(internet, trio.current_server())
-    machines = hub, garden, attic = trio.set_up(internet)
-    of_hub, of_garden = trio.keep_twice(hub), trio.keep_twice(garden)
+        three_hosts.bundle(internet, three_hosts.current_server())
+    machines = hub, garden, attic = three_hosts.set_up(internet)
+    of_hub, of_garden = three_hosts.keep_twice(hub), three_hosts.keep_twice(garden)
     attic.sudo("quloud grant garden 1GiB")
-    trio.form(*machines)
+    three_hosts.form(*machines)
 
     def a_backup_outlasts_a_power_cut_on_the_founder():
         def names_and_quotas_still_work():
             attic.sudo("quloud friends").says(r"garden .* 1(\.00)? GiB")
             eventually("status names the missing host",
                        lambda: "hub is offline" in findings(attic).get("cluster_degraded", {}).get("text", ""))
-        trio.cut_backup(of_garden, hub, meanwhile=names_and_quotas_still_work)
+        three_hosts.cut_backup(of_garden, hub, meanwhile=names_and_quotas_still_work)
 
     def a_restore_outlasts_a_power_cut_on_a_co_host():
-        trio.cut_restore(of_hub, garden)
+        three_hosts.cut_restore(of_hub, garden)
 
     def the_minority_of_a_split_is_not_green_and_the_split_heals():
-        with trio.unplugged(garden):
+        with three_hosts.unplugged(garden):
             peers.back_up(attic).restore()
             eventually("garden knows that it is alone", lambda: hub_status(garden).get("isWorking") is False)
             found = findings(garden)
@@ -67,7 +67,7 @@ def faults(internet, is_current):
 
 
 def changes(internet):
-    hub, garden, attic = trio.set_up(internet)
+    hub, garden, attic = three_hosts.set_up(internet)
     shed = None
 
     def a_cluster_needs_consent_and_three_hosts():
@@ -75,21 +75,21 @@ def changes(internet):
         hub.sudo("quloud hub add garden", 2).says("cannot have two hosts")
         hub.sudo("quloud hub add garden attic", 10).says("attic has not offered")
         expect(not runs_server(garden), "an offer alone starts no server")
-        trio.form(hub, garden, attic)
+        three_hosts.form(hub, garden, attic)
         hub.sudo("quloud hub remove attic", 2).says("cannot have two hosts")
         hub.sudo("quloud friends remove attic", 3).says("is a co-host")
         attic.sudo("quloud leave", 3).says("is a co-host")
 
     def a_new_member_backs_up_without_the_founder():
         nonlocal shed
-        shed = trio.add_member(hub, "shed")
+        shed = three_hosts.add_member(hub, "shed")
         await_whole(shed)
-        with trio.without_power(hub):
+        with three_hosts.without_power(hub):
             peers.back_up(shed).restore()
         await_whole(hub, shed)
 
     def a_co_host_is_replaced():
-        trio.form(hub, shed)
+        three_hosts.form(hub, shed)
         hub.sudo("quloud hub remove attic")
         expect(states(hub) == dict.fromkeys(("hub", "garden", "shed"), "online"), "shed has taken attic's place")
         eventually("attic has stopped its server", lambda: not runs_server(attic))
@@ -119,7 +119,7 @@ def changes(internet):
 
 
 def obstacles(internet):
-    machines = hub, garden, attic = trio.set_up(internet)
+    machines = hub, garden, attic = three_hosts.set_up(internet)
 
     def a_cluster_that_cannot_form_is_taken_back():
         attic.namespaces.shell("nft add table inet wall; nft add chain inet wall in '{ type filter hook input "
@@ -130,10 +130,10 @@ def obstacles(internet):
         eventually("both servers have stopped", lambda: not runs_server(garden) and not runs_server(attic))
         peers.back_up(attic).restore()
         attic.namespaces.shell("nft delete table inet wall")
-        trio.form(*machines)
+        three_hosts.form(*machines)
 
     def two_hosts_start_without_the_founder_after_a_blackout():
-        with trio.without_power(hub):
+        with three_hosts.without_power(hub):
             for machine in garden, attic:
                 machine.kill()
             for machine in garden, attic:
@@ -155,10 +155,10 @@ def obstacles(internet):
 
 def previous_member(internet):
     program = versions.previous_release()
-    machines = hub, _, _ = trio.set_up(internet)
-    shed = trio.add_member(hub, "shed", program)
+    machines = hub, _, _ = three_hosts.set_up(internet)
+    shed = three_hosts.add_member(hub, "shed", program)
     films = peers.back_up(shed)
-    trio.form(*machines)
+    three_hosts.form(*machines)
 
     def it_works_with_the_cluster():
         # That release asks for the roster every five minutes, and when it starts.
@@ -178,11 +178,11 @@ def previous_member(internet):
 
 
 def takeover(internet):
-    hub, garden, attic = trio.set_up(internet)
-    of_hub, of_attic = trio.keep_twice(hub), trio.keep_twice(attic)
+    hub, garden, attic = three_hosts.set_up(internet)
+    of_hub, of_attic = three_hosts.keep_twice(hub), three_hosts.keep_twice(attic)
     peers.await_path(attic, garden, "direct")
     garden.sudo("quloud grant attic 1GiB")
-    shed = trio.add_member(hub, "shed")
+    shed = three_hosts.add_member(hub, "shed")
     shed.sudo("quloud config set links.enabled false")
     eventually("all know of shed", lambda: "shed" in names(garden) & names(attic))
     garden.sudo("quloud hub takeover", 2).says("hub is online")

@@ -14,20 +14,20 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1] / "Interop"))
 import household
-import trio
+import three_hosts
 from fleet import Failed
 from network import Internet
 
-WORK = {"backup": trio.cut_backup, "restore": trio.cut_restore, "audit": trio.cut_audit}
+WORK = {"backup": three_hosts.cut_backup, "restore": three_hosts.cut_restore, "audit": three_hosts.cut_audit}
 
 
 def measure(program, server, folder, rounds):
     os.umask(0o022)
     internet = Internet(Path(folder), program)
-    trio.bundle(internet, server)
-    machines = trio.set_up(internet)
-    films = [trio.keep_twice(machine) for machine in machines]
-    trio.form(*machines)
+    three_hosts.bundle(internet, server)
+    machines = three_hosts.set_up(internet)
+    films = [three_hosts.keep_twice(machine) for machine in machines]
+    three_hosts.form(*machines)
     for number in range(int(rounds)):
         # Each round cuts every machine once, and three rounds give each machine every kind of work.
         for turn, (work, cut) in enumerate(WORK.items(), number):
