@@ -45,8 +45,10 @@ package final class LinkedOwnerFabric: OwnerFabric {
         _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
     ) async throws(FabricError) -> Answer {
+        var hadLink = false
         func direct(_ waiting: PeerLinks.Waiting) async throws(FabricError) -> Answer? {
             guard let session = await links.holderSession(node, waiting: waiting) else { return nil }
+            hadLink = true
             let question = LinkMessage.question(kind, request(.link(of: links.node)))
             let response: LinkSession.Response?
             do throws(LinkError) { response = try await session.request(question, timeout: timeout) } catch {
@@ -57,7 +59,6 @@ package final class LinkedOwnerFabric: OwnerFabric {
             let reason = response == nil ? "no response within \(timeout)" : "its response is not valid"
             throw FabricError(.timeout, "\(kind.rawValue) request to node \(node.short) failed: \(reason)")
         }
-        let hadLink = links.holderSession(node) != nil
         // Only chunks are worth waiting for a link.
         if let answer = try await direct(kind == .retrieve ? .ifPromising : .never) { return answer }
         // A restore that comes back to this holder has found no other, and should wait for it.
