@@ -41,11 +41,12 @@ def faults(internet, is_current):
     def the_minority_of_a_split_is_not_green_and_the_split_heals():
         with three_hosts.unplugged(garden):
             peers.back_up(attic).restore()
-            eventually("garden knows that it is alone", lambda: hub_status(garden).get("isWorking") is False)
-            found = findings(garden)
-            expect("no majority" in found["cluster_degraded"]["text"] and "chunks_lost" not in found,
-                   f"garden blames the split: {found}")
+            eventually("garden knows that it is alone",
+                       lambda: "no majority" in findings(garden).get("cluster_degraded", {}).get("text", ""))
+            expect("chunks_lost" not in findings(garden), "garden takes nothing for lost")
+            hub.sudo("quloud friends rename attic loft")
         await_whole(*machines)
+        eventually("garden has the member list that it missed", lambda: "loft" in states(garden))
         peers.back_up(garden).restore()
         garden.sudo("quloud doctor", (0, 3)).says("all 3 hosts of the cluster are online")
 
@@ -55,7 +56,7 @@ def faults(internet, is_current):
         new.sudo("quloud recover --listen 0.0.0.0:4222 --words-file -", given=" ".join(hub.words))
         readme.start(new)
         await_whole(new, garden, attic)
-        expect(names(new) == {"garden", "attic"}, "the members are back")
+        expect(names(new) == {"garden", "loft"}, "the members are back")
         new.sudo("quloud restore films --to /srv/restored")
         expect(readme.has_files_of(hub, new, folders=[of_hub.folder]), "the founder's films are as they were")
         peers.back_up(garden).restore()
@@ -142,6 +143,15 @@ def obstacles(internet):
             peers.back_up(garden).restore()
         await_whole(*machines)
 
+    def a_new_recovery_phrase_reaches_the_co_hosts():
+        peers.back_up(hub)
+        hub.sudo("systemctl stop quloud")
+        rotating = hub.begin("quloud key rotate --root")
+        shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
+        rotating.type(readme.words_in(shown)[int(number) - 1]).ends()
+        readme.start(hub)
+        expect("peers are offline" not in rotating.shown, f"a member keeps the broker's key:\n{rotating.shown}")
+
     def the_cluster_follows_a_co_host_to_its_new_address():
         attic.renumber()
         eventually("the founder knows", lambda: attic.address in str(hub_status(hub)["hosts"]))
@@ -150,6 +160,7 @@ def obstacles(internet):
 
     yield a_cluster_that_cannot_form_is_taken_back
     yield two_hosts_start_without_the_founder_after_a_blackout
+    yield a_new_recovery_phrase_reaches_the_co_hosts
     yield the_cluster_follows_a_co_host_to_its_new_address
 
 

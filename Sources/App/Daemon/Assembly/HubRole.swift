@@ -84,7 +84,11 @@ struct HubRole: Sendable {
         let rosters = service.friends.changes()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await hear(found) }
-            group.addTask { for await _ in rosters { await push() } }
+            group.addTask {
+                // Members at a co-host's server have not noticed that this node was away.
+                if provider.isClustered, (try? await Task.sleep(for: .seconds(1))) != nil { await push() }
+                for await _ in rosters { await push() }
+            }
             group.addTask { await addresses.follow(in: service) }
             group.addTask { await renew() }
             group.addTask { await cluster.run() }
@@ -154,7 +158,8 @@ struct HubRole: Sendable {
         if let member {
             let roster = try await service.answer(message.content, from: member)
             let escrow = try await desk?.exchange(message.escrow, with: member, at: service)
-            return HostMessage(roster, escrow: escrow, hostPushes: true)
+            // A split between servers loses pushes without ending any member's connection.
+            return HostMessage(roster, escrow: escrow, hostPushes: !provider.isClustered)
         }
         if let notice = await takeover?.answer(message.content, at: service) { return HostMessage(notice) }
         guard FabricKeyEscrow.isEscrow(message.content) else {

@@ -65,7 +65,9 @@ struct NodeDaemon: Sendable {
         if let watch = missedWatch { work.append { await watch.run() } }
         if let answering = assembly.answering { work.append { await answering.run(with: services) } }
         if let hub = assembly.hub { work.append { await hub.run() } }
-        if let hosting = assembly.hosting { work.append { await hosting.run() } }
+        if let hosting = assembly.hosting {
+            work.append { await hosting.run { await Membership(assembly, logger: logger)?.catchUp() } }
+        }
         if let membership = Membership(assembly, logger: logger) {
             work.append { await membership.run() }
         }

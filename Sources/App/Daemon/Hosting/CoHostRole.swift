@@ -15,6 +15,8 @@ actor CoHostRole {
     /// Why the server does not run.
     private(set) var problem: String?
     private(set) var version: String?
+    /// Yields with each new plan, which the broker host issues whenever it starts or changes the roster.
+    nonisolated let plans = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let directory: DataDirectory
     private let keys: NodeKeys
     private let routes: BrokerRoutes?
@@ -151,6 +153,7 @@ actor CoHostRole {
         guard new != record else { return }
         try directory.offer.write(new)
         record = new
+        if new.plan != old.plan { plans.continuation.yield() }
     }
 
     /// A new address restarts the cluster, so the current one stays for as long as the machine has it.

@@ -33,9 +33,13 @@ struct HostingRole: Hosting {
     var cluster: ClusterService? { hub?.cluster.service }
 
     /// Runs until cancelled.
-    func run() async {
+    /// - Parameter updateRoster: a co-host that was cut off has missed pushes, and must not go on admitting whom it did.
+    func run(updateRoster: @escaping @Sendable () async -> Void) async {
         await withTaskGroup(of: Void.self) { group in
-            if let coHost { group.addTask { await coHost.run() } }
+            if let coHost {
+                group.addTask { await coHost.run() }
+                group.addTask { for await _ in coHost.plans.stream { await updateRoster() } }
+            }
             if let hub, let links { group.addTask { await hub.takeover?.announce(hub.service, over: links.links) } }
             await watch.run()
         }

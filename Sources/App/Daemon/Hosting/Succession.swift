@@ -165,7 +165,8 @@ package struct Succession: Sendable {
         throw Failure(
             .fabricUnreachable, ["cannot follow \(name)"] + reasons,
             hint: "check that \(name) has run `quloud hub takeover` and that its port is open; to use another "
-                + "address, run `quloud hub follow \(Wording.argument(name)) ADDRESS`")
+                + "address, run `quloud hub follow \(Wording.argument(name)) ADDRESS`; if this node has followed "
+                + "before, it needs `quloud invite NAME --replace` there and `quloud join` here")
     }
 
     private func keepFormerRoster() throws {

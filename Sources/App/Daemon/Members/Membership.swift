@@ -67,6 +67,11 @@ struct Membership: Sendable {
         _ = try? await time.limit(.seconds(isClustered() ? 3 : 600)) { await update() }
     }
 
+    /// Returns once the broker host has answered.
+    func catchUp() async {
+        while await update() == .unanswered, (try? await time.sleep(for: .seconds(3))) != nil {}
+    }
+
     /// Uses a short-lived connection of its own, because only a new login shows that the host has forgotten this node.
     private func update(mayReturn: Bool = true) async -> RosterSchedule.Outcome {
         do {

@@ -17,9 +17,10 @@ extension HubStatus {
         let causes = hosts.filter { $0.state == .offline || isWorking && $0.state != .online }.map { host in
             SafeText.line("\(host.name) is \(host.state.rawValue)" + (host.problem.map { " (\($0))" } ?? ""))
         }
+        let isMinority = 2 * hosts.count { $0.state == .offline } >= hosts.count
         let effect =
             !isWorking
-            ? "the broker cluster has no majority, so backups cannot run"
+            ? "the broker cluster \(isMinority ? "has no majority" : "is not ready yet"), so backups cannot run"
             : isReplicated ? "the broker cluster lacks a host" : "the broker may stop if another of its hosts fails"
         return Finding(
             isHost || !isWorking ? .attention : .note, .clusterDegraded,

@@ -38,7 +38,8 @@ struct TakeoverCommand: Command {
                 "  sudo quloud hub follow \(Wording.argument(report.host)) \(report.address ?? "ADDRESS")",
             ]
         }
-        session.output.result(report, text: report.text(lines))
+        let text = try report.text(lines, session)
+        session.output.result(report, text: text)
     }
 }
 
@@ -62,7 +63,8 @@ struct FollowCommand: Command {
             name, at: typed + heard.filter { !typed.contains($0) }, isForced: isForced,
             configurationFile: try session.existingFile())
         try await session.reload()
-        session.output.result(report, text: report.text([report.summary(host: report.host)]))
+        let text = try report.text([report.summary(host: report.host)], session)
+        session.output.result(report, text: text)
     }
 }
 
@@ -78,8 +80,13 @@ extension SuccessionReport {
         "\(host) is now the broker host\(address.map { ", at \($0)" } ?? ""); copies on \(formerHost) no longer count"
     }
 
-    fileprivate func text(_ lines: [String]) -> String {
-        let sheet = "The steps of a recovery have changed. Print them again with `quloud key show --paper FILE`."
-        return (lines + [sheet]).map(SafeText.line).joined(separator: "\n")
+    fileprivate func text(_ lines: [String], _ session: Session) throws -> String {
+        let configuration = try session.existingNode().configuration
+        var lines = lines
+        if configuration.owner.enabled {
+            lines.append("The steps of a recovery have changed. Print them again with `quloud key show --paper FILE`.")
+        }
+        if !configuration.holder.store.isEmpty { lines.append("Save this node's keys and settings again.") }
+        return lines.map(SafeText.line).joined(separator: "\n")
     }
 }
