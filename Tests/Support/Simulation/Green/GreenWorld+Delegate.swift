@@ -53,7 +53,7 @@ extension GreenWorld {
         guard before.allSatisfy({ $0.value != .stored || after[$0.key] == .stored }) else {
             throw failure("a copy was deleted while the owner was away")
         }
-        let restored = Set(after.keys).subtracting(before.keys)
+        let restored = Set(after.filter { $0.value == .stored && before[$0.key] != .stored }.keys)
         stage.log("  \(delegate.name) has restored \(restored.count) copies")
         if isCovered { try await checkRedundancy(before: before, restored: restored) }
         return restored
