@@ -34,6 +34,10 @@ def story(internet):
         bucket.sudo("quloud-bucket doctor", None).says("s3://backups/quloud at .* contains the expected store")
         bucket.sudo("quloud-bucket status").says("bucket +s3://backups/quloud")
 
+    def the_bucket_node_does_not_store_on_disk():
+        bucket.sudo("quloud-bucket config unset holder.store", 2).says("has no bucket")
+        is_well(bucket)
+
     def a_certificate_for_another_name_is_refused():
         endpoint = server.endpoint.replace("localhost", "127.0.0.1")
         bucket.sudo(f"env QULOUD_HOLDER_S3_ENDPOINT={endpoint} quloud-bucket doctor", 3).says("cannot read .*certificate")
@@ -82,6 +86,7 @@ def story(internet):
         bucket.stop()
 
     yield the_bucket_gets_a_second_copy
+    yield the_bucket_node_does_not_store_on_disk
     yield a_certificate_for_another_name_is_refused
     yield a_refused_write_gets_no_receipt
     yield reads_are_counted_across_restarts_and_capped

@@ -82,6 +82,7 @@ extension QuloudNode {
         ready: @escaping @Sendable ([String]) -> Void
     ) async throws {
         let configuration = reload.configuration
+        try configuration.requireBucket()
         let stage = DaemonStage(
             configuration, hold: hold, logger: logger, openPage: page.invite(), reload: reload.begin,
             isReloading: { reload.next.current != nil })

@@ -36,7 +36,8 @@ struct StorePlace: Sendable {
         }
         return Failure(
             .notFound, "\(new ?? disk) \(reason); the store was last used in \(old ?? disk)",
-            hint: "change [holder] store back, or \(Self.howToMove)")
+            hint: "change [holder] store back, or \(Self.howToMove); if the data is gone for good, move "
+                + "index.sqlite* and store.id out of the data directory")
     }
 
     private static func missing(in store: any BlobStore, _ index: any ChunkIndex) async throws -> Int {

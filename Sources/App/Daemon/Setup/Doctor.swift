@@ -145,6 +145,7 @@ struct Doctor: Sendable {
         if let bucket = ConfiguredBucket(configuration.holder) { return [await bucket.examine(directory)] }
         let blobs = directory.blobs(configuration.holder)
         do {
+            try configuration.requireBucket()
             guard let id = try StoreOpening(directory: directory, blobs: blobs).inspect() else {
                 return [Finding(.good, "store", "none yet; the node creates one in \(blobs) when it first starts")]
             }

@@ -22,6 +22,13 @@ extension HolderStatus {
                         ? "raise [holder] capacity"
                         : "free some disk space, or change [holder] capacity or reserve_free"))
         }
+        if bucket != nil, problem == nil, unreadable > 0 {
+            findings.append(
+                Finding(
+                    .note, .storeTroubled,
+                    "\(HumanText.count(unreadable, "read")) from the bucket failed since the node started",
+                    hint: "run `quloud scrub` to see whether that lasts, and why"))
+        }
         if let capped = bucket?.finding(storedBytes: storedBytes) { findings.append(capped) }
         findings += missed.map { missed in
             let name = missed.name ?? "node \(shortID(missed.node))"

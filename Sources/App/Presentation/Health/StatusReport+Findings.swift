@@ -13,6 +13,12 @@ extension StatusReport {
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in
             found.filter { $0.severity == severity && !(machine.isBrokerAway == true && $0.name == .brokerStuck) }
         }
+        // Typed with `quloud`, a hint would reach the machine's other node.
+        if dataDirectory.hasSuffix("/quloud-bucket") {
+            for index in report.findings.indices {
+                report.findings[index].hint.replace("`quloud ", with: "`quloud-bucket ")
+            }
+        }
         return report
     }
 
