@@ -360,7 +360,8 @@ class Tour:
     def repair_tokens_are_given_revoked_and_declined(self):
         self.sudo("quloud delegate list").says("no repair tokens")
         self.sudo("quloud delegate revoke attic", 10).says("no repair token for attic")
-        self.sudo("quloud delegate add attic --for 2y", 2)
+        for span in "2y", "3m":
+            self.sudo(f"quloud delegate add attic --for {span}", 2)
         self.sudo("quloud delegate add attic --for 30d").says("attic may repair your backups")
         self.attic.sudo("quloud delegate").says("garden: valid until")
         self.sudo("quloud delegate revoke attic").says("confirmed by attic, hub")

@@ -133,8 +133,9 @@ function validity({ state, expiresAt }) {
 }
 
 /** @type {(token: GivenToken) => string} */
-function coverage({ state, isCurrent, pieces, olderHolders, unconfirmed }) {
+function coverage({ state, hasLeft, isCurrent, pieces, olderHolders, unconfirmed }) {
   if (state !== "active") return unconfirmed.length ? `Revocation not confirmed by ${unconfirmed.join(", ")}` : "Nothing";
+  if (hasLeft) return "Nothing: no longer a member";
   return [
     isCurrent ? "All backups" : "Not the newest backup",
     pieces > 0 && "erasure-coded pieces cannot be repaired",

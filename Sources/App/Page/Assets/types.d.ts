@@ -27,7 +27,7 @@ interface KeyRequest { id: string; vault: string; person: string; readyAt?: numb
 interface Bucket { address: string; auditedBytes: number; scrubbedBytes: number; limitBytes?: number }
 interface BrokerHost { name: string; state: "online" | "behind" | "offline" | "unknown" }
 interface RepairToken { name: string; state: "active" | "expired" | "revoked" | "declined"; expiresAt: number; chunks: number }
-interface GivenToken extends RepairToken { isCurrent: boolean; pieces: number; olderHolders: string[]; unconfirmed: string[] }
+interface GivenToken extends RepairToken { hasLeft: boolean; isCurrent: boolean; pieces: number; olderHolders: string[]; unconfirmed: string[] }
 interface HeldToken extends RepairToken { ownerSeenAt: number; restored: number; unrepaired: number }
 interface OwnerState {
   quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };

@@ -45,7 +45,13 @@ extension GivenTokenReport {
             findings.append(Finding(.attention, .repairTokenEnds, of: node, text, hint: renewal))
         }
         guard state == .active else { return findings }
-        if isFromEarlierMachine {
+        if hasLeft {
+            findings.append(
+                Finding(
+                    .attention, .delegateBehind, of: node,
+                    "delegate \(shown) is no longer a member, and repairs nothing",
+                    hint: "run `quloud delegate revoke \(shortID(node))`, then `quloud delegate add NAME`"))
+        } else if isFromEarlierMachine {
             let text = "the repair token of \(shown) dates from before the recovery, and does not cover this machine"
             findings.append(Finding(.attention, .delegateBehind, of: node, text, hint: renewal))
         } else if problem != nil || !isCurrent {
@@ -70,10 +76,12 @@ extension HeldTokenReport {
         guard state == .active, isOwnerAway else { return nil }
         var problems = refusals.map { "\(SafeText.line($0.holder)) refuses (\($0.reason))" }
         if unrepaired > 0 { problems.insert("\(HumanText.count(unrepaired, "chunk")) cannot be repaired", at: 0) }
+        if unchecked > 0 { problems.append("\(Wording.count(unchecked, "copy", "copies")) could not be checked") }
         guard !problems.isEmpty else { return nil }
         return Finding(
             unrepaired > 0 ? .attention : .note, .delegateStuck, of: node,
             "repair for \(SafeText.line(name)) is incomplete: " + problems.joined(separator: "; "),
-            hint: "add a holder or raise the owner's quota; only the owner can repair erasure-coded pieces")
+            hint: "check the holders, add one, or raise the owner's quota; only the owner can repair erasure-coded "
+                + "pieces")
     }
 }

@@ -48,7 +48,7 @@ package struct AddDelegateRequest: Operation {
         }
         _ = try await repair.given.give(to: delegate, for: .seconds(seconds), by: owner)
         if !node.isRunning { try await repair.revocations.retry(for: owner) }
-        if node.friends.roster?.host == node.node {
+        if node.friends.roster?.host == node.node, await node.hosting?.status(isFresh: false).isCluster != true {
             let text =
                 "this machine hosts the broker: while it is off, \(member) can repair only if other hosts keep the "
                 + "broker running"

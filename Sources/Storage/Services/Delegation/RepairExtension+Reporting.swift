@@ -37,7 +37,8 @@ extension RepairExtension {
             revokedAt: newest.revokedAt?.milliseconds)
         report.isFromEarlierMachine = token.owner != owner.context.ownNode
         report.olderHolders = try await owner.holdersWithoutRepair().map(name).sorted()
-        if report.state == .active {
+        if let roster = friends.value?.roster { report.hasLeft = roster.names[member] == nil }
+        if report.state == .active, !report.hasLeft {
             report.problem = await given.problems[token.id]
             if let listing = try await given.listing(of: token.id) {
                 (report.listedAt, report.chunks, report.pieces) = (

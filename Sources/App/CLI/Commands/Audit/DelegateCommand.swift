@@ -40,6 +40,7 @@ struct DelegateCommand: Command {
         case "list": return DelegateCommand()
         case "add":
             let name = try arguments.next("NAME")
+            try arguments.requireUnambiguous("for")
             let span = try arguments.duration("for", in: AddDelegateRequest.spans)
             return AddDelegateCommand(name: name, span: span ?? .days(365))
         case "revoke": return RevokeDelegateCommand(name: try arguments.next("NAME"))

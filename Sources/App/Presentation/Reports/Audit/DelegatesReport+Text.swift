@@ -26,6 +26,7 @@ extension RepairTokenState {
 
 extension GivenTokenReport {
     func summary(_ time: TimeText) -> String {
+        if state == .active, hasLeft { return "no longer a member" }
         var parts = [state.text(expiring: expiresAt, time)]
         if state == .active {
             parts.append(isCurrent ? "covers \(HumanText.count(chunks, "chunk"))" : "its list is not up to date")
