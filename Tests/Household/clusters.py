@@ -151,6 +151,7 @@ def obstacles(internet):
         rotating.type(readme.words_in(shown)[int(number) - 1]).ends()
         readme.start(hub)
         expect("peers are offline" not in rotating.shown, f"a member keeps the broker's key:\n{rotating.shown}")
+        hub.words = readme.words_in(shown)
 
     def the_cluster_follows_a_co_host_to_its_new_address():
         attic.renumber()
@@ -158,10 +159,18 @@ def obstacles(internet):
         await_whole(*machines)
         peers.back_up(attic).restore()
 
+    def the_founder_is_recovered_with_the_new_phrase():
+        hub.destroy()
+        new = Machine(hub.home, "hub")
+        new.sudo("quloud recover --listen 0.0.0.0:4222 --words-file -", given=" ".join(hub.words))
+        readme.start(new)
+        await_whole(new, garden, attic)
+
     yield a_cluster_that_cannot_form_is_taken_back
     yield two_hosts_start_without_the_founder_after_a_blackout
     yield a_new_recovery_phrase_reaches_the_co_hosts
     yield the_cluster_follows_a_co_host_to_its_new_address
+    yield the_founder_is_recovered_with_the_new_phrase
 
 
 def previous_member(internet):
@@ -196,6 +205,7 @@ def takeover(internet):
     shed = three_hosts.add_member(hub, "shed")
     shed.sudo("quloud config set links.enabled false")
     eventually("all know of shed", lambda: "shed" in names(garden) & names(attic))
+    attic.sudo("quloud delegate add hub")
     garden.sudo("quloud hub takeover", 2).says("hub is online")
     hub.destroy()
 
@@ -206,7 +216,8 @@ def takeover(internet):
         attic.sudo("quloud hub takeover", 2).says("garden has taken over already")
         attic.sudo("quloud hub follow garden")
         of_attic.restore()
-        expect(not readme.is_green(attic), "the copies on the lost host no longer count")
+        expect(peers.status(attic)["owner"]["chunksBelowQuorum"] > 0, "the copies on the lost host no longer count")
+        attic.sudo("quloud delegate").says("no longer a member")
         garden.sudo("quloud friends").says(r"attic .* 1(\.00)? GiB")
 
     def a_member_without_links_follows_by_address():

@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func framesAndRequestsOfLaterVersionsAreSkipped() throws {
-        #expect(try LinkMessage.parse(LinkFrame(kind: 9, id: 1, body: [1, 2, 3])) == nil)
+        #expect(try LinkMessage.parse(LinkFrame(kind: 99, id: 1, body: [1, 2, 3])) == nil)
         #expect(try LinkMessage.parse(LinkFrame(kind: 5, id: 1, body: [2, 0x7A, 0x7A, 1])) == nil)
     }
 

@@ -18,7 +18,8 @@ extension NATSProvider {
     func returns(after failure: FabricError) async -> Readmission {
         guard case .nkeySeedFile = settings.credentials, let known = try? roster?.read() else { return .refused }
         guard failure.kind == .denied else {
-            if failure.kind == .unreachable { await offerEscrow() }
+            // In a cluster, a member passes a host with another authority by, and finds nobody at a co-host's server.
+            if [.unreachable, .nobody].contains(failure.kind) { await offerEscrow() }
             return .unanswered
         }
         do throws(FabricError) {

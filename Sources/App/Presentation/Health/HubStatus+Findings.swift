@@ -26,7 +26,8 @@ extension HubStatus {
             isHost || !isWorking ? .attention : .note, .clusterDegraded,
             effect + (causes.isEmpty ? "" : ": " + causes.joined(separator: ", ")),
             hint: causes.isEmpty
-                ? "this passes within a minute of a restart; otherwise check that the hosts reach each other's route port"
+                ? "this passes within a minute of a restart; otherwise restart this node, check that the hosts reach "
+                    + "each other's route port, and ask whether a member has taken over"
                 : "start the missing host, or check its connection; if it is gone for good, see `quloud help hub`")
     }
 

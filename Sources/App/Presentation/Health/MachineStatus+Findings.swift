@@ -55,7 +55,8 @@ extension MachineStatus {
             : "backups cannot run, and audits and restores reach only \(HumanText.count(linked, "linked peer"))"
         return Finding(
             .attention, .brokerAway, "the broker is unreachable: \(effect)",
-            hint: "start the broker or check the connection to it; the node reconnects automatically")
+            hint: "start the broker or check the connection to it; the node reconnects automatically"
+                + (hub?.isHost == false ? "; if its host is gone for good, see `quloud help hub`" : ""))
     }
 
     private var disk: Finding? {

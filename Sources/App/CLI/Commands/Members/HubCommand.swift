@@ -31,8 +31,9 @@ struct HubCommand: Command {
                         (default: its LAN address, port 4222)
             add         on the broker host: make these members co-hosts. A cluster has three to five hosts,
                         so name two members the first time
-            remove      on the broker host: take co-hosts out of the cluster; they stay members. To replace
-                        a lost co-host, add the new one first
+            remove      on the broker host: take co-hosts out of the cluster; they stay members. Of three
+                        hosts, one can go only after a fourth was added. A co-host that was recovered with
+                        `invite --replace` drops out by itself; offer and add it again
             takeover    on a member: start a new broker, because the broker host is gone for good. The copies
                         on that host stop counting. ADDRESS is where the others reach this machine
             follow      on each other member: switch to the broker that NAME has started. ADDRESS is needed
