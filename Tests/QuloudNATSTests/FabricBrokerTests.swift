@@ -123,6 +123,8 @@ struct FabricBrokerTests {
         let (bytes, id) = Self.chunk()
         try await owner.publish(bytes, as: id, in: .numbered(1))
         try await owner.publish([Ticket(address: .lane(0), chunk: id, request: [3])])
+        // The server confirms a message before its consumers have counted it.
+        while try await helper.waiting(for: .numbered(1)).isEmpty { try await Task.sleep(for: .milliseconds(10)) }
         #expect(try await holder.waiting(for: .numbered(1)) == [.lane(0): 1])
         let tickets = try await holder.tickets(from: .lane(0), limit: 4, wait: .seconds(5))
         #expect(tickets.map(\.payload) == [[3]])
