@@ -1,6 +1,9 @@
 """A broker cluster outlives each of its machines, and a network outlives its only broker host."""
 
+import os
 import shlex
+import shutil
+import signal
 from functools import partial
 
 import peers
@@ -173,6 +176,38 @@ def obstacles(internet):
     yield the_founder_is_recovered_with_the_new_phrase
 
 
+def servers(internet):
+    machines = hub, garden, attic = three_hosts.set_up(internet)
+    folder = attic.path("/var/lib/quloud/cohost")
+    three_hosts.form(*machines)
+
+    def await_restart(machine, cause):
+        eventually(f"{machine.name} restarts its server", lambda: cause in machine.log.read_text())
+        await_whole(*machines)
+
+    def a_server_that_lost_its_store_gets_a_new_one():
+        shutil.rmtree(folder / "store", ignore_errors=True)
+        await_restart(attic, "with an empty store")
+        with three_hosts.without_power(hub):
+            peers.back_up(garden).restore()
+
+    def a_frozen_server_is_restarted():
+        os.kill(int(hub.path("/var/lib/quloud/broker/broker.pid").read_text()), signal.SIGSTOP)
+        await_restart(hub, "it does not respond")
+        peers.back_up(hub).restore()
+
+    def the_servers_are_upgraded_one_by_one():
+        for machine in reversed(machines):
+            shutil.copy(three_hosts.current_server(), machine.path("/srv/nats-server"))
+            machine.sudo("quloud config set broker.server /srv/nats-server")
+            await_whole(*machines)
+            peers.back_up(machine).restore()
+
+    yield a_server_that_lost_its_store_gets_a_new_one
+    yield a_frozen_server_is_restarted
+    yield the_servers_are_upgraded_one_by_one
+
+
 def previous_member(internet):
     program = versions.previous_release()
     machines = hub, _, _ = three_hosts.set_up(internet)
@@ -245,4 +280,4 @@ SHORT_FORM = {
     "cluster-debian": partial(faults, is_current=False), "cluster-current": partial(faults, is_current=True),
     "cluster-changes": changes, "takeover": takeover,
 }
-LONG_FORM = {"cluster-obstacles": obstacles, "cluster-previous": previous_member}
+LONG_FORM = {"cluster-obstacles": obstacles, "cluster-servers": servers, "cluster-previous": previous_member}

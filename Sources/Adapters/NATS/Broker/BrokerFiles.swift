@@ -85,6 +85,12 @@ struct BrokerFiles: Sendable {
         return descriptor
     }
 
+    /// What one process has logged lately. After a reboot, an earlier one may have had the same id.
+    func lastLines(of id: pid_t) -> String {
+        let lines = (Self.read(log, fromEnd: true) ?? "").split(separator: "\n").filter { $0.hasPrefix("[\(id)] ") }
+        return lines[(lines.lastIndex { $0.hasSuffix("Starting nats-server") } ?? 0)...].joined(separator: "\n")
+    }
+
     /// Empties a log that grew large while the server runs, and sets its last lines aside.
     func trimLog() {
         var facts = stat()

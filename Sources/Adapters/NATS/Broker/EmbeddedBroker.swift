@@ -33,6 +33,8 @@ package actor EmbeddedBroker {
     private var child: ChildProcess?
     private var watcher: Task<Void, Never>?
     private var stopping = false
+    private var checkup = ServerCheckup()
+    private var checkedAt = ContinuousClock.now
     private var listeners: [AsyncStream<State>.Continuation] = []
 
     /// nil for a single server.
@@ -222,6 +224,7 @@ package actor EmbeddedBroker {
             throw error
         }
         state = .running(pid: child.id)
+        (checkup, checkedAt) = (ServerCheckup(), .now)
         // Members may have changed while it started.
         if config != launched { child.signal(SIGHUP) }
         return child
@@ -328,7 +331,21 @@ package actor EmbeddedBroker {
         try await start()
     }
 
-    package func trimLog() { files.trimLog() }
+    /// Call it every few seconds in a cluster. Stops and empties a server that fails its checkup, so that its clients
+    /// turn to another; the caller starts it again.
+    package func tend() async {
+        guard case .running(let pid) = state, .now - checkedAt >= ServerCheckup.interval else { return }
+        checkedAt = .now
+        let greeting = try? await InfoProbe.greeting(at: settings.urls.first ?? "", timeout: .seconds(5))
+        let fault = checkup.fault(
+            in: .init(hasJetStream: greeting?.jetStream, hasStore: files.hasStore, log: files.lastLines(of: pid)))
+        files.trimLog()
+        guard let fault, state == .running(pid: pid) else { return }
+        log(Note(.brokerEmptied, "restarting this node's server with an empty store: it \(fault)"))
+        await stop()
+        // If this fails, so does the next start or checkup.
+        try? files.removeStore()
+    }
 
     /// Stops the server and waits for its end: asked first, after six seconds forced.
     package func stop() async {

@@ -46,25 +46,25 @@ struct ClusterKeeper: Sendable {
         guard plan.name != nil || applied.value.name != nil || problem.value != nil || provider.isClustered else {
             return
         }
-        var pause: Duration
+        var due = ContinuousClock.now
         repeat {
-            pause = .seconds(2)
             do {
                 // A cancelled start would leave the network without a broker.
                 try await Task { try await regroup(plan) }.value
                 problem.set(nil)
+                guard due <= .now else { continue }
                 try await provider.prepare()
                 applied.set(plan)
                 guard plan.name != nil else { return }
-                pause = .seconds(60)
+                due = .now + .seconds(60)
             } catch let error as FabricError where error.isOfBroker {
                 // Status tells which hosts are missing.
             } catch { report(error) }
-            await provider.broker?.trimLog()
-        } while (try? await Task.sleep(for: pause)) != nil
+        } while (try? await Task.sleep(for: .seconds(2))) != nil
     }
 
     private func regroup(_ plan: ClusterPlan) async throws {
+        await provider.broker?.tend()
         guard let broker = provider.broker, await !broker.runs(in: plan.name) else { return }
         let names = plan.coHosts.map { hub.friends.name(of: $0.node) ?? $0.node.short }.joined(separator: ", ")
         if problem.value == nil {

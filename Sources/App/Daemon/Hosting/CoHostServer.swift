@@ -12,7 +12,6 @@ actor CoHostServer {
     private let limits: LinkLimits
     private let logger: Logger
     private var broker: EmbeddedBroker?
-    private var generation: Bytes32?
     /// What the server has read.
     private var credentials: String?
     private var members: [Member] = []
@@ -38,8 +37,8 @@ actor CoHostServer {
             await stop()
             return false
         }
-        if generation != plan.generation { await stop() }
-        await broker?.trimLog()
+        await broker?.tend()
+        if await broker?.runs(in: plan.name) == false { await stop() }
         guard !isRunning || record.credentials != credentials || roster.members != members else { return false }
         let own = try HostCredentials.parse(bytes)
         var config = BrokerConfig(directory: directory.coHost)
@@ -58,7 +57,7 @@ actor CoHostServer {
             broker = new
             logger.tell(.clusterChanged, "serving as a co-host of the broker at \(address.broker)")
         }
-        (generation, credentials, members) = (plan.generation, record.credentials, roster.members)
+        (credentials, members) = (record.credentials, roster.members)
         return !wasRunning
     }
 
