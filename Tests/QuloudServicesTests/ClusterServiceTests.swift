@@ -31,7 +31,10 @@ import Testing
             node: NodeID(SHA256.hash([0])), name: "hub", signing: keys.signing, address: "hub:4222",
             channel: JoinChannel(authority: Bytes32()))
         let hub = HubService(host, book: .init(list), time: time, save: { _ in }, admit: { _, _ in })
-        return (hub, ClusterService(CoHostList(), of: hub, keys: keys, time: time, entropy: entropy) { _ in })
+        let cluster = ClusterService(
+            CoHostList(), of: hub, keys: keys, time: time, entropy: entropy,
+            verify: { try ClusterPlan.verified($0, by: host.signing.publicKey) }, save: { _ in })
+        return (hub, cluster)
     }
 
     @discardableResult

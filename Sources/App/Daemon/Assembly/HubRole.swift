@@ -60,8 +60,9 @@ struct HubRole: Sendable {
         }
         await addresses.publish(in: service, keepsFormer: true)
         let cluster = ClusterService(
-            coHosts, of: service, keys: identity.keys, time: SystemTime(), entropy: SystemEntropy()
-        ) { try directory.cluster.save($0) }
+            coHosts, of: service, keys: identity.keys, time: SystemTime(), entropy: SystemEntropy(),
+            verify: { try ClusterPlan.verified($0, by: host.signing.publicKey) },
+            save: { try directory.cluster.save($0) })
         let keeper = ClusterKeeper(
             service: cluster, hub: service, identity: identity, provider: provider, logger: logger,
             applied: Latest(await cluster.plan))

@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudCrypto
 
 /// The broker host's side of a cluster: it collects offers, keeps the list of co-hosts, and gives each its part.
 package actor ClusterService {
@@ -13,6 +12,7 @@ package actor ClusterService {
     private let hub: HubService
     private let keys: FabricKeys
     private let entropy: any Entropy
+    private let verify: @Sendable ([UInt8]) throws -> ClusterPlan
     private let save: @Sendable (CoHostList) throws -> Void
     private var heard: [NodeID: (offer: HostOffer, at: Duration)] = [:]
     private var issued: ClusterPlan?
@@ -22,10 +22,11 @@ package actor ClusterService {
 
     package init(
         _ list: CoHostList, of hub: HubService, keys: FabricKeys, time: any TimeSource, entropy: any Entropy,
+        verify: @escaping @Sendable ([UInt8]) throws -> ClusterPlan,
         save: @escaping @Sendable (CoHostList) throws -> Void
     ) {
         (self.list, self.hub, self.keys) = (list, hub, keys)
-        (self.time, self.entropy, self.save) = (time, entropy, save)
+        (self.time, self.entropy, self.verify, self.save) = (time, entropy, verify, save)
         (changes, changed) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -50,7 +51,7 @@ package actor ClusterService {
         guard members.members.contains(where: { $0.node == member }) else { throw MessageError.foreign }
         heard[member] = (offer, time.uptime)
         var new = list
-        if let known = try? ClusterPlan.verified(offer.plan, by: keys.signing.publicKey) {
+        if let known = try? verify(offer.plan) {
             new.recover(known, in: members, at: time.now, entropy: entropy)
         }
         new.move(CoHost(member, at: offer.address), entropy: entropy)
