@@ -187,9 +187,10 @@ def servers(internet):
 
     def a_server_that_lost_its_store_gets_a_new_one():
         shutil.rmtree(folder / "store", ignore_errors=True)
-        await_restart(attic, "with an empty store")
+        # The server may recreate the folder, and then notices only at the next election.
         with three_hosts.without_power(hub):
             peers.back_up(garden).restore()
+        await_restart(attic, "with an empty store")
 
     def a_frozen_server_is_restarted():
         os.kill(int(hub.path("/var/lib/quloud/broker/broker.pid").read_text()), signal.SIGSTOP)
