@@ -125,10 +125,31 @@ actor CoHostRole {
         } catch { report(error) }
     }
 
+    /// Its synchronous steps stay out of line: with them, Swift 6.3 crashes as it splits this coroutine.
     private func send(_ old: OfferRecord) async throws {
-        let (connection, now) = (try await line.connection(), SystemTime().now)
+        let connection = try await line.connection()
+        let draft = try draft(old, seenAs: connection.clientIP)
+        try accept(try await Self.ask(draft.message, as: keys.identity, over: connection), to: draft)
+    }
+
+    private struct Draft {
+        let record: OfferRecord
+        let fabricKey: Bytes32
+        let replyKey: SealedBox.KeyPair
+        let message: [UInt8]
+    }
+
+    @inline(never)
+    private static func ask(
+        _ message: [UInt8], as member: Ed25519.KeyPair, over connection: NATSConnection
+    ) async throws -> [UInt8] {
+        try await BrokerDoor.ask(message, as: member, over: connection)
+    }
+
+    @inline(never)
+    private func draft(_ old: OfferRecord, seenAs seen: String?) throws -> Draft {
         var new = old
-        if !new.isFixed { new.host = try Self.ownHost(keeping: old.host, seenAs: connection.clientIP) }
+        if !new.isFixed { new.host = try Self.ownHost(keeping: old.host, seenAs: seen) }
         guard let address = new.address, let fabricKey = Bytes32(hex: new.fabricKey) else {
             throw Failure(
                 .usage,
@@ -139,21 +160,26 @@ actor CoHostRole {
         let replyKey = try SealedBox.KeyPair(seed: SecretBytes(random: 32))
         var offer = HostOffer(address, replyKey: replyKey.publicKey)
         (offer.version, offer.problem, offer.plan) = (version ?? "", problem ?? "", Hex.decode(old.plan) ?? [])
-        if old.credentials != nil, now.since(Timestamp(milliseconds: old.equippedAt)) < Self.renewAfter {
+        if old.credentials != nil, SystemTime().now.since(Timestamp(milliseconds: old.equippedAt)) < Self.renewAfter {
             offer.equipped = old.verifiedPlan?.generation ?? Bytes32()
         }
-        let response = try await BrokerDoor.ask(offer.encoded, as: keys.identity, over: connection)
-        let assignment = try HostAssignment.verified(response, by: fabricKey, for: replyKey)
+        return Draft(record: new, fabricKey: fabricKey, replyKey: replyKey, message: offer.encoded)
+    }
+
+    @inline(never)
+    private func accept(_ response: [UInt8], to draft: Draft) throws {
+        var new = draft.record
+        let assignment = try HostAssignment.verified(response, by: draft.fabricKey, for: draft.replyKey)
         new.plan = Hex.encode(assignment.plan)
-        if try ClusterPlan.verified(assignment.plan, by: fabricKey).address(of: keys.id) == nil {
+        if try ClusterPlan.verified(assignment.plan, by: draft.fabricKey).address(of: keys.id) == nil {
             new.credentials = nil
         } else if let credentials = assignment.credentials {
-            (new.credentials, new.equippedAt) = (Hex.encode(credentials.encoded), now.milliseconds)
+            (new.credentials, new.equippedAt) = (Hex.encode(credentials.encoded), SystemTime().now.milliseconds)
         }
         guard new != record else { return }
         try directory.offer.write(new)
         record = new
-        if new.plan != old.plan { plans.continuation.yield() }
+        if new.plan != draft.record.plan { plans.continuation.yield() }
     }
 
     /// A new address restarts the cluster, so the current one stays for as long as the machine has it.
