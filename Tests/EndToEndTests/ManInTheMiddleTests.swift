@@ -60,6 +60,12 @@ import Testing
         }
         let own = try await NATSConnection.connect(settings("tls://127.0.0.1:\(await broker.port)", authorityFile))
         let guests = try await own.subscribe("quloud.v2.join")
+        // The host hands out the code a moment before it hears guests. No invitation has the number 0.
+        let knock = JoinHello(
+            visit: RandomSource.bytes(JoinHello.visitCount), invitation: 0, share: Point.generator.encoded)
+        try await eventually("the host hears guests", within: .seconds(180)) {
+            (try? await BrokerDoor.visit(settings(door, shown)).ask(knock.encoded)) != nil
+        }
         let line = try await BrokerDoor.visit(settings(door, shown))
         // Once the broker has answered this, it knows of the subscription.
         _ = try await own.flush()
