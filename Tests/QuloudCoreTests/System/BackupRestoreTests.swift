@@ -70,6 +70,19 @@ extension SystemTests {
             }
         }
 
+        @Test func anUploadWaitsForHoldersThatAreReconnecting() async throws {
+            try await World.with(holders: 1) { world, holders in
+                let owner = try world.owner { $0.quorum = 1 }
+                owner.tree.write("/home/one", [1])
+                let (time, back) = (world.time, world.time.uptime + .seconds(30))
+                holders[0].cheat.withLock {
+                    $0 = { question, honest in time.uptime < back ? nil : await honest(question) }
+                }
+                owner.context.attendance.expectReconnects(until: back + .seconds(3600))
+                #expect(try await owner.backup().isProtected)
+            }
+        }
+
         /// All holders keep the head, since they have chunks of the first backup.
         @Test func aBackupWithAChunkOnTooFewNodesIsNotProtected() async throws {
             try await World.with(holders: 3) { world, holders in

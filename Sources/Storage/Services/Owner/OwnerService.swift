@@ -17,8 +17,6 @@ package struct OwnerService: Sendable {
     package let extensions: ExtensionList
     /// What it does by itself while the node runs.
     package let plan: OwnerSchedule.Plan
-    /// Uptime until which peers may still be reconnecting.
-    let reconnectEnd: Duration
     private let turnstile = Turnstile()
     package let history = HistoryWatch()
     let witnesses = WitnessWatch()
@@ -51,7 +49,7 @@ package struct OwnerService: Sendable {
         self.folders = folders
         self.sets = sets
         self.plan = plan
-        reconnectEnd = context.time.uptime + plan.reconnectTime
+        context.attendance.expectReconnects(until: context.time.uptime + plan.reconnectTime)
         self.extensions = extensions
         browser = SnapshotBrowser(context)
         board = WorkBoard(context.time, resting: resting)

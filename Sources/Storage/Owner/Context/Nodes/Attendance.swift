@@ -9,6 +9,8 @@ package final class Attendance: Sendable {
         var roll: (roll: Roll, at: Duration)?
         var excusedUntil: [NodeID: Duration] = [:]
         var answering: Int?
+        var hasOwnHolder = false
+        var reconnectEnd = Duration.zero
         var vanished: Set<NodeID> = []
         var swept: Set<NodeID> = []
         var retiredAt: [NodeID: Duration] = [:]
@@ -51,6 +53,12 @@ package final class Attendance: Sendable {
     /// nobody asked one yet.
     var answering: Int? { state.withLock(\.answering) }
     func note(answering count: Int) { state.withLock { $0.answering = max(count, 1) } }
+    /// This node's own holder answers broadcasts too, although it is never counted among the holders.
+    var hasOwnHolder: Bool { state.withLock(\.hasOwnHolder) }
+    func noteOwnHolder() { state.withLock { $0.hasOwnHolder = true } }
+    /// The broker has started with this process, so peers may be absent until then only because they are reconnecting.
+    package func expectReconnects(until uptime: Duration) { state.withLock { $0.reconnectEnd = uptime } }
+    func expectsReconnects(at uptime: Duration) -> Bool { state.withLock { uptime < $0.reconnectEnd } }
     /// Once in this process, for each node that is leaving.
     func isFirstSweep(of node: NodeID) -> Bool { state.withLock { $0.swept.insert(node).inserted } }
     /// Nodes that were removed or declared lost. A receipt that was still on its way must not make them count again.

@@ -84,6 +84,10 @@ actor CandidateSearch {
             let records = try await context.records()
             candidates.avoided = Set(records.filter { RecordRule.complaint(about: $0.value) != nil }.keys)
             try await look(within: nil)
+            while answered.count < least, context.attendance.expectsReconnects(at: context.time.uptime) {
+                try await context.time.sleep(for: .milliseconds(500))
+                try await look(within: nil)
+            }
             let known = try await Discovery(context).expected()
             while found.count < context.settings.places,
                 try await lookLonger(most: found.isEmpty || !isHere(known) ? 4 : 2)

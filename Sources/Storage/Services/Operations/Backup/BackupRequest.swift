@@ -121,14 +121,7 @@ extension OwnerService {
         var task = task
         task.countsAhead = true
         let (result, took) = try await timed { [task] in
-            while true {
-                do {
-                    return try await backup(task, from: tree, with: settings, observer: OperationEvent.observer(emit))
-                } catch is NoHolders where tree == nil && context.time.uptime < reconnectEnd {
-                    // A stream cannot be read twice, but files can.
-                    try await context.time.sleep(for: .seconds(1))
-                }
-            }
+            try await backup(task, from: tree, with: settings, observer: OperationEvent.observer(emit))
         }
         let summary = try await context.catalog.summary()
         return BackupReport(result, summary: summary, settings: settings, took: took)
