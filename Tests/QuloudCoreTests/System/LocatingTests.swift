@@ -74,6 +74,30 @@ extension SystemTests {
             }
         }
 
+        @Test func theOwnHoldersAnswerDoesNotStandInForAnother() async throws {
+            try await World.with(holders: 3) { world, holders in
+                let owner = try world.owner(ownNode: holders[0].id) { $0.quorum = 2 }
+                holders[0].isOwnMailbox.withLock { $0 = { _ in true } }
+                owner.tree.write("/home/one", [1])
+                let chunk = try await owner.backup().snapshot.manifest.id
+                let all = Set(holders.map(\.id))
+                let attendance = owner.context.attendance
+                while !attendance.hasOwnHolder || attendance.answering != 2 {
+                    _ = try await Discovery(owner.context).holders(expecting: all)
+                }
+                let time = world.time
+                holders[2].cheat.withLock {
+                    $0 = { question, honest in
+                        try? await time.sleep(for: .seconds(5))
+                        return await honest(question)
+                    }
+                }
+                let handles = try await owner.context.handles(of: [chunk])
+                let found = try await Locator(owner.context).find(handles, answers: 2, within: .seconds(3600))
+                #expect(found.receipts[chunk]?.count == 2)
+            }
+        }
+
         @Test func emptyWordsAreHeardAFewTimesOnly() async throws {
             try await World.with(holders: 3) { world, holders in
                 let owner = try world.owner()

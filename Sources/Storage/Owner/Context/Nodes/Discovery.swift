@@ -144,8 +144,9 @@ package struct Discovery: Sendable {
         _ = try await context.fabric.askAll(.announce, patience: patience, limit: 1024) { address in
             sent.keep { request(for: nil, at: address, missedAfter: span) }
         } accept: { answer -> Announcement? in
-            guard let announcement = try? Announcement.verified(answer, request: sent.hash),
-                announcement.node != ownNode, these?.contains(announcement.node) ?? true,
+            guard let announcement = try? Announcement.verified(answer, request: sent.hash) else { return nil }
+            if announcement.node == ownNode { context.attendance.noteOwnHolder() }
+            guard announcement.node != ownNode, these?.contains(announcement.node) ?? true,
                 heard.isNew(announcement.node)
             else { return nil }
             each(announcement)

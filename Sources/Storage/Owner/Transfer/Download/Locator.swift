@@ -49,7 +49,10 @@ package struct Locator: Sendable {
         let terms = OwnershipRequest.Terms.locate(answerTo: MailboxID(keys.publicKey))
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
         let expected = try await addressees(ids, right, claims(to: chunks), MailboxID(keys.publicKey))
-        let (ownNode, heard, limit) = (context.ownNode, Heard<Place>(), answers ?? 1024)
+        let (ownNode, heard) = (context.ownNode, Heard<Place>())
+        // An empty answer bears no name, so that of this node's own holder has to be allowed for.
+        let countsOwn = ownNode != nil && context.attendance.hasOwnHolder
+        let limit = answers.map { $0 + (countsOwn ? 1 : 0) } ?? 1024
         let (time, start, times) = (context.time, context.time.uptime, Gathered<Duration>())
         let answers = try await sent.checked { () throws(FabricError) in
             try await context.fabric.askAll(
@@ -64,7 +67,8 @@ package struct Locator: Sendable {
             } accept: { answer -> [SignedReceipt]? in
                 guard let (genuine, forged) = try? ReceiptEnvelope.open(answer, with: keys) else { return nil }
                 // That a node has none of them is an answer, too, where answers are counted.
-                if genuine.isEmpty, forged == 0, answers != nil { return [] }
+                let isEmpty = genuine.allSatisfy { countsOwn && $0.receipt.node == ownNode }
+                if isEmpty, forged == 0, answers != nil { return [] }
                 let news = genuine.filter {
                     expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
                         && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
