@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import QuloudCore
 import QuloudNATS
 import QuloudTestKit
 import Testing
@@ -62,6 +63,28 @@ struct EmbeddedBrokerTests {
             }
         }
         await broker.stop()
+    }
+
+    /// Many logins make a reload slow enough for a guest to overtake it.
+    @Test(arguments: NATSServers.all)
+    func theDoorIsOpenOnceAdmitReturns(_ binary: String) async throws {
+        let folder = try TestFolder()
+        var config = Self.config(binary, folder)
+        config.members = []
+        let broker = EmbeddedBroker(config)
+        try await broker.start()
+        let members = (1...200).map { number in
+            let node = NodeID.numbered(UInt64(number))
+            return BrokerConfig.Member(
+                key: NKeySeed.publicText(node.value), permissions: .member(node, MemberRole.usual))
+        }
+        for _ in 0..<2 { try await broker.admit(members, isDoorOpen: true) }
+        let door = try await BrokerDoor.visit(await broker.settings)
+        let error = await #expect(throws: FabricError.self) { try await door.ask([1]) }
+        #expect(error?.kind == .nobody)
+        await broker.stop()
+        let log = try String(contentsOfFile: config.directory + "/broker.log", encoding: .utf8)
+        #expect(log.ranges(of: "Reloaded server configuration").count == 1)
     }
 
     /// A file where the server wants a folder: it would end at once, for ever.

@@ -53,6 +53,14 @@ import Testing
             .join(over: Line(hub: hub))
     }
 
+    @Test func anotherChangeDoesNotShutTheDoorOnAGuest() async throws {
+        let broker = Broker()
+        let hub = hub(broker)
+        _ = try await join(hub, try await hub.invite("garden", isTicket: true, within: .seconds(600)), seed: 1)
+        try await hub.rename("garden", to: "shed")
+        #expect(broker.isDoorOpen)
+    }
+
     @Test func aFullRosterTakesOnlyReplacements() async throws {
         let broker = Broker()
         let members = (1..<Roster.membersMax).map {

@@ -112,6 +112,17 @@ struct BrokerFiles: Sendable {
         return line.split(separator: "\0").contains { $0 == configuration }
     }
 
+    /// Ends the server of an earlier life, should it have survived; never a process that is not ours.
+    func endLeftover(within patience: Duration) async {
+        guard let id = leftover() else { return removePID() }
+        kill(id, SIGTERM)
+        let deadline = ContinuousClock.now + patience
+        while isOurs(id), ContinuousClock.now < deadline { try? await Task.sleep(for: .milliseconds(20)) }
+        if isOurs(id) { kill(id, SIGKILL) }
+        while isOurs(id) { try? await Task.sleep(for: .milliseconds(20)) }
+        removePID()
+    }
+
     func removePID() {
         unlink(pid)
     }

@@ -33,6 +33,8 @@ package actor EmbeddedBroker {
     private var child: ChildProcess?
     private var watcher: Task<Void, Never>?
     private var stopping = false
+    /// The configuration and certificates of the last reload that the server confirmed.
+    private var loaded: [String?] = []
     private var checkup = ServerCheckup()
     private var checkedAt = ContinuousClock.now
     private var listeners: [AsyncStream<State>.Continuation] = []
@@ -79,12 +81,27 @@ package actor EmbeddedBroker {
     package var listeningPort: UInt16 { port }
 
     /// Lets these log in, and nobody else any more; those that stay are not disturbed. Certificates are read anew, too.
+    /// Returns once the server has the change. Calls must not overlap.
     /// - Parameter isDoorOpen: whether strangers are heard.
     package func admit(_ members: [BrokerConfig.Member], isDoorOpen: Bool) async throws(BrokerError) {
         (config.members, config.isDoorOpen) = (members, isDoorOpen)
         guard port != 0 else { return }
-        try files.write(config.serverConfiguration(port: port, login: login, name: name), to: files.configuration)
-        if case .running = state { child?.signal(SIGHUP) }
+        let text = config.serverConfiguration(port: port, login: login, name: name)
+        let certificates = [config.tls, config.cluster?.tls].compactMap { $0?.certificateFile }
+        let inputs: [String?] = [text] + certificates.map { BrokerFiles.read($0) }
+        // A reload checks the login of every client again.
+        guard inputs != loaded else { return }
+        loaded = []
+        try files.write(text, to: files.configuration)
+        guard case .running = state, let child else { return }
+        switch await ServerReload.run(child, log: files.log) {
+        case .done: loaded = inputs
+        case .rejected:
+            throw BrokerError(.badConfiguration, "nats-server rejects the new member list; see \(files.log)")
+        case .unconfirmed:
+            guard !Task.isCancelled else { return }
+            log(Note(.rosterFailed, "the broker has not confirmed the new member list; see \(files.log)"))
+        }
     }
 
     /// How another process of the same user reaches a broker that runs as `config` says; nil when there is none.
@@ -132,7 +149,7 @@ package actor EmbeddedBroker {
         let binary = try await ServerBinary.find(configured: config.serverPath)
         self.binary = binary
         try files.prepare()
-        await endLeftover()
+        await files.endLeftover(within: Self.stopMax)
         config.version = binary.version
         try files.claimStore(for: binary.version)
         try files.claimStore(in: config.cluster?.name)
@@ -370,16 +387,5 @@ package actor EmbeddedBroker {
         }
         _ = await child.wait()
         force.cancel()
-    }
-
-    /// Ends the server of an earlier life, should it have survived; never a process that is not ours.
-    private func endLeftover() async {
-        guard let id = files.leftover() else { return files.removePID() }
-        kill(id, SIGTERM)
-        let deadline = ContinuousClock.now + Self.stopMax
-        while files.isOurs(id), ContinuousClock.now < deadline { try? await Task.sleep(for: .milliseconds(20)) }
-        if files.isOurs(id) { kill(id, SIGKILL) }
-        while files.isOurs(id) { try? await Task.sleep(for: .milliseconds(20)) }
-        files.removePID()
     }
 }

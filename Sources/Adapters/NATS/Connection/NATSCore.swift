@@ -179,7 +179,8 @@ final class NATSCore: @unchecked Sendable {
             attempt += 1
             signatureGotLost.store(false, ordering: .relaxed)
             status = withExtendedLifetime(options) { natsConnection_Connect(&created, options.handle) }
-        } while status != NATS_OK && attempt < 8 && mayHaveLostSignature(status)
+        } while status != NATS_OK && attempt < 8
+            && (mayHaveLostSignature(status) || LibraryStatus.waitOutReload(status, attempt))
         guard status == NATS_OK, let connection = created else {
             let address = (try? BrokerAddress(self.settings.urls.first ?? ""))?.description ?? "broker"
             // `watchHandshakes` has cut it, and no certificate is to blame.

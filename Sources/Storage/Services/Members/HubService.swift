@@ -54,6 +54,9 @@ package actor HubService {
     private let retire: @Sendable (RetiredNode) async throws -> Void
     private let record: @Sendable (MemberList) async -> Void
     private let recording = ByteGate(capacity: 1)
+    private let admitting = ByteGate(capacity: 1)
+    /// Guests that have used up their invitations, and may still be waiting for an answer.
+    private var lingerers = 0
     /// What another machine tells members, that was brought back from the same words and runs a broker, too.
     package private(set) var rival: Roster?
     private var lastNumber = UInt16.random(in: 0..<99)
@@ -353,12 +356,29 @@ package actor HubService {
             roster = Self.roster(of: book, host, listed, time.now, for: friends)
             informed = []
         }
-        try await admit(
-            book.list.members, afterwards || !book.invitations.isEmpty || book.list.isGathering(at: time.now))
-        guard afterwards, book.invitations.isEmpty else { return }
-        Task { [weak self, time] in
-            try? await time.sleep(for: Self.lingering)
-            try? await self?.settle()
+        if afterwards { lingerers += 1 }
+        defer {
+            if afterwards {
+                Task { [weak self, time] in
+                    try? await time.sleep(for: Self.lingering)
+                    await self?.endLingering()
+                }
+            }
         }
+        // The change is saved, so the broker must get it even if the caller is cancelled.
+        try await Task { try await tellBroker() }.value
+    }
+
+    private func endLingering() async {
+        lingerers -= 1
+        if lingerers == 0, door.invitations.isEmpty { try? await settle() }
+    }
+
+    /// One call at a time, each with the newest state, so that no earlier change overtakes a later one.
+    private func tellBroker() async throws {
+        try await admitting.enter(1)
+        defer { admitting.leave(1) }
+        try await admit(
+            book.list.members, lingerers > 0 || !book.invitations.isEmpty || book.list.isGathering(at: time.now))
     }
 }
