@@ -6,6 +6,45 @@ import Testing
 
 extension LinkSystemTests {
     @Suite struct AbsenceTests {
+        /// Nothing marks the holder as silent here, as when the broker has failed with it.
+        @Test func aHolderThatFellSilentIsAskedLast() async throws {
+            try await World.with(isLAN: true) { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                holders[0].carrier.stopListening()
+                let owner = try TestOwner(on: node, quorum: 2)
+                try await owner.backup()
+                world.network.stall(between: node.id, and: holders[0].id)
+                node.links.noteMove()
+                try await world.time.flow(until: { node.fabric.isAbsent(holders[0].id) })
+                // On a busy machine, the healthy link may not have kept up with the clock.
+                try await world.link(holders[1], to: node)
+                let chunk = try await owner.chunk(at: holders[0])
+                for _ in 0..<20 { _ = try await ChunkFetcher(owner.context).fromHolders(chunk) }
+                #expect(world.relayed.all.isEmpty)
+            }
+        }
+
+        @Test(arguments: [true, false]) func aCommandLearnsWhetherItsDaemonsLinkIsLocal(isLAN: Bool) async throws {
+            try await World.with(isLAN: isLAN) { world in
+                let (daemon, holders) = try await world.linked(holders: [.holder])
+                let holder = holders[0].id
+                var settings = LinkSettings()
+                settings.isBesideDaemon = true
+                let command = PeerLinks(
+                    as: try Fixture.node(1).identity, over: daemon.carrier, settings: settings,
+                    book: PeerBook(AddressBook(), save: { _ in }), time: world.time, entropy: SeededEntropy(seed: 9),
+                    note: { _ in })
+                defer { command.close() }
+                command.setMembers([holder: MemberRole.usual])
+                command.noteOwnEndpoint(daemon.endpoint)
+                await command.survey()
+                let fabric = LinkedOwnerFabric(daemon.connection, links: command)
+                #expect(command.paths[holder] == .direct(daemon.endpoint, isLocal: isLAN, isIncoming: true))
+                world.network.breakLinks(between: daemon.id, and: daemon.id)
+                try await eventually { fabric.isAbsent(holder) == isLAN }
+            }
+        }
+
         /// These owners never give a chunk up, so the backup ends only if it notices that the holder is gone.
         @Test func aBackupGoesOnWithoutAHolderThatLostPower() async throws {
             try await World.with(isLAN: true) { world in

@@ -10,7 +10,9 @@ package protocol DirectLinks: Sendable {
     func reachesAnyHolder() async -> Bool
     /// Whether the node is linked over the LAN, where rate limits do not apply.
     func isLocal(_ node: NodeID) -> Bool
-    /// Whether a holder on the LAN has fallen silent on its link, and does not answer over the relay either.
+    /// Whether a holder on the LAN has fallen silent on its link, and has not been heard from since.
+    func isAbsent(_ node: NodeID) -> Bool
+    /// Whether an absent holder does not answer over the relay either.
     func isGone(_ node: NodeID) async -> Bool
     /// As `OwnerFabric.askAll`, but only linked nodes are asked.
     func askLinked<Answer: Sendable>(

@@ -75,7 +75,7 @@ package final class LinkedOwnerFabric: OwnerFabric {
             }
             // A holder that has lost the broker is "nobody" there, and may be linked by now.
             guard error.isOfBroker || error.kind == .nobody,
-                let answer = try await direct(error.isOfBroker ? .once : .never)
+                let answer = try await direct(error.isOfBroker && !isGone ? .once : .never)
             else { throw error }
             return answer
         }
@@ -92,6 +92,8 @@ extension LinkedOwnerFabric: DirectLinks {
     package func isLocal(_ node: NodeID) -> Bool {
         links.holderSession(node)?.isLocal ?? (links.settings.relayLimits != nil)
     }
+
+    package func isAbsent(_ node: NodeID) -> Bool { links.isAbsent(node) }
 
     package func isGone(_ node: NodeID) async -> Bool { await links.isGone(node) }
 

@@ -37,18 +37,21 @@ final class LinkSession: Sendable {
     private static let watchedFor: Duration = .seconds(30)
 
     let isIncoming: Bool
-    let isLocal: Bool
+    var isLocal: Bool { isOnLAN || leadsToLAN.value }
+    /// This is a command's link to its daemon, which has a link to the peer on the LAN.
+    let leadsToLAN = Latest(false)
     let openedAt: Duration
     /// Bound the chunks that wait in memory for a slow line.
     let retrievals = ByteGate(capacity: 8)
     let forwards = ByteGate(capacity: 8)
+    private let isOnLAN: Bool
     private let link: any Link
     private let time: any TimeSource
     private let greeted = Promise<LinkHello>()
     private let state: Mutex<State>
 
     init(_ link: any Link, isIncoming: Bool, isLocal: Bool, time: any TimeSource) {
-        (self.link, self.isIncoming, self.isLocal, self.time) = (link, isIncoming, isLocal, time)
+        (self.link, self.isIncoming, isOnLAN, self.time) = (link, isIncoming, isLocal, time)
         openedAt = time.uptime
         state = Mutex(State(usedAt: time.uptime))
     }

@@ -13,6 +13,10 @@ extension PeerLinks {
     private static let probePatience: Duration = .milliseconds(1500)
     private static let confirmedFor: Duration = .seconds(10)
 
+    func isAbsent(_ peer: NodeID) -> Bool {
+        state.withLock { $0.peers[peer]?.absence != nil } && holderSession(peer) == nil
+    }
+
     /// Whether the peer is silent on both paths. False if the relay cannot be asked.
     func isGone(_ peer: NodeID) async -> Bool {
         guard let absence = state.withLock({ $0.peers[peer]?.absence }), holderSession(peer) == nil else {

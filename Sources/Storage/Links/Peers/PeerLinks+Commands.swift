@@ -4,6 +4,9 @@ import QuloudCrypto
 /// A command that runs beside its daemon has no port of its own, so a holder behind NAT cannot dial it. It links to the
 /// daemon instead, which passes its questions on over the link that it has.
 extension PeerLinks {
+    private static let linked = LinkMessage.answer([1])
+    private static let linkedOnLAN = LinkMessage.answer([2])
+
     /// Tells commands where the daemon accepts their links.
     package func noteOwnEndpoint(_ endpoint: Endpoint) {
         remember { $0.peers[node, default: AddressBook.Entry()].worked = endpoint }
@@ -16,7 +19,10 @@ extension PeerLinks {
             let link = try await carrier.dial(endpoint, expecting: node)
             try await adopt(DaemonLink(link, peer: peer), isIncoming: true) { session throws(LinkError) in
                 let response = try await session.request(.question(.link, peer.value.bytes), timeout: .seconds(5))
-                guard response?.message == .answer([1]) else { throw LinkError(.refused, "the daemon has no link") }
+                guard response?.message == Self.linked || response?.message == Self.linkedOnLAN else {
+                    throw LinkError(.refused, "the daemon has no link")
+                }
+                session.leadsToLAN.set(response?.message == Self.linkedOnLAN)
             }
             return true
         } catch { return false }
@@ -34,7 +40,9 @@ extension PeerLinks {
                 guard let peer = target.value, let onward = await holderSession(peer, waiting: .once) else {
                     return session.close(LinkError(.closed, "there is no link to that holder"))
                 }
-                guard kind != .link else { return await session.respond(.answer([1]), to: id) }
+                guard kind != .link else {
+                    return await session.respond(onward.isLocal ? Self.linkedOnLAN : Self.linked, to: id)
+                }
                 do throws(LinkError) {
                     guard let response = try await onward.request(request, timeout: LinkPace.longest) else { return }
                     await session.respond(response.message, to: id)

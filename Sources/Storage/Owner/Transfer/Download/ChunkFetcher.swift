@@ -216,6 +216,8 @@ package struct ChunkFetcher: Sendable {
     private func bestFirst(_ replicas: [Replica]) -> [Replica] {
         replicas.map { replica -> (rank: (Int, Int, Double), replica: Replica) in
             let (pace, draw) = (context.paces.giving.rank(of: replica.node), context.entropy.unit())
+            // It is not marked silent if the broker failed with it, as a cluster does for some seconds.
+            if context.links?.isAbsent(replica.node) == true { return ((3, pace, draw), replica) }
             return switch replica.state {
             case .valid: ((0, pace, draw), replica)
             case .unproved: ((0, pace, 1 + draw), replica)
