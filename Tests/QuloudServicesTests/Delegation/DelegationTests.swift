@@ -102,6 +102,14 @@ private final class Circle {
         #expect(try await circle.state(of: damaged.chunk, at: 0)?.counts == true, "the delegate's word is no evidence")
     }
 
+    @Test func anUnreadableCopyIsReplacedOnce() async throws {
+        let circle = try await Circle()
+        let unreadable = try await circle.holdings(at: 0)[0]
+        circle.holders[0].blobs.failToRead(unreadable.key)
+        #expect(try await circle.pass(.zero, hours, hours, hours).restored == 1)
+        #expect(try await circle.holdings(at: 2).map(\.chunk) == [unreadable.chunk])
+    }
+
     @Test func theLeasesOnEveryPageAreRenewed() async throws {
         let circle = try await Circle(bytes: 1_500_000)
         #expect(try await circle.pass(TokenBench.day * 100).chunks > RepairPage.entriesMax)

@@ -23,20 +23,35 @@ package struct RepairDesk: Sendable {
 
     package func check(_ permits: [RepairPermit], reads: Bool) async throws -> RepairResponse {
         let keys = try permits.map(key)
-        var unread: Set<HoldingKey> = []
+        var (unread, failed): (Set<HoldingKey>, Set<HoldingKey>) = ([], [])
         if reads {
             let start = context.time.uptime
             for case let holding? in try await holdings(permits, keys) where holding.state != .trashed {
-                guard context.time.uptime - start < Self.readingMax, let terms = context.terms(of: holding) else {
+                guard context.time.uptime - start < Self.readingMax, context.budget?.allows(.audit) != false,
+                    let terms = context.terms(of: holding)
+                else {
                     unread.insert(holding.key)
                     continue
                 }
                 // Reading records damage in the index, where the renewal finds it.
-                if case .unreadable = await context.readToProve(holding, terms) { unread.insert(holding.key) }
+                if case .unreadable = await context.readToProve(holding, terms) { failed.insert(holding.key) }
             }
         }
         let states = try await context.changes.changing(Set(keys)) { try await renew(permits, keys) }
-        return .copies(zip(keys, states).map { unread.contains($0) && $1 != .lost ? .busy : $1 })
+        // An outage of the whole store gets the grace period instead.
+        if !failed.isEmpty, (try? await context.blobs.names(after: nil, limit: 1)) == nil { unread.formUnion(failed) }
+        return .copies(
+            zip(keys, states).map { key, state in
+                if state == .lost {
+                    .lost
+                } else if unread.contains(key) {
+                    .busy
+                } else if failed.contains(key) {
+                    .unreadable
+                } else {
+                    state
+                }
+            })
     }
 
     private func renew(_ permits: [RepairPermit], _ keys: [HoldingKey]) async throws -> [RepairResponse.CopyState] {

@@ -10,6 +10,7 @@ package final class InMemoryBlobStore: BlobStore {
         var isDegraded = false
         var isAbsent = false
         var refusals = 0
+        var unreadable: Set<HoldingKey> = []
     }
     private let state = Mutex(State())
     private let totalBytes: Int64
@@ -50,7 +51,8 @@ package final class InMemoryBlobStore: BlobStore {
     }
 
     package func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try present { $0.blobs[name] }
+        if state.withLock({ $0.unreadable.contains(name) }) { throw BlobStoreError(.failed, "input/output error") }
+        return try present { $0.blobs[name] }
     }
 
     package func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
@@ -100,6 +102,8 @@ package final class InMemoryBlobStore: BlobStore {
             return try work(&state)
         }
     }
+
+    package func failToRead(_ name: HoldingKey) { state.withLock { _ = $0.unreadable.insert(name) } }
 
     /// Its volume goes, or comes back.
     package func setAbsent(_ isAbsent: Bool) { state.withLock { $0.isAbsent = isAbsent } }

@@ -11,6 +11,8 @@ package enum RepairResponse: Sendable, Equatable {
         case released
         /// It cannot be read now, which says nothing about the copy.
         case busy
+        /// Reading it failed, although the store is in order.
+        case unreadable
     }
 
     case done

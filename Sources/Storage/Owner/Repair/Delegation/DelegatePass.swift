@@ -86,17 +86,19 @@ package actor DelegatePass {
         var entry = listed
         var failed = Set(states.filter { $0.value == .lost || $0.value == .released }.keys)
         entry.remove(failed)
-        totals.unchecked += entry.places.count { !lost.contains($0) && states[$0]?.isStored != true }
+        totals.unchecked += entry.places.count { !self.lost.contains($0) && states[$0]?.isStored != true }
+        // An unreadable copy is replaced, but stays listed, so that its lease is renewed in case it comes back.
+        let lost = self.lost.union(states.filter { $0.value == .unreadable }.keys)
         let sources = entry.places.filter { states[$0]?.isStored == true }
         // The owner has pruned the chunk since it sent the list.
         if sources.isEmpty, states.values.contains(.released) { return listed }
         let own = line.token.terms.delegate
         // A node has no link to itself, so its own copy would cross the broker.
         for source in sources.filter({ $0 != own }) + sources.filter({ $0 == own }) {
-            guard !targets(for: entry, failed).isEmpty else { break }
+            guard !targets(for: entry, failed, lost: lost).isEmpty else { break }
             let response = try await fetch(entry.permit, from: source)
             if case .chunk(let sealed)? = response {
-                entry = try await place(sealed, of: entry, failed)
+                entry = try await place(sealed, of: entry, failed, lost: lost)
                 break
             }
             if response == .copies([.lost]) {
@@ -111,7 +113,7 @@ package actor DelegatePass {
     }
 
     /// Empty once the chunk has enough copies.
-    private func targets(for entry: RepairPage.Entry, _ failed: Set<NodeID>) -> [NodeID] {
+    private func targets(for entry: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>) -> [NodeID] {
         guard DelegateRule.missingCopies(of: entry, lost: lost) > 0, entry.added.count < RepairPage.holdersMax else {
             return []
         }
@@ -119,11 +121,11 @@ package actor DelegatePass {
     }
 
     private func place(
-        _ sealed: [UInt8], of listed: RepairPage.Entry, _ failed: Set<NodeID>
+        _ sealed: [UInt8], of listed: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>
     ) async throws -> RepairPage.Entry {
         var entry = listed
         var asked: Set<NodeID> = []
-        while let target = targets(for: entry, failed).first(where: { !asked.contains($0) }) {
+        while let target = targets(for: entry, failed, lost: lost).first(where: { !asked.contains($0) }) {
             asked.insert(target)
             var response: RepairResponse? = .done
             for offset in stride(from: 0, to: sealed.count, by: RepairRequest.partSizeMax) where response == .done {
