@@ -27,8 +27,8 @@ package struct BucketMarker: Sendable {
         // Web consoles represent a folder by an empty object.
         let others = try await client.list(limit: 1) { $0.isEmpty || $0.last == "/" || $0 == "node" ? nil : $0 }
         guard others.isEmpty else {
-            throw refusal(
-                "is not empty, and has no \"format\" object; use an empty prefix, or finish copying the store")
+            let remedy = expected.map(Self.howToRestore) ?? "use an empty prefix, or finish copying the store"
+            throw refusal("is not empty, and has no \"format\" object; \(remedy)")
         }
         return nil
     }
@@ -41,7 +41,7 @@ package struct BucketMarker: Sendable {
 
     func require(_ id: StoreID) async throws(BlobStoreError) {
         guard let found = try await store() else {
-            throw refusal("no longer has the \"format\" object of store \(id.short); check the bucket's contents")
+            throw refusal("no longer has the \"format\" object of store \(id.short); \(Self.howToRestore(id))")
         }
         guard found == id else { throw foreign(found, id) }
     }
@@ -54,6 +54,11 @@ package struct BucketMarker: Sendable {
             guard error.kind == .tooLarge else { throw error }
         }
         throw refusal("has a \"format\" object that is damaged or from another version; check [holder] store")
+    }
+
+    private static func howToRestore(_ id: StoreID) -> String {
+        "once all of the store's blobs are there, upload the output of `printf 'quloud blobs 1\\nstore \(id)\\n'` "
+            + "as that object"
     }
 
     private static func claim(_ node: NodeID) -> [UInt8] { Array("\(node)\n".utf8) }
