@@ -18,6 +18,22 @@ struct ClusterTests {
     }
 
     @Test(arguments: NATSServers.all)
+    func anOwnerInTheMinorityTakesNoHolderForOffline(_ binary: String) async throws {
+        let brokers = try await NATSCluster.start(binary)
+        let owner = try await JetStreamOwnerFabric.connect(to: NATSSettings(urls: [brokers.urls[0]]), as: .test(1))
+        for server in brokers.servers.dropFirst() { await server.kill() }
+        // A leader takes some seconds to notice that it is alone.
+        while (try? await owner.link.jetStream.accountInfo()) != nil { try await Task.sleep(for: .milliseconds(500)) }
+        let error = await #expect(throws: FabricError.self) {
+            try await owner.ask(
+                .numbered(2), .announce, timeout: .seconds(1), request: { _ in [] }, accept: { _ in true })
+        }
+        #expect(error?.isOfBroker == true)
+        await owner.shutDown()
+        await brokers.stop()
+    }
+
+    @Test(arguments: NATSServers.all)
     func aKilledServerStopsBackupsForSecondsOnly(_ binary: String) async throws {
         let brokers = try await NATSCluster.start(binary)
         let owner = try await JetStreamOwnerFabric.connect(

@@ -1,4 +1,3 @@
-import FoundationEssentials
 import QuloudCore
 import QuloudCrypto
 import QuloudHolder
@@ -11,20 +10,8 @@ import Testing
         func bytes(_ count: Int) -> [UInt8] { [UInt8](repeating: 0x5A, count: count) }
     }
 
-    private func vectors() throws -> [String: [UInt8]] {
-        let file: String = #filePath
-        let tests = "/" + file.split(separator: "/").dropLast(3).joined(separator: "/")
-        let text = try String(contentsOfFile: tests + "/QuloudCoreTests/Vectors/repair.txt", encoding: .utf8)
-        var vectors: [String: [UInt8]] = [:]
-        for line in text.split(separator: "\n") where line.first != "#" {
-            let words = line.split(separator: " ")
-            vectors[String(words[0])] = Hex.decode(String(words[2]))
-        }
-        return vectors
-    }
-
     @Test func messagesMatchTheirVectors() throws {
-        let (bench, vectors, chunk) = (try TokenBench(), try vectors(), ChunkID(TokenBench.bytes(9)))
+        let (bench, vectors, chunk) = (try TokenBench(), try readVectors("repair.txt"), ChunkID(TokenBench.bytes(9)))
         let (token, holder, now) = (bench.token, bench.holder.keys, bench.time.now)
         let permit = try RepairPermit(
             chunk, size: 1000, copies: 3, retrievalKey: bench.root.own.retrievalKeys(of: chunk).publicPoint,

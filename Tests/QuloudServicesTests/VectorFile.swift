@@ -1,0 +1,15 @@
+import FoundationEssentials
+import QuloudCore
+import QuloudCrypto
+
+func readVectors(_ name: String) throws -> [String: [UInt8]] {
+    let file: String = #filePath
+    let tests = "/" + file.split(separator: "/").dropLast(2).joined(separator: "/")
+    let text = try String(contentsOfFile: tests + "/QuloudCoreTests/Vectors/" + name, encoding: .utf8)
+    var vectors: [String: [UInt8]] = [:]
+    for line in text.split(separator: "\n") where line.first != "#" {
+        let words = line.split(separator: " ")
+        vectors[String(words[0])] = Hex.decode(String(words[2]))
+    }
+    return vectors
+}
