@@ -36,6 +36,7 @@ ROWS = {
     "idle_bytes": ("idle: broker traffic per member, kB a minute", 1.5),
     "round_cpu": ("small backup and audit: broker processor time per member, ms", 1.5),
     "round_bytes": ("small backup and audit: broker traffic per member, kB", 1.5),
+    "join_cpu": ("a member joins: broker processor time per member, ms", 1.5),
     "roster_cpu": ("roster change: broker processor time per member, ms", 1.5),
     "roster_bytes": ("roster change: sent by the broker per member, kB", 1.5),
     "chunk_cpu": ("large backup: broker processor time per chunk, ms", None),
@@ -184,15 +185,15 @@ class Network(Quloud):
         # Only the last few are timed. The others all join before they start, which saves many roster changes.
         each(self.node, new[:-TIMED_JOINS])
         each(self.launch, new[:-TIMED_JOINS])
-        joins = []
+        joins, before = [], self.usage()
         for name in new[-TIMED_JOINS:]:
             joins.append(timed(self.node, name) + timed(self.launch, name))
             self.await_roster(name)
-        joined = time.monotonic()
+        joined, cost = time.monotonic(), self.usage().since(before, len(names) * len(joins))
         each(self.back_up, new)
         # The broker is reloaded once more, ten seconds after a join.
         time.sleep(max(0, joined + 11 - time.monotonic()))
-        return {"join": statistics.median(joins)}
+        return {"join": statistics.median(joins), "join_cpu": cost.milliseconds}
 
     def change_roster(self, names: list[str]) -> Figures:
         times, costs = [], []
