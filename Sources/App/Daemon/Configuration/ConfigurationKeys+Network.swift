@@ -71,7 +71,8 @@ extension ConfigurationKey {
             "broker", "data_in", \.broker.dataIn,
             """
             Where the broker buffers chunks until enough holders have stored them: "memory" or "file". Both are safe, \
-            because owners resend anything that the broker loses. Use "file" if owners often go offline.
+            because owners resend anything that the broker loses. Use "file" if owners often go offline. A cluster \
+            always uses files.
             """
         ),
         .text(

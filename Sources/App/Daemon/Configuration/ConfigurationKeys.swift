@@ -18,7 +18,7 @@ extension ConfigurationKey {
     package static let sections: [(name: String, documentation: String)] = [
         ("node", "General settings."),
         ("fabric", "The connection to the network. All nodes use one broker, a NATS server with JetStream."),
-        ("broker", "The embedded broker. Used only if [fabric] broker is \"embedded\"."),
+        ("broker", "The embedded broker. A co-host uses only server, memory_max and store_max."),
         ("links", "Direct links, over which members exchange data without the broker. Requires invitations."),
         ("holder", "The holder role: storing encrypted chunks for peers."),
         ("owner", "The owner role: backing up this machine's folders."),

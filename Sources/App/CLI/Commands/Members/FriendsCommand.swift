@@ -30,7 +30,8 @@ struct FriendsCommand: Command {
                         addresses to give to that friend
 
             Options:
-              --force             remove the member immediately, even if it has the only copies of your data
+              --force             remove the member immediately, even if it is a co-host or has the only
+                                  copies of your data
               --withdraw          end the admission of NODE-ID now
 
             Examples:
