@@ -1,3 +1,4 @@
+import Foundation
 import QuloudNATS
 import QuloudSystem
 import QuloudTestKit
@@ -5,6 +6,35 @@ import Testing
 
 @Suite(.timeLimit(.minutes(10)))
 struct TLSTests {
+    /// Left alone, libnats spins for as long as the broker is silent.
+    @Test(arguments: [true, false]) func aLoginThatIsNeverAnsweredEnds(hasRoutes: Bool) async throws {
+        let folder = try TestFolder()
+        try await TestCertificates.make(in: folder)
+        let script = """
+            import contextlib, os, socket, ssl
+            os.chdir("\(folder.path)")
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain("server.pem", "server.key")
+            server, clients = socket.create_server(("127.0.0.1", 0)), []
+            os.symlink(str(server.getsockname()[1]), "port")
+            while True:
+                with contextlib.suppress(OSError):
+                    client = server.accept()[0]
+                    client.sendall(b'INFO {"version":"2.9.10","max_payload":1048576,"tls_required":true}\\r\\n')
+                    clients.append(context.wrap_socket(client, server_side=True))
+            """
+        let server = try await ChildProcess.spawn("/usr/bin/python3", ["-c", script], output: 2)
+        defer { server.signal(SIGKILL) }
+        var port: String? { try? FileManager.default.destinationOfSymbolicLink(atPath: folder.path + "/port") }
+        while port == nil, server.exit == nil { try await Task.sleep(for: .milliseconds(50)) }
+        var settings = NATSSettings(
+            urls: ["tls://localhost:\(try #require(port))"], tls: .init(authorityFile: folder.path + "/ca.pem"))
+        if hasRoutes { settings.routes = BrokerRoutes(alternatives: { [] }) }
+        var failure: NATSError?
+        do throws(NATSError) { _ = try await NATSConnection.connect(settings) } catch { failure = error }
+        #expect(failure?.kind == .unreachable && failure?.detail == "timed out during the login")
+    }
+
     @Test(arguments: NATSServers.all)
     func serverIsCheckedAgainstTheAuthority(_ binary: String) async throws {
         let folder = try TestFolder()

@@ -48,13 +48,16 @@ final class BrokerSocket: Sendable {
         return BrokerSocket(copy, peer: bytes)
     }
 
-    /// Ends this process's TLS handshakes with these ports on which nothing has arrived for that long.
+    /// Ends this process's TLS handshakes and logins with these ports on which nothing has arrived for that long.
     ///
-    /// The library's socket is blocking only during its handshake. That tells it from every other socket.
-    static func cutHandshakes(with ports: Set<UInt16>, silentFor seconds: Int) {
+    /// Only the library sets `SO_LINGER`, which tells its sockets from all others.
+    /// - Parameter established: the local ports of the connections that have logged in.
+    static func cutHandshakes(with ports: Set<UInt16>, besides established: Set<UInt16>, silentFor seconds: Int) {
         func isHandshake(_ descriptor: Int32) -> Bool {
             guard let peer = address(of: descriptor, isPeer: true), ports.contains(peer.port) else { return false }
-            return fcntl(descriptor, F_GETFL) & O_NONBLOCK == 0
+            var (option, length) = (linger(), socklen_t(MemoryLayout<linger>.size))
+            return getsockopt(descriptor, SOL_SOCKET, SO_LINGER, &option, &length) == 0 && option.l_onoff != 0
+                && address(of: descriptor, isPeer: false).map { established.contains($0.port) } == false
         }
         var lastOpen: Int32 = 0
         for descriptor in 0..<descriptorMax {
@@ -69,6 +72,8 @@ final class BrokerSocket: Sendable {
             if isHandshake(copy), let reading = socket.reading, reading.secondsSinceHeard >= seconds { socket.cut() }
         }
     }
+
+    var localPort: UInt16? { Self.address(of: descriptor, isPeer: false)?.port }
 
     /// Ends the connection: the library's reads and writes fail at once.
     func cut() { shutdown(descriptor, Int32(SHUT_RDWR)) }

@@ -47,7 +47,7 @@ final class LibraryOptions {
         let wait = settings.reconnectWait.milliseconds
         try checkPlain(settings.name)
         try check(natsOptions_SetName(options, settings.name), "set", "connection name")
-        try check(natsOptions_SetTimeout(options, settings.connectTimeout.milliseconds), "set", "connect timeout")
+        try check(natsOptions_SetTimeout(options, settings.libraryTimeout.milliseconds), "set", "connect timeout")
         // The configured address comes first: others may be private ones of another household, which stay silent.
         try check(natsOptions_SetNoRandomize(options, true), "set", "broker addresses")
         try check(natsOptions_SetPingInterval(options, settings.pingInterval.milliseconds), "set", "ping interval")

@@ -1,5 +1,4 @@
 import CNATS
-import Glibc
 
 /// Turns libnats's status codes and texts into our errors.
 enum LibraryStatus {
@@ -28,23 +27,11 @@ enum LibraryStatus {
         default:
             if lower.contains("authorization") || lower.contains("authentication") { return .authorizationViolation }
             // With TLS 1.3 a refused client certificate shows only as an end of the stream where the answer should be.
-            if isDropped(detail) { return .tlsFailed }
+            if lower.contains("expected 'pong', got ''") { return .tlsFailed }
             if lower.contains("ssl") || lower.contains("tls") || lower.contains("certificate") { return .tlsFailed }
             return .unreachable
         }
     }
-
-    /// A server that is reloading its logins may drop or refuse a valid one. False if another attempt is pointless.
-    static func waitOutReload(_ status: natsStatus, _ attempt: Int) -> Bool {
-        let retries =
-            isDropped(text(status)) ? 3 : status == NATS_CONNECTION_AUTH_FAILED ? 1 : 0
-        guard attempt <= retries else { return false }
-        usleep(UInt32(attempt) * 100_000)
-        return true
-    }
-
-    /// The server closed the connection instead of answering the login.
-    private static func isDropped(_ detail: String) -> Bool { detail.lowercased().contains("expected 'pong', got ''") }
 
     /// The limit that a server's `-ERR` text is about; nil for other texts.
     static func limitKind(_ text: String) -> NATSError.Kind? {

@@ -67,8 +67,8 @@ extension NATSCore {
     /// Seconds of silence after which a TLS handshake is given up. A server allows its clients less.
     static let handshakeSilenceMax = 10
 
-    /// libnats 3.4.1 has no timeout for the TLS handshake, and would wait forever for a broker that greets and then
-    /// vanishes. Repeats until the connection is closed.
+    /// libnats 3.4.1 would wait forever for a broker that greets and then vanishes: it has no timeout for the TLS
+    /// handshake, and spins once the login has timed out. Repeats until the connection is closed.
     func watchHandshakes() {
         let pause: Duration = .seconds(SilenceRule.limit - Self.handshakeSilenceMax)
         _ = sweeper.add(at: .now + pause) { [weak self] in
@@ -78,7 +78,9 @@ extension NATSCore {
             if link != .connected {
                 let urls: [String] = core.settings.routes?.urls(after: core.settings.urls) ?? core.settings.urls
                 let ports: [UInt16] = urls.compactMap { (try? BrokerAddress($0))?.port }
-                BrokerSocket.cutHandshakes(with: Set(ports), silentFor: NATSCore.handshakeSilenceMax)
+                BrokerSocket.cutHandshakes(
+                    with: Set(ports), besides: SilenceWatch.shared.localPorts, silentFor: core.settings.handshakeSeconds
+                )
             }
             core.watchHandshakes()
         }
@@ -111,4 +113,12 @@ extension NATSCore {
         guard let url = connectedURL(of: connection), let address = try? BrokerAddress(url) else { return nil }
         return BrokerSocket.find(localPort: UInt16(clamping: port), peerPort: address.port)
     }
+}
+
+extension NATSSettings {
+    fileprivate var handshakeSeconds: Int { max(NATSCore.handshakeSilenceMax, Int(connectTimeout.components.seconds)) }
+
+    /// With routes, the library dials only a broker that has just greeted. Its timeout can then outlast
+    /// `watchHandshakes`, so that it never spins.
+    var libraryTimeout: Duration { routes == nil ? connectTimeout : .seconds(handshakeSeconds + SilenceRule.limit) }
 }

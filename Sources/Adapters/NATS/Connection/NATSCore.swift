@@ -179,17 +179,20 @@ final class NATSCore: @unchecked Sendable {
             attempt += 1
             signatureGotLost.store(false, ordering: .relaxed)
             status = withExtendedLifetime(options) { natsConnection_Connect(&created, options.handle) }
+            // A server that is reloading its logins can refuse a valid one.
         } while status != NATS_OK && attempt < 8
-            && (mayHaveLostSignature(status) || LibraryStatus.waitOutReload(status, attempt))
+            && (mayHaveLostSignature(status) || status == NATS_CONNECTION_AUTH_FAILED && attempt == 1)
         guard status == NATS_OK, let connection = created else {
             let address = (try? BrokerAddress(self.settings.urls.first ?? ""))?.description ?? "broker"
+            let error = LibraryStatus.connectError(status, address)
             // `watchHandshakes` has cut it, and no certificate is to blame.
-            if status == NATS_SSL_ERROR, settings.urls.count == 1,
+            if error.kind == .tlsFailed, settings.urls.count == 1,
                 ContinuousClock.now - began >= Duration.seconds(Self.handshakeSilenceMax)
             {
-                throw NATSError(.unreachable, "connect to", address, detail: "timed out during the TLS handshake")
+                let step = status == NATS_SSL_ERROR ? "TLS handshake" : "login"
+                throw NATSError(.unreachable, "connect to", address, detail: "timed out during the \(step)")
             }
-            throw LibraryStatus.connectError(status, address)
+            throw error
         }
         handle = connection
         adopt(connection)

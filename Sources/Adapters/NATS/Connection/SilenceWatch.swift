@@ -43,6 +43,8 @@ final class SilenceWatch: Sendable {
         }
     }
 
+    var localPorts: Set<UInt16> { state.withLock { Set($0.entries.compactMap(\.socket.localPort)) } }
+
     func cut(using routes: BrokerRoutes) {
         let entries: [Entry] = state.withLock { $0.entries.map { $0 } }
         for entry in entries where entry.core?.settings.routes === routes { entry.socket.cut() }
