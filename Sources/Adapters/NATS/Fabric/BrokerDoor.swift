@@ -130,7 +130,7 @@ package enum BrokerDoor {
         }
     }
 
-    private static func exchange(
+    package static func exchange(
         _ message: HostMessage, as member: Ed25519.KeyPair, over connection: NATSConnection
     ) async throws(FabricError) -> HostMessage {
         let subject = FabricSubjects.host(from: NodeID(member.publicKey))

@@ -86,7 +86,7 @@ struct HolderRole: Sendable {
     var linkChanges: @Sendable () -> AsyncStream<LinkChange> { fabric.linkChanges }
     var broker: @Sendable () -> BrokerFacts { fabric.broker }
     var hostNews: @Sendable () -> AsyncStream<HostNews> { fabric.hostNews }
-    var askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8] { fabric.askHost }
+    var askHost: AskHost { fabric.askHost }
 
     func status() async throws -> HolderStatus {
         let values = context.counters.values

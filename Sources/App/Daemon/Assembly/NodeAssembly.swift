@@ -151,7 +151,7 @@ struct NodeAssembly: Sendable {
 
     var hostNews: (@Sendable () -> AsyncStream<HostNews>)? { holder?.hostNews ?? owner?.hostNews }
 
-    var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { holder?.askHost ?? owner?.askHost }
+    var askHost: AskHost? { holder?.askHost ?? owner?.askHost }
 
     /// What operations work with.
     /// - Parameter isDaemon: and not a command of its own.

@@ -76,7 +76,7 @@ struct OwnerRole: Sendable {
     var linkChanges: (@Sendable () -> AsyncStream<LinkChange>)? { fabric?.linkChanges }
     var broker: (@Sendable () -> BrokerFacts)? { fabric?.broker }
     var hostNews: (@Sendable () -> AsyncStream<HostNews>)? { fabric?.hostNews }
-    var askHost: (@Sendable ([UInt8]) async throws(FabricError) -> [UInt8])? { fabric?.askHost }
+    var askHost: AskHost? { fabric?.askHost }
 
     func close() async {
         await fabric?.close()

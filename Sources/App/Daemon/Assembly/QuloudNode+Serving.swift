@@ -102,7 +102,7 @@ extension QuloudNode {
             await Membership(assembly, logger: logger)?.ask()
         }
         if assembly.provider?.roster?.isThere == true, let askHost = assembly.askHost {
-            services.sayFarewell = { _ = try await askHost(Farewell.encoded) }
+            services.sayFarewell = { _ = try await askHost(HostMessage(Farewell.encoded)) }
         }
         await RecoveryUpkeep(assembly)?.proposeSettings(logger)
         stage.serves(services, isLinked: { assembly.links?.isLinked == true })

@@ -6,6 +6,8 @@ import QuloudNATS
 import QuloudServices
 import QuloudSystem
 
+typealias AskHost = @Sendable (HostMessage) async throws(FabricError) -> HostMessage
+
 /// A side of the fabric that is connected, its link, and how it is given up.
 struct ConnectedFabric<Side: Sendable>: Sendable {
     let side: Side
@@ -13,7 +15,7 @@ struct ConnectedFabric<Side: Sendable>: Sendable {
     /// What the connection tells of the broker.
     let broker: @Sendable () -> BrokerFacts
     /// Tells whoever runs the broker what this node knows of the fabric, and returns what there is to know.
-    let askHost: @Sendable ([UInt8]) async throws(FabricError) -> [UInt8]
+    let askHost: AskHost
     /// Subscribes to the rosters that the broker host pushes.
     let hostNews: @Sendable () -> AsyncStream<HostNews>
     let exchangeAddresses: AddressExchange
@@ -315,8 +317,8 @@ extension BrokerConfig {
 }
 
 extension NATSConnection {
-    fileprivate func host(from member: Ed25519.KeyPair) -> @Sendable ([UInt8]) async throws(FabricError) -> [UInt8] {
-        { [self] (known: [UInt8]) async throws(FabricError) in try await BrokerDoor.ask(known, as: member, over: self) }
+    fileprivate func host(from member: Ed25519.KeyPair) -> AskHost {
+        { [self] (known) async throws(FabricError) in try await BrokerDoor.exchange(known, as: member, over: self) }
     }
 
     fileprivate var facts: @Sendable () -> BrokerFacts {

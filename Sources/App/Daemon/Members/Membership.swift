@@ -12,6 +12,7 @@ struct Membership: Sendable {
     private let isAway: @Sendable () -> Bool
     private let isClustered: @Sendable () -> Bool
     private let news: @Sendable () -> AsyncStream<HostNews>
+    private let askHost: AskHost
     private let logger: Logger
     private let retirement: @Sendable () throws -> NodeRetirement
     private let time = SystemTime()
@@ -19,9 +20,9 @@ struct Membership: Sendable {
     /// nil for whoever runs the broker, and for a node without a role.
     init?(_ assembly: NodeAssembly, logger: Logger) {
         guard let provider = assembly.provider, let file = provider.roster, let broker = assembly.broker,
-            let news = assembly.hostNews
+            let news = assembly.hostNews, let askHost = assembly.askHost
         else { return nil }
-        (self.file, self.provider, self.news) = (file, provider, news)
+        (self.file, self.provider, self.news, self.askHost) = (file, provider, news, askHost)
         (friends, self.logger) = (assembly.friends, logger)
         retirement = { try NodeRetirement(assembly.directory, owner: assembly.owner, holder: assembly.holder) }
         isAway = { broker().isAway }
@@ -50,7 +51,8 @@ struct Membership: Sendable {
                 schedule.heard(event, knowing: known.roster, by: known.fabricKey, at: time.uptime)
             }
             if schedule.due <= time.uptime {
-                let outcome = await update()
+                let isPushed = if case .pushed? = event { true } else { false }
+                let outcome = await update(isPushed: isPushed)
                 // The host may be another one when the broker is back, and refuse the role's connection.
                 schedule.asked(isAway() ? .unanswered : outcome, at: time.uptime)
             }
@@ -73,10 +75,11 @@ struct Membership: Sendable {
     }
 
     /// Uses a short-lived connection of its own, because only a new login shows that the host has forgotten this node.
-    private func update(mayReturn: Bool = true) async -> RosterSchedule.Outcome {
+    /// - Parameter isPushed: all members ask at once, so this one first tries its role's connection and saves a login.
+    private func update(mayReturn: Bool = true, isPushed: Bool = false) async -> RosterSchedule.Outcome {
         do {
             guard let known = try file.read() else { return .answered(hostPushes: false) }
-            let answer = try await send(HostMessage(known.bytes, escrow: try? file.escrow()))
+            let answer = try await send(HostMessage(known.bytes, escrow: try? file.escrow()), isPushed: isPushed)
             try await keep(answer.content)
             if let escrow = answer.escrow, FabricKeyEscrow.isEscrow(escrow), let now = try file.read() {
                 try file.write(escrow: escrow)
@@ -98,8 +101,16 @@ struct Membership: Sendable {
         }
     }
 
-    private func send(_ message: HostMessage) async throws -> HostMessage {
-        try await Self.abandonIfCancelled { try await RosterExchange.ask(message) { try await provider.askHost($0) } }
+    private func send(_ message: HostMessage, isPushed: Bool = false) async throws -> HostMessage {
+        if isPushed, let answer = await sendWithoutLogin(message) { return answer }
+        return try await Self.abandonIfCancelled {
+            try await RosterExchange.ask(message) { try await provider.askHost($0) }
+        }
+    }
+
+    /// The request may get lost in the broker's reload, or wait behind chunks, so it gets little time.
+    private func sendWithoutLogin(_ message: HostMessage) async -> HostMessage? {
+        try? await time.limit(.seconds(5)) { try await RosterExchange.ask(message) { try await askHost($0) } }
     }
 
     /// A connection attempt cannot be interrupted, so a cancelled caller leaves it to end by itself.
