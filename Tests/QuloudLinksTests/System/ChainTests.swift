@@ -28,6 +28,28 @@ extension LinkSystemTests {
             }
         }
 
+        @Test func aLargeNetworkChainsOnlyLargeChunks() async throws {
+            try await World.with { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                let members: [NodeID] = [node.id] + holders.map(\.id) + (1...20).map { NodeID.numbered($0) }
+                for holder in holders {
+                    holder.links.setMembers(Dictionary(uniqueKeysWithValues: members.map { ($0, MemberRole.usual) }))
+                }
+                let sizes = Gathered<Int>()
+                world.network.intercept { crossing in
+                    if case .question(.chain, let bytes)? = try? LinkMessage.parse(crossing.frame),
+                        let ticket = try? StoreRequest.unverified(bytes)
+                    {
+                        sizes.add(ticket.size)
+                    }
+                    return LinkFate.pass
+                }
+                #expect(try await TestOwner(on: node, quorum: 2).backup().chunksBelowQuorum == 0)
+                #expect(try #require(sizes.all.min()) > 16 << 10)
+                #expect(world.relayed.all.isEmpty)
+            }
+        }
+
         @Test func requestsForChunksInTransitDoNotHoldUpOneForAStoredChunk() async throws {
             try await World.with { world in
                 let (node, holders) = try await world.linked(holders: [.holder, .holder])

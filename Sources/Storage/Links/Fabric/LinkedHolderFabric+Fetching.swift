@@ -68,6 +68,8 @@ extension LinkedHolderFabric {
 
     private func fetch(_ ticket: HeldTicket, fromOwnerOn session: LinkSession) async -> Outcome {
         var source = state.withLock { $0.paces.firstSource(from: ticket.owner, now: links.time.uptime) }
+        let members = links.state.withLock(\.members.count)
+        if !SupplyRule.isWorthChaining(size: ticket.request.size, members: members) { source = .owner }
         if source == .any, links.isLineBusy(for: ticket.request.mailbox) { source = .anyAfterOthers }
         while true {
             let request = ChunkRequest(

@@ -27,6 +27,9 @@ package enum SupplyRule {
         hasOwnBacklog || forwarding.values.reduce(0, +) >= 3 && forwarding.keys.contains { $0 != run }
     }
 
+    /// In a large network, two holders seldom have a link yet, and making one costs more than a small chunk.
+    package static func isWorthChaining(size: Int, members: Int) -> Bool { size > 16 << 10 || members <= 16 }
+
     /// How long a busy holder waits for the others to go ahead. They may never ask, so the wait has to end.
     static func patience(hasSource: Bool) -> Duration { .seconds(hasSource ? 3 : 10) }
 
