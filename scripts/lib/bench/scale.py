@@ -24,7 +24,11 @@ from rounds import say
 SIZES = range(5, 1025)
 # Private memory of a member's daemon, with some to spare.
 MEMBER_BYTES = 40 << 20
-AT_ONCE, TIMED_JOINS, IDLE_SECONDS, BULK_BYTES = 3, 3, 15, 128 << 20
+AT_ONCE, TIMED_JOINS, IDLE_SECONDS, BULK_BYTES = 3, 3, 20, 128 << 20
+# Holders poll the shared queues for half a minute after a burst of backups.
+CALMING_SECONDS = 40
+# Between two members' backups at the largest size, so that two cores keep up.
+BACKUP_GAP = 0.5
 # As `RosterExchange.pause`, which would otherwise be measured as part of the next push.
 PUSH_PAUSE = 0.025
 
@@ -208,14 +212,22 @@ class Network(Quloud):
                 "roster_bytes": statistics.median(one.written for one in costs)}
 
     def rest(self, names: list[str]) -> Figures:
+        time.sleep(CALMING_SECONDS)
         before = self.usage()
         time.sleep(IDLE_SECONDS)
         cost = self.usage().since(before, len(names) * IDLE_SECONDS / 60)
         return {"idle_cpu": cost.milliseconds, "idle_bytes": cost.kilobytes}
 
     def work(self, names: list[str]) -> Figures:
-        before = self.usage()
-        each(lambda name: (self.back_up(name), self.call(name, "audit")), names)
+        """The round is equally long at every size, so that each member has the same workload and idle time."""
+        before, began, length = self.usage(), time.monotonic(), BACKUP_GAP * self.options.members[-1]
+
+        def take_turn(name: str) -> None:
+            time.sleep(max(0, began + length * names.index(name) / len(names) - time.monotonic()))
+            self.back_up(name)
+            self.call(name, "audit")
+        each(take_turn, names)
+        time.sleep(max(0, began + length - time.monotonic()))
         cost = self.usage().since(before, len(names))
         return {"round_cpu": cost.milliseconds, "round_bytes": cost.kilobytes, "links": self.links() / len(names)}
 
