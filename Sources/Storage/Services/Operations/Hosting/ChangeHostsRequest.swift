@@ -30,12 +30,13 @@ package struct ChangeHostsRequest: Operation {
                 coHosts.append(CoHost(member, at: try await offer(of: member, name, hosting, cluster).address))
             }
         }
-        guard coHosts != before.chosen else { return await hosting.status(isFresh: true) }
+        let status = await hosting.status(isFresh: true)
+        guard coHosts != before.chosen else { return status }
         try await cluster.choose(coHosts)
         let text = "restarting the broker on \(Wording.count(coHosts.count + 1, "host")); running work waits for it"
         emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
         do {
-            return try await confirm(hosting, cluster.time)
+            return try await confirm(HostChange(adding: removes ? [] : names, to: status), hosting, cluster.time)
         } catch  where !removes {
             try await cluster.revert(to: before)
             throw error
@@ -74,16 +75,16 @@ package struct ChangeHostsRequest: Operation {
         return offer
     }
 
-    private func confirm(_ hosting: any Hosting, _ time: any TimeSource) async throws -> HubStatus {
+    private func confirm(_ change: HostChange, _ hosting: any Hosting, _ time: any TimeSource) async throws -> HubStatus
+    {
         let end = time.uptime + Self.patience
         while true {
             try await time.sleep(for: .seconds(1))
             let status = await hosting.status(isFresh: true)
-            let absent = status.hosts.filter { $0.state != .online }
-            let isFormed = status.isReplicated && !absent.contains { names.contains($0.name) }
-            if isFormed || !status.isCluster && status.isWorking == true { return status }
+            if change.isComplete(status) { return status }
             guard time.uptime >= end else { continue }
-            guard !removes else { return status }
+            if removes || change.isFormed(status) { return status }
+            let absent = status.hosts.filter { $0.state != .online }
             throw Failure(
                 .failed,
                 ["the cluster did not form, so the broker keeps its previous hosts"]
