@@ -24,9 +24,11 @@ from rounds import say
 SIZES = range(5, 1025)
 # Private memory of a member's daemon, with some to spare.
 MEMBER_BYTES = 40 << 20
-AT_ONCE, TIMED_JOINS, IDLE_SECONDS, BULK_BYTES = 3, 3, 20, 128 << 20
-# Holders poll the shared queues for half a minute after a burst of backups.
-CALMING_SECONDS = 40
+AT_ONCE, TIMED_JOINS, BULK_BYTES = 3, 3, 128 << 20
+# Holders poll the shared queues for a minute after a burst of backups.
+CALMING_SECONDS = 60
+# One period of the members' long polls, and at least two of the broker's garbage collections.
+IDLE_SECONDS = 300
 # Between two members' backups at the largest size, so that two cores keep up.
 BACKUP_GAP = 0.5
 # As `RosterExchange.pause`, which would otherwise be measured as part of the next push.
@@ -35,7 +37,8 @@ PUSH_PAUSE = 0.025
 # The title of each row, and the most that it may grow from the smallest size to the largest.
 ROWS = {
     "resident": ("resident memory of the broker, MB", None),
-    "memory": ("broker memory in use per member, kB", 1.5),
+    "memory": ("during a reload: broker memory in use per member, kB", 1.5),
+    "idle_memory": ("idle: broker memory in use per member, kB", 1.5),
     "idle_cpu": ("idle: broker processor time per member, ms a minute", 1.5),
     "idle_bytes": ("idle: broker traffic per member, kB a minute", 1.5),
     "round_cpu": ("small backup and audit: broker processor time per member, ms", 1.5),
@@ -140,7 +143,7 @@ class Network(Quloud):
         self.prepare()
         self.found()
         self.broker = self.daemons[1]
-        self.empty_memory = self.memory_in_use()
+        self.empty_memory = self.memory_during_reload()
 
     def traced_server(self) -> str:
         """A nats-server whose garbage collector writes to the broker's log."""
@@ -152,17 +155,20 @@ class Network(Quloud):
         os.chmod(path, 0o700)
         return path
 
-    def memory_in_use(self) -> int:
-        """Heap and stacks after a collection. Resident memory says little, since garbage may fill the broker's limit."""
-        log = self.sandbox.path("hub", "data", "broker", "broker.log")
-        start, deadline = len(read(log)), time.monotonic() + 150
-        while not (found := re.search(r"->(\d+) MB, \d+ MB goal, (\d+) MB stacks", read(log)[start:])):
+    def collections(self) -> list[int]:
+        """Heap and stacks after each collection. Resident memory says little: garbage may fill the broker's limit."""
+        log = read(self.sandbox.path("hub", "data", "broker", "broker.log"))
+        return [sum(map(int, found)) << 20 for found in re.findall(r"->(\d+) MB, \d+ MB goal, (\d+) MB stacks", log)]
+
+    def memory_during_reload(self) -> int:
+        earlier, deadline = len(self.collections()), time.monotonic() + 150
+        while not (found := self.collections()[earlier:]):
             if time.monotonic() > deadline:
-                raise Failure(f"{log} shows no garbage collection")
+                raise Failure("the broker's log shows no garbage collection")
             # Reloads make garbage. Otherwise the next collection may be two minutes away.
             os.kill(self.broker.pid, signal.SIGHUP)
             time.sleep(0.005 + 0.001 * len(self.members))
-        return sum(map(int, found.groups())) << 20
+        return found[0]
 
     def server(self) -> str:
         return subprocess.check_output([f"/proc/{self.broker.pid}/exe", "--version"], text=True).strip()
@@ -176,7 +182,7 @@ class Network(Quloud):
     def measure(self, size: int) -> Figures:
         names = [f"member-{number}" for number in range(1, size + 1)]
         figures: Figures = {}
-        for step in (self.grow, self.change_roster, self.rest, self.work, self.weigh, self.upload):
+        for step in (self.grow, self.change_roster, self.work, self.weigh, self.rest, self.upload):
             began = time.monotonic()
             figures |= step(names)
             say(f"{size} members, {step.__name__.replace('_', ' ')}: {time.monotonic() - began:.0f} s")
@@ -216,7 +222,8 @@ class Network(Quloud):
         before = self.usage()
         time.sleep(IDLE_SECONDS)
         cost = self.usage().since(before, len(names) * IDLE_SECONDS / 60)
-        return {"idle_cpu": cost.milliseconds, "idle_bytes": cost.kilobytes}
+        return {"idle_cpu": cost.milliseconds, "idle_bytes": cost.kilobytes,
+                "idle_memory": (self.collections()[-1] - self.empty_memory) / 1000 / len(names)}
 
     def work(self, names: list[str]) -> Figures:
         """The round is equally long at every size, so that each member has the same workload and idle time."""
@@ -233,7 +240,7 @@ class Network(Quloud):
 
     def weigh(self, names: list[str]) -> Figures:
         return {"resident": self.broker.memory("VmRSS") / 1e6,
-                "memory": (self.memory_in_use() - self.empty_memory) / 1000 / len(names)}
+                "memory": (self.memory_during_reload() - self.empty_memory) / 1000 / len(names)}
 
     def upload(self, names: list[str]) -> Figures:
         start = statistics.median(timed(self.back_up, name) for name in names[-9:])
