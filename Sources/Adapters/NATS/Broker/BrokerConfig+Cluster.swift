@@ -14,12 +14,21 @@ extension BrokerConfig {
         package init(name: String, serverName: String, routes: [String], tls: TLS) {
             (self.name, self.serverName, self.routes, self.tls) = (name, serverName, routes, tls)
         }
+
+        /// A new server takes the number of its routes for the size of the cluster, and no route leads to the broker
+        /// host. Two pairs of four servers could then each elect a leader, so a co-host lists itself once more, under
+        /// another scheme because nats-server drops exact duplicates.
+        var urls: [String] {
+            let urls = routes.map { "nats-route://\($0)" }
+            guard let advertise, !routes.count.isMultiple(of: 2) else { return urls }
+            return urls + ["nats://\(advertise)"]
+        }
     }
 
     /// nats-server always requires a certificate from both ends of a route with TLS.
     var clusterLines: [String] {
         guard let cluster else { return [] }
-        let routes = cluster.routes.map { Self.quoted("nats-route://\($0)") }.joined(separator: ", ")
+        let routes = cluster.urls.map { Self.quoted($0) }.joined(separator: ", ")
         var lines = [
             // Otherwise a host that is off fills the log with a line every second.
             "reconnect_error_reports: 3600",
