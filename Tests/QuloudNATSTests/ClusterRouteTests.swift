@@ -8,7 +8,10 @@ import Testing
         var cluster = BrokerConfig.Cluster(
             name: "hosts", serverName: "attic", routes: routes, tls: .init(certificateFile: "", keyFile: ""))
         cluster.advertise = routes[0]
-        #expect(Set(cluster.urls).count / 2 + 1 == hosts / 2 + 1)
-        #expect(cluster.urls.allSatisfy { url in routes.contains { url.hasSuffix("://" + $0) } })
+        var config = BrokerConfig(directory: "/broker")
+        config.cluster = cluster
+        let urls = config.clusterLines.joined().split(separator: "\"").filter { $0.hasPrefix("nats") }
+        #expect(Set(urls).count / 2 + 1 == hosts / 2 + 1)
+        #expect(urls.allSatisfy { url in routes.contains { url.hasSuffix("://" + $0) } })
     }
 }
