@@ -93,7 +93,7 @@ import Testing
         #expect(tick(12) == .direct([.numbered(6), .numbered(2)]))
         #expect(placement.round == 3)
         #expect(tick(18) == .openCall(slots: [1, 2]))
-        #expect(tick(24) == .openCall(slots: [1, 2]))
+        #expect(tick(24) == .direct(nodes(2..<4)))
         #expect(tick(30) == .giveUp)
     }
 
@@ -102,6 +102,15 @@ import Testing
         _ = placement.begin(candidates: nodes(1..<2), now: .zero)
         #expect(placement.tick(now: .seconds(18), candidates: nodes(1..<2), quietSince: .zero) == .openCall(slots: [0]))
         #expect(placement.tick(now: .seconds(24), candidates: nodes(1..<3), quietSince: .zero) == .direct(nodes(2..<3)))
+    }
+
+    @Test func openCallsTakeTurnsWithAddressedTickets() {
+        var placement = placement(target: 1)
+        _ = placement.begin(candidates: nodes(1..<2), now: .zero)
+        let steps = [100, 106, 112, 118].map {
+            placement.tick(now: .seconds($0), candidates: nodes(1..<2), quietSince: .seconds(94))
+        }
+        #expect(steps == [.openCall(slots: [0]), .direct(nodes(1..<2)), .openCall(slots: [0]), .direct(nodes(1..<2))])
     }
 
     @Test func othersReceiptsKeepItFromGivingUp() {

@@ -15,6 +15,17 @@ extension SystemTests {
             #expect(try await owner.restore(result.snapshot) == expected)
         }
 
+        /// Random faults have to end. Losses make a holder look slow, so that a chunk gets only a few attempts before
+        /// it is left to repair.
+        private func untilTheOpenCall(in world: World, _ fate: @escaping @Sendable (Crossing) -> Fate) {
+            let isOver = Shared(false)
+            world.fabric.intercept { crossing in
+                guard !isOver.value else { return .pass }
+                if case .lane? = crossing.address { isOver.withLock { $0 = true } }
+                return fate(crossing)
+            }
+        }
+
         @Test(arguments: [1, 5, 12, 30])
         func theBrokerForgetsEverythingInTheMiddle(after count: Int) async throws {
             try await World.with(holders: 4) { world, _ in
@@ -67,7 +78,7 @@ extension SystemTests {
                 let owner = try world.owner()
                 owner.tree.fillHome(seed: seed)
                 let entropy = SeededEntropy(seed: seed)
-                world.fabric.intercept { crossing in
+                untilTheOpenCall(in: world) { crossing in
                     // Questions of the run's beginning and end are asked once: losing them all is another test.
                     if case .question = crossing.kind { return .pass }
                     if case .answer = crossing.kind { return .pass }
@@ -105,7 +116,7 @@ extension SystemTests {
                 let owner = try world.owner()
                 owner.tree.fillHome()
                 let entropy = SeededEntropy(seed: 3)
-                world.fabric.intercept { crossing in
+                untilTheOpenCall(in: world) { crossing in
                     guard crossing.kind == .ticket || crossing.kind == .receipts, entropy.int(in: 0..<4) == 0 else {
                         return .pass
                     }
@@ -116,6 +127,24 @@ extension SystemTests {
                 let result = try await owner.backup()
                 world.fabric.intercept { _ in .pass }
                 try await check(owner, result)
+            }
+        }
+
+        @Test func aLostTicketIsRepeatedAlthoughNobodyTakesTheOpenCall() async throws {
+            try await World.with(holders: 3) { world, holders in
+                let owner = try world.owner()
+                owner.tree.write("/home/one", [7])
+                let calledOut = Shared<Set<ChunkID>>([])
+                world.fabric.intercept { [unlucky = holders[0].id] crossing in
+                    guard crossing.kind == .ticket, let chunk = crossing.chunk else { return .pass }
+                    if case .lane? = crossing.address {
+                        calledOut.withLock { _ = $0.insert(chunk) }
+                        return .drop
+                    }
+                    return crossing.address == .node(unlucky) && !calledOut.value.contains(chunk) ? .drop : .pass
+                }
+                try await check(owner, try await owner.backup())
+                #expect(!calledOut.value.isEmpty)
             }
         }
 

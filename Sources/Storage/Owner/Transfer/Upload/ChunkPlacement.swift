@@ -47,7 +47,8 @@ package struct ChunkPlacement: Sendable {
     private var nodesTried: Set<NodeID> = []
     /// Nodes that said that they have no space for it.
     private var refused: Set<NodeID> = []
-    private var isCalledOut = false
+    /// The round of the latest open call.
+    private var calledOutIn: Int?
     private var start: Duration
     private var lastStep: Duration
     private var lastReceipt: Duration
@@ -68,6 +69,7 @@ package struct ChunkPlacement: Sendable {
 
     package var missing: Int { max(0, target - holders.count) }
     package var isComplete: Bool { missing == 0 }
+    private var isCalledOut: Bool { calledOutIn != nil }
 
     /// What to publish first, now that the broker has the bytes: only from now on can holders be late.
     /// - Parameter candidates: nodes that announced themselves and have room, best first.
@@ -130,7 +132,9 @@ package struct ChunkPlacement: Sendable {
         // A holder that turned up late still gets a ticket of its own; the open call stays in the lanes meanwhile.
         let hasNewcomer = isCalledOut && !untried(candidates).isEmpty
         guard now - start >= policy.openCallAfter, !hasNewcomer else { return direct(candidates) }
-        isCalledOut = true
+        // Idle holders seldom look at the lanes, so open calls take turns with addressed tickets.
+        if calledOutIn == round - 1, case .direct(let nodes) = direct(candidates) { return .direct(nodes) }
+        calledOutIn = round
         return callOut()
     }
 
