@@ -24,6 +24,21 @@ extension LinkSystemTests {
             }
         }
 
+        @Test func aSilentHolderIsAbsentBeforeTheCarrierHasClosedItsLink() async throws {
+            try await World.with(isLAN: true) { world in
+                let (node, holders) = try await world.members(holders: [.holder])
+                node.carrier.stopListening()
+                node.carrier.listen(
+                    port: node.endpoint.port, admits: { _ in true },
+                    accepted: { [links = node.links] in links.accept(LingeringLink($0)) })
+                try await world.link(holders[0], to: node)
+                world.network.stall(between: node.id, and: holders[0].id)
+                node.links.noteMove()
+                try await world.time.flow(until: { !node.isLinked(to: holders[0]) })
+                #expect(node.fabric.isAbsent(holders[0].id))
+            }
+        }
+
         @Test(arguments: [true, false]) func aCommandLearnsWhetherItsDaemonsLinkIsLocal(isLAN: Bool) async throws {
             try await World.with(isLAN: isLAN) { world in
                 let (daemon, holders) = try await world.linked(holders: [.holder])
@@ -67,4 +82,23 @@ extension LinkSystemTests {
             }
         }
     }
+}
+
+/// A link that never reports its end.
+private final class LingeringLink: Link {
+    private let link: any Link
+
+    init(_ link: any Link) { self.link = link }
+
+    var peer: NodeID { link.peer }
+    var remote: Endpoint { link.remote }
+    var progress: UInt64 { link.progress }
+
+    func start(
+        receive: @escaping @Sendable (LinkFrame, Duration) -> Void, closed: @escaping @Sendable (LinkError) -> Void
+    ) { link.start(receive: receive, closed: { _ in }) }
+
+    func post(_ frame: LinkFrame) { link.post(frame) }
+    func send(_ frame: LinkFrame) async throws(LinkError) { try await link.send(frame) }
+    func close() { link.close() }
 }

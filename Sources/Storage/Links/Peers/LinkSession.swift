@@ -61,6 +61,12 @@ final class LinkSession: Sendable {
     /// The peer's first.
     var hello: LinkHello? { greeted.current }
     var isOpen: Bool { state.withLock { $0.failure == nil } }
+    /// The link to a holder on the LAN ended without a goodbye. The daemon ends a command's link when its own falls
+    /// silent, and gives no reason.
+    var hasLostLocalHolder: Bool {
+        guard let failure = state.withLock(\.failure), isLocal, hello?.serves == true else { return false }
+        return failure.kind == .silent || leadsToLAN.value
+    }
     var isIdle: Bool { state.withLock(\.isIdle) }
     /// When the last frame arrived.
     var heardAt: Duration { state.withLock(\.heardAt) }

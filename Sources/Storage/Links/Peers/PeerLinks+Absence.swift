@@ -13,15 +13,11 @@ extension PeerLinks {
     private static let probePatience: Duration = .milliseconds(1500)
     private static let confirmedFor: Duration = .seconds(10)
 
-    func isAbsent(_ peer: NodeID) -> Bool {
-        state.withLock { $0.peers[peer]?.absence != nil } && holderSession(peer) == nil
-    }
+    func isAbsent(_ peer: NodeID) -> Bool { absence(of: peer) != nil }
 
     /// Whether the peer is silent on both paths. False if the relay cannot be asked.
     func isGone(_ peer: NodeID) async -> Bool {
-        guard let absence = state.withLock({ $0.peers[peer]?.absence }), holderSession(peer) == nil else {
-            return false
-        }
+        guard let absence = absence(of: peer) else { return false }
         if let last = absence.confirmedAt, time.uptime - last < Self.confirmedFor { return true }
         do throws(FabricError) {
             guard try await exchangeAddresses(with: peer, patience: Self.probePatience) == nil else { return false }
@@ -34,4 +30,16 @@ extension PeerLinks {
     }
 
     func noteAlive(_ peer: NodeID) { state.withLock { $0.peers[peer]?.absence = nil } }
+
+    /// A link's requests fail before the carrier reports its end, so a dead link may still be listed.
+    private func absence(of peer: NodeID) -> Absence? {
+        guard holderSession(peer) == nil else { return nil }
+        return state.withLock { state in
+            if let known = state.peers[peer], known.absence == nil, known.sessions.contains(where: \.hasLostLocalHolder)
+            {
+                state.peers[peer]?.absence = Absence()
+            }
+            return state.peers[peer]?.absence
+        }
+    }
 }

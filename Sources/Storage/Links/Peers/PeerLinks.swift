@@ -248,9 +248,7 @@ package final class PeerLinks: Sendable {
             guard var peer = state.peers[session.peer], peer.sessions.contains(where: { $0 === session })
             else { return (false, nil) }
             peer.sessions.removeAll { $0 === session }
-            // The daemon ends a command's link when its own falls silent, and gives no reason.
-            let mayBeSilent = reason.kind == .silent || session.leadsToLAN.value
-            if mayBeSilent, session.isLocal, session.hello?.serves == true { peer.absence = Absence() }
+            if session.hasLostLocalHolder { peer.absence = Absence() }
             if peer.sessions.isEmpty {
                 peer.redial.linkEnded(after: now - session.openedAt, at: now)
                 peer.obstacle = .untried
