@@ -1,3 +1,5 @@
+import Foundation
+import QuloudTestKit
 import Testing
 
 @testable import QuloudDaemon
@@ -48,6 +50,19 @@ import Testing
 
     @Test(arguments: brokers) func theBrokerIsOnLoopbackIfAllItsAddressesAre(text: String, expected: Bool) throws {
         #expect(try configuration(text).isBrokerOnLoopback == expected)
+    }
+
+    @Test(arguments: ["0.0.0.0", "127.0.0.1"]) func aCommandOnTheBrokerHostKeepsItsLAN(host: String) async throws {
+        try await withTemporaryFolder { folder in
+            var daemon = try configuration("broker.listen = \"\(host):4222\"")
+            daemon.node.dataDirectory = folder
+            let files = DataDirectory(path: folder).broker
+            try FileManager.default.createDirectory(atPath: files, withIntermediateDirectories: true)
+            try "4222".write(toFile: files + "/broker.port", atomically: false, encoding: .utf8)
+            var command = daemon
+            try command.fabric.enterBroker(of: daemon)
+            #expect(command.fabric.broker != .embedded && command.isBrokerOnLoopback == (host == "127.0.0.1"))
+        }
     }
 
     @Test func aRecoveryKeepsOptOutsButOpensNoPort() throws {

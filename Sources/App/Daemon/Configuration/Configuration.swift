@@ -40,7 +40,7 @@ package struct Configuration: Sendable, Equatable {
 
     /// Whether the node's own broker listens on loopback, or all addresses of another one are on loopback.
     package var isBrokerOnLoopback: Bool {
-        switch fabric.broker {
+        switch fabric.leadsToOwnBroker ? .embedded : fabric.broker {
         case .embedded: HostAndPort(broker.listen, allowingPortZero: true)?.isLoopback == true
         case .urls(let urls): urls.allSatisfy { HostAndPort(brokerURL: $0)?.isLoopback == true }
         }
@@ -76,6 +76,8 @@ package struct Configuration: Sendable, Equatable {
         package var patience = Duration.seconds(600)
         /// 0: as many as are good for the broker.
         package var streamReplicas = 0
+        /// Not a key: `broker` names the running daemon's broker, on loopback wherever else that listens.
+        var leadsToOwnBroker = false
     }
 
     /// The node's own broker, used when `fabric.broker` is `.embedded`.

@@ -12,6 +12,7 @@ extension Configuration.Fabric {
             throw Failure(.notFound, "the embedded broker is not running", hint: "start the daemon with `quloud node`")
         }
         broker = .urls(try NATSProvider.ownBroker(configuration, directory: directory, port: port))
+        leadsToOwnBroker = true
         user = own.user.isEmpty ? "quloud" : own.user
         passwordFile = own.user.isEmpty ? files + "/broker.password" : own.passwordFile
         if own.isShared, let tls = BrokerIdentity.files(directory).authorityFile {
