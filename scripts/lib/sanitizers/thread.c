@@ -68,5 +68,7 @@ ASYNC void swift_continuation_await(struct continuation *continuation) {
 
 const char *__tsan_default_suppressions(void) {
     // libnats joins its threads in its own time, and a command does not wait for that when it ends.
-    return "thread:natsThread_Create\n";
+    return "thread:natsThread_Create\n"
+           // All empty arrays share one buffer, and Array(unsafeUninitializedCapacity: 0) writes 0 over its count of 0.
+           "race:_swiftEmptyArrayStorage\n";
 }

@@ -193,5 +193,6 @@ extension FabricConformance {
 private final class Captures: Sendable {
     private let questions = Mutex<[Question]>([])
     func add(_ question: Question) { questions.withLock { $0.append(question) } }
-    var all: [Question] { questions.withLock { $0 } }
+    /// A real copy: the thread sanitizer cannot see when a shared buffer becomes unique again.
+    var all: [Question] { questions.withLock { $0.map { $0 } } }
 }
