@@ -30,13 +30,21 @@ import Testing
         }
     }
 
+    /// Ends the timers of invitations with the test.
+    private final class Clocks: Sendable {
+        let all = Mutex<[ManualTime]>([])
+        deinit { for time in all.withLock({ $0 }) { time.end() } }
+    }
+
     private static let channel = JoinChannel(authority: SHA256.hash([1]))
+    private let clocks = Clocks()
     private let fabric: Ed25519.KeyPair
 
     init() throws { fabric = try Ed25519.KeyPair(seed: SecretBytes(copying: [UInt8](repeating: 3, count: 32))) }
 
     private func hub(_ broker: Broker, _ time: ManualTime = ManualTime(), node: NodeID? = nil) -> HubService {
-        HubService(
+        clocks.all.withLock { $0.append(time) }
+        return HubService(
             FabricHost(
                 node: node ?? NodeID(SHA256.hash([2])), name: "attic", signing: fabric, address: "hub:4222",
                 channel: Self.channel), book: broker.book, time: time

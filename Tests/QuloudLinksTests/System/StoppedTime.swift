@@ -17,6 +17,8 @@ final class StoppedTime: TimeSource {
         }
     }
 
+    func end() { manual.end() }
+
     /// Each step queues behind the work that the last one woke, so time flows more slowly on a busy machine.
     func flow(until isOver: () -> Bool) async throws {
         while !isOver() {

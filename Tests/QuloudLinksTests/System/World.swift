@@ -87,6 +87,7 @@ final class World: Sendable {
         for node in nodes.all { await node.stop() }
         network.close()
         broker.close()
+        time.end()
     }
 }
 

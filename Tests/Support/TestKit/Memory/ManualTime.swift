@@ -14,6 +14,7 @@ package final class ManualTime: TimeSource {
         var uptime: Duration = .zero
         var sleepers: [Int: Sleeper] = [:]
         var nextNumber = 0
+        var hasEnded = false
         var watchers: [(count: Int, continuation: CheckedContinuation<Void, Never>)] = []
 
         /// Removes the watchers that have seen enough sleepers.
@@ -42,14 +43,14 @@ package final class ManualTime: TimeSource {
         try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { continuation in
                 let watchers = state.withLock { state -> [CheckedContinuation<Void, Never>]? in
-                    guard duration > .zero, !Task.isCancelled else { return nil }
+                    guard duration > .zero, !Task.isCancelled, !state.hasEnded else { return nil }
                     let deadline = state.uptime + duration
                     state.sleepers[number] = Sleeper(deadline: deadline, number: number, continuation: continuation)
                     return state.satisfiedWatchers()
                 }
                 guard let watchers else {
-                    return continuation.resume(
-                        with: Task.isCancelled ? .failure(CancellationError()) : .success(()))
+                    let isOver = Task.isCancelled || state.withLock(\.hasEnded)
+                    return continuation.resume(with: isOver ? .failure(CancellationError()) : .success(()))
                 }
                 for watcher in watchers { watcher.resume() }
             }
@@ -79,6 +80,16 @@ package final class ManualTime: TimeSource {
         guard let wait else { return false }
         advance(by: max(wait, .zero))
         return true
+    }
+
+    /// Fails every sleep, now and from now on. A task that outlives its test would otherwise be reported as a leak.
+    package func end() {
+        let sleepers = state.withLock { state in
+            state.hasEnded = true
+            defer { state.sleepers = [:] }
+            return Array(state.sleepers.values)
+        }
+        for sleeper in sleepers { sleeper.continuation.resume(throwing: CancellationError()) }
     }
 
     /// Sets the wall clock alone, as a correction from outside does. Sleepers do not notice.
