@@ -66,6 +66,17 @@ ASYNC void swift_continuation_await(struct continuation *continuation) {
     return original(continuation);
 }
 
+/// The library's own withCheckedContinuation bypasses the function above. Its caller frees the call's frame before it
+/// uses the value.
+SWIFT void swift_task_dealloc(void *frame) {
+    typedef SWIFT void (*freeing)(void *);
+    static _Thread_local freeing original;
+    if (!original) original = (freeing)dlsym(RTLD_NEXT, "swift_task_dealloc");
+    void *task = swift_task_getCurrent();
+    if (task) __tsan_acquire(task);
+    original(frame);
+}
+
 const char *__tsan_default_suppressions(void) {
     // libnats joins its threads in its own time, and a command does not wait for that when it ends.
     return "thread:natsThread_Create\n"
