@@ -338,6 +338,8 @@ class Owner:
             if not exact:
                 self.soak.report.fail(f"snapshot {snapshot} of {self.node.name} came back otherwise, in {target}")
                 return False
+        else:
+            self.soak.report.say(f"a restore on {self.node.name} exited with {status}:\n{text}")
         shutil.rmtree(target, ignore_errors=True)
         return exact
 
