@@ -245,11 +245,12 @@ import Testing
 
     @Test func holdersThatAreSlowToAnswerAreWaitedFor() async throws {
         try await World.with(holders: 3) { world, _ in
-            let owner = try world.owner()
+            // Long enough that a busy machine's own delays do not matter on the fast clock.
+            let owner = try world.owner { $0.placement.discovery = .seconds(60) }
             owner.tree.fillHome()
             // The twin waits for all answers that are on their way, unless it is told to be as impatient as a broker.
             world.fabric.setRules { $0.hurries = false }
-            world.fabric.intercept { $0.kind == .answer(.announce) ? .delay(.milliseconds(1200)) : .pass }
+            world.fabric.intercept { $0.kind == .answer(.announce) ? .delay(.seconds(65)) : .pass }
             let result = try await owner.backup()
             #expect(result.placement.fewest == 3)
         }
