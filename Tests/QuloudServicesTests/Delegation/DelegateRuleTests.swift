@@ -25,7 +25,21 @@ import Testing
         holders[bench.owner.id] = DelegateRule.Holder(label: "", space: 9)
         let entry = RepairPage.Entry(try bench.permit(for: [1]), holders: [nodes[0]])
         let targets = DelegateRule.targets(for: entry, among: holders, failed: [nodes[4]], token: bench.token)
-        #expect(targets == Array(nodes[1...4]))
+        #expect(targets.map(\.node) == Array(nodes[1...4]))
+        #expect(targets.map(\.isIdeal) == [true, false, false, false])
+    }
+
+    @Test func aSpareHolderComesFirstOnlyIfItsSiteIsBetter() throws {
+        let bench = try TokenBench()
+        let holders: [NodeID: DelegateRule.Holder] = [
+            nodes[1]: .init(label: "attic", space: 9), nodes[2]: .init(label: "barn", space: 9, isSpare: true),
+            nodes[3]: .init(label: "home", space: 9),
+        ]
+        for byte in 0..<20 as Range<UInt8> {
+            let entry = RepairPage.Entry(try bench.permit(for: [byte]), holders: [nodes[0]])
+            let targets = DelegateRule.targets(for: entry, among: holders, failed: [], token: bench.token)
+            #expect(targets.map(\.node) == Array(nodes[1...3]))
+        }
     }
 
     @Test func everyPageIsReadOnceInTheAuditPeriod() throws {

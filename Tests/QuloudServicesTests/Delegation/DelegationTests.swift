@@ -3,6 +3,7 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import Synchronization
 import Testing
 
 @testable import QuloudServices
@@ -64,6 +65,11 @@ private final class Circle {
         await fabric.waitUntilServing([keys.id])
     }
 
+    /// Adds holders that have nothing of the owner's.
+    func crowd() async throws {
+        for number in 10..<30 as Range<UInt8> { try await join(number) }
+    }
+
     /// The delegate does what is due after each span without the owner.
     @discardableResult
     func pass(_ spans: Duration...) async throws -> HeldTokenReport {
@@ -108,6 +114,32 @@ private final class Circle {
         circle.holders[0].blobs.failToRead(unreadable.key)
         #expect(try await circle.pass(.zero, hours, hours, hours).restored == 1)
         #expect(try await circle.holdings(at: 2).map(\.chunk) == [unreadable.chunk])
+    }
+
+    @Test(arguments: [false, true]) func aDelegateLeavesTheRestOfTheNetworkAlone(isFirstOld: Bool) async throws {
+        let circle = try await Circle(isFirstOld: isFirstOld)
+        try await circle.crowd()
+        let answering = Mutex<Set<NodeID?>>([])
+        circle.fabric.tap { crossing in
+            if case .answer = crossing.kind { answering.withLock { _ = $0.insert(crossing.node) } }
+        }
+        if !isFirstOld {
+            circle.holders[0].blobs.tamper(with: try await circle.holdings(at: 0)[0].key) { $0[$0.count - 1] ^= 1 }
+        }
+        #expect(try await circle.pass(.zero, hours, hours).restored == (isFirstOld ? 0 : 1))
+        #expect(answering.withLock { $0 } == Set(circle.holders[..<3].map(\.context.keys.id)))
+    }
+
+    @Test func copiesThatNoListedHolderTakesGoToOneSpareHolder() async throws {
+        let circle = try await Circle(bytes: 30_000)
+        try await circle.crowd()
+        try circle.holders[2].context.grants.set(Grant(bytes: 0), for: TokenBench.keys(9).id)
+        for holding in try await circle.holdings(at: 0) { circle.holders[0].blobs.failToRead(holding.key) }
+        let report = try await circle.pass(.zero, hours, hours)
+        var counts: [Int] = []
+        for holder in 2..<circle.holders.count { counts.append(try await circle.holdings(at: holder).count) }
+        #expect(report.chunks > 5 && report.unrepaired == 0)
+        #expect(counts.filter { $0 > 0 } == [report.chunks])
     }
 
     @Test func theLeasesOnEveryPageAreRenewed() async throws {

@@ -53,7 +53,23 @@ extension Discovery {
         return (answers, Set(offline.all))
     }
 
-    private func ask(_ node: NodeID, missedAfter span: Duration) async throws(FabricError) -> Announcement {
+    /// Those that announce themselves. Throws if the broker is to blame, which says nothing about any of them.
+    func online(among nodes: Set<NodeID>) async throws -> Set<NodeID> {
+        try await withThrowingTaskGroup(of: NodeID?.self) { tasks in
+            for node in nodes.sorted() {
+                tasks.addTask {
+                    do throws(FabricError) { return try await ask(node, missedAfter: nil).node } catch {
+                        try Task.checkCancellation()
+                        guard error.kind == .timeout || error.kind == .nobody else { throw error }
+                        return nil
+                    }
+                }
+            }
+            return try await tasks.reduce(into: []) { if let node = $1 { $0.insert(node) } }
+        }
+    }
+
+    private func ask(_ node: NodeID, missedAfter span: Duration?) async throws(FabricError) -> Announcement {
         let sent = Captured()
         // Longer than for a broadcast, because a node that is offline does not use this time up.
         return try await context.fabric.ask(node, .announce, timeout: patience * 4) { address in

@@ -22,6 +22,9 @@ package actor DelegatePass {
     private let lost: Set<NodeID>
     /// A holder that misses a request is not asked again in this pass.
     private var holders: [NodeID: DelegateRule.Holder]
+    /// The nodes that the liveness check asked; nil once this pass has asked all others.
+    private var rolled: Set<NodeID>?
+    private let search = ByteGate(capacity: 1)
     package private(set) var totals = Totals()
 
     private static let (readBatch, copiesAtOnce) = (64, 4)
@@ -32,6 +35,7 @@ package actor DelegatePass {
         self.head = head
         self.lost = lost
         holders = roll.holders
+        rolled = roll.asked
     }
 
     /// Returns the page with the places that its chunks have afterwards.
@@ -95,7 +99,7 @@ package actor DelegatePass {
         let own = line.token.terms.delegate
         // A node has no link to itself, so its own copy would cross the broker.
         for source in sources.filter({ $0 != own }) + sources.filter({ $0 == own }) {
-            guard !targets(for: entry, failed, lost: lost).isEmpty else { break }
+            guard try await target(for: entry, failed, lost: lost) != nil else { break }
             let response = try await fetch(entry.permit, from: source)
             if case .chunk(let sealed)? = response {
                 entry = try await place(sealed, of: entry, failed, lost: lost)
@@ -112,12 +116,31 @@ package actor DelegatePass {
         return entry
     }
 
-    /// Empty once the chunk has enough copies.
-    private func targets(for entry: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>) -> [NodeID] {
+    /// nil once the chunk has enough copies, or if no holder can take one.
+    private func target(
+        for entry: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>, besides asked: Set<NodeID> = []
+    ) async throws -> NodeID? {
         guard DelegateRule.missingCopies(of: entry, lost: lost) > 0, entry.added.count < RepairPage.holdersMax else {
-            return []
+            return nil
         }
-        return DelegateRule.targets(for: entry, among: holders, failed: failed, token: line.token)
+        func best() -> DelegateRule.Target? {
+            DelegateRule.targets(for: entry, among: holders, failed: failed, token: line.token)
+                .first { !asked.contains($0.node) }
+        }
+        if let usual = best(), usual.isIdeal { return usual.node }
+        try await findSpareHolders()
+        return best()?.node
+    }
+
+    /// Once in a pass, because every holder in the network has to answer.
+    private func findSpareHolders() async throws {
+        try await search.enter(1)
+        defer { search.leave(1) }
+        guard let asked = rolled else { return }
+        let spare = try await DelegateRoll(over: line, besides: asked)
+        rolled = nil
+        holders.merge(spare.holders) { $1 }
+        totals.refusals.merge(spare.refusals) { $1 }
     }
 
     private func place(
@@ -125,7 +148,7 @@ package actor DelegatePass {
     ) async throws -> RepairPage.Entry {
         var entry = listed
         var asked: Set<NodeID> = []
-        while let target = targets(for: entry, failed, lost: lost).first(where: { !asked.contains($0) }) {
+        while let target = try await target(for: entry, failed, lost: lost, besides: asked) {
             asked.insert(target)
             var response: RepairResponse? = .done
             for offset in stride(from: 0, to: sealed.count, by: RepairRequest.partSizeMax) where response == .done {

@@ -7,7 +7,18 @@ package enum DelegateRule {
     package struct Holder: Sendable, Equatable {
         package var label: String
         package var space: Int64
-        package init(label: String, space: Int64) { (self.label, self.space) = (label, space) }
+        /// It is not on the owner's list.
+        package var isSpare: Bool
+
+        package init(label: String, space: Int64, isSpare: Bool = false) {
+            (self.label, self.space, self.isSpare) = (label, space, isSpare)
+        }
+    }
+
+    package struct Target: Sendable {
+        package let node: NodeID
+        /// No holder in the network could be a safer place for the copy.
+        package let isIdeal: Bool
     }
 
     package static let tick: Duration = .seconds(5)
@@ -41,20 +52,27 @@ package enum DelegateRule {
 
     /// Candidates for a new copy, the best first. Ties are broken by a hash, so that two delegates, or one that was
     /// interrupted, choose the same holder instead of making two copies.
+    ///
+    /// The owner will keep in touch with every holder that gets a copy. Spare holders therefore come last among
+    /// equals, and in the same order for all of its chunks.
     /// - Parameter failed: holders that have just lost this chunk.
     package static func targets(
         for entry: RepairPage.Entry, among holders: [NodeID: Holder], failed: Set<NodeID>, token: RepairToken
-    ) -> [NodeID] {
+    ) -> [Target] {
         let used = Set(entry.places.compactMap { holders[$0]?.label })
-        func rank(_ node: NodeID, _ label: String) -> (Int, Bytes32) {
+        func rank(_ node: NodeID, _ holder: Holder) -> (drawback: Int, Int, Bytes32) {
+            let label = holder.label
             let site = label.isEmpty ? 0 : label == token.terms.site ? 2 : used.contains(label) ? 1 : 0
+            let salt = holder.isSpare ? token.owner.value : entry.permit.chunk.value
             return (
-                site + (failed.contains(node) ? 3 : 0), SHA256.hash(entry.permit.chunk.value.bytes + node.value.bytes)
+                site + (failed.contains(node) ? 3 : 0), holder.isSpare ? 1 : 0,
+                SHA256.hash(salt.bytes + node.value.bytes)
             )
         }
         let able = holders.filter { node, holder in
             node != token.owner && !entry.places.contains(node) && holder.space >= Int64(entry.permit.size)
         }
-        return able.map { (node: $0.key, rank: rank($0.key, $0.value.label)) }.sorted { $0.rank < $1.rank }.map(\.node)
+        return able.map { (node: $0.key, rank: rank($0.key, $0.value)) }.sorted { $0.rank < $1.rank }
+            .map { Target(node: $0.node, isIdeal: $0.rank.drawback == 0) }
     }
 }
