@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudLinks
 import QuloudOwner
 import QuloudTestKit
+import Synchronization
 import Testing
 
 extension LinkSystemTests {
@@ -21,6 +22,28 @@ extension LinkSystemTests {
                 let chunk = try await owner.chunk(at: holders[0])
                 for _ in 0..<20 { _ = try await ChunkFetcher(owner.context).fromHolders(chunk) }
                 #expect(world.relayed.all.isEmpty)
+            }
+        }
+
+        @Test func aLivenessCheckDoesNotWaitTwiceForAHolderThatLostPower() async throws {
+            try await World.with(isLAN: true) { world in
+                let (node, holders) = try await world.linked(holders: [.holder, .holder])
+                holders[0].carrier.stopListening()
+                let (owner, victim) = (try TestOwner(on: node, quorum: 2), holders[0].id)
+                try await owner.backup()
+                world.network.stall(between: node.id, and: victim)
+                let broadcasts = Mutex<Set<ReturnAddress?>>([])
+                world.broker.intercept { crossing in
+                    if crossing.kind == .question(.announce) {
+                        broadcasts.withLock { _ = $0.insert(crossing.returnAddress) }
+                    }
+                    return crossing.node == victim ? Fate.drop : Fate.pass
+                }
+                node.links.noteMove()
+                try await world.time.flow(until: { node.fabric.isAbsent(victim) })
+                let roll = try await world.time.flowing { try await RollCall(owner.context).run() }
+                #expect(Array(roll.silent.keys) == [victim])
+                #expect(broadcasts.withLock(\.count) == 1)
             }
         }
 

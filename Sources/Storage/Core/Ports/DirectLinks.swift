@@ -21,6 +21,16 @@ package protocol DirectLinks: Sendable {
     ) async -> [Answer]
 }
 
+extension DirectLinks {
+    /// The holders that are not worth waiting for.
+    package func gone(among nodes: some Sequence<NodeID>) async -> Set<NodeID> {
+        await withTaskGroup(of: NodeID?.self) { group in
+            for node in nodes.sorted() where isAbsent(node) { group.addTask { await isGone(node) ? node : nil } }
+            return await group.reduce(into: []) { if let node = $1 { $0.insert(node) } }
+        }
+    }
+}
+
 /// How this node reaches a peer.
 package enum PeerPath: Sendable, Equatable {
     /// - Parameter isIncoming: the peer dialled, so this node's port is open to it.

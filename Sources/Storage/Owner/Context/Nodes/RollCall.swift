@@ -110,6 +110,7 @@ package struct RollCall: Sendable {
             found = try await discovery.holders(expecting: expected)
         }
         missing.subtract(found.map(\.node))
+        missing.subtract(await context.links?.gone(among: missing) ?? [])
         guard !missing.isEmpty else { return found }
         return try await found
             + Discovery(context, patience: Self.secondPatience).holders(expecting: missing, isForThem: true)

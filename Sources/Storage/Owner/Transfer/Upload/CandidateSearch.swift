@@ -181,8 +181,7 @@ actor CandidateSearch {
     /// Drops and returns the holders that have vanished from the LAN, unless the run cannot do without them.
     func dropGone() async -> Set<NodeID> {
         guard let links = context.links else { return [] }
-        var gone: Set<NodeID> = []
-        for holder in candidates.holders where await links.isGone(holder.node) { gone.insert(holder.node) }
+        let gone = await links.gone(among: candidates.holders.map(\.node))
         guard found.count(where: { !gone.contains($0.node) }) >= least else { return [] }
         candidates.remove(gone)
         return gone
