@@ -1,8 +1,13 @@
-"""Scale: what members cost the broker, in one network that grows. Each member is a daemon that owns and holds data."""
+"""Scale: what members cost the broker, in one network that grows.
+
+Each member is a daemon that owns and holds data, and has given a repair token to another.
+"""
 
 import argparse
 import concurrent.futures
+import contextlib
 import dataclasses
+import http.client
 import itertools
 import json
 import os
@@ -17,7 +22,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 import wire
-from machine import Daemon, Failure, Sandbox, read, wait_until
+from machine import Daemon, Failure, Sandbox, free_port, read, wait_until
 from quloud import Quloud
 from rounds import say
 
@@ -27,8 +32,8 @@ MEMBER_BYTES = 40 << 20
 AT_ONCE, TIMED_JOINS, BULK_BYTES = 3, 3, 128 << 20
 # Holders poll the shared queues for a minute after a burst of backups.
 CALMING_SECONDS = 60
-# One period of the members' long polls, and at least two of the broker's garbage collections.
-IDLE_SECONDS = 300
+# As `RollCall.every`, so that each owner and each delegate makes one liveness check.
+IDLE_SECONDS = 600
 # Between two members' backups at the largest size, so that two cores keep up.
 BACKUP_GAP = 0.5
 # As `RosterExchange.pause`, which would otherwise be measured as part of the next push.
@@ -135,6 +140,7 @@ class Usage:
 class Network(Quloud):
     def __init__(self, sandbox: Sandbox, options: argparse.Namespace) -> None:
         super().__init__(sandbox, options)
+        self.profile_port = free_port()
         self.settings = {"QULOUD_LINKS_LISTEN": "127.0.0.1:0", "QULOUD_BROKER_SERVER": self.traced_server()}
         self.members: list[Daemon] = []
         self.aliases = itertools.pairwise(itertools.chain(["member-1"], (f"alias-{n}-x" for n in itertools.count())))
@@ -143,17 +149,26 @@ class Network(Quloud):
         self.prepare()
         self.found()
         self.broker = self.daemons[1]
-        self.empty_memory = self.memory_during_reload()
+        self.empty_memory, self.empty_reload = self.memory(), self.memory_during_reload()
 
     def traced_server(self) -> str:
-        """A nats-server whose garbage collector writes to the broker's log."""
+        """A nats-server whose garbage collector writes to the broker's log, and which serves profiles on loopback."""
         server = self.options.nats_server or shutil.which("nats-server") or "/usr/sbin/nats-server"
         path = str(self.sandbox.path("nats-server"))
         with open(path, "w", encoding="utf-8") as file:
-            file.write(f'#!/bin/sh\n[ "$1" = -c ] && export GODEBUG=gctrace=1\n'
+            file.write(f'#!/bin/sh\n[ "$1" = -c ] && export GODEBUG=gctrace=1 '
+                       f'&& set -- "$@" --profile {self.profile_port}\n'
                        f'exec {shlex.quote(os.path.abspath(server))} "$@"\n')
         os.chmod(path, 0o700)
         return path
+
+    def memory(self) -> int:
+        """Heap and stacks, to the byte. Pooled buffers survive one collection, so it takes two."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.profile_port, timeout=120)) as server:
+            for _ in range(2):
+                server.request("GET", "/debug/pprof/heap?gc=1&debug=1")
+                profile = server.getresponse().read().decode()
+        return sum(int(re.findall(rf"^# {name} = (\d+)", profile, re.MULTILINE)[0]) for name in ("HeapAlloc", "Stack"))
 
     def collections(self) -> list[int]:
         """Heap and stacks after each collection. Resident memory says little: garbage may fill the broker's limit."""
@@ -201,6 +216,9 @@ class Network(Quloud):
             self.await_roster(name)
         joined, cost = time.monotonic(), self.usage().since(before, len(names) * len(joins))
         each(self.back_up, new)
+        # The first member is renamed, so it is nobody's delegate.
+        delegates = dict(zip(names, [names[-1], names[-1], *names[1:-1]], strict=True))
+        each(lambda name: self.call(name, "delegate", "add", delegates[name]), new)
         # The broker is reloaded once more, ten seconds after a join.
         time.sleep(max(0, joined + 11 - time.monotonic()))
         return {"join": statistics.median(joins), "join_cpu": cost.milliseconds}
@@ -223,7 +241,7 @@ class Network(Quloud):
         time.sleep(IDLE_SECONDS)
         cost = self.usage().since(before, len(names) * IDLE_SECONDS / 60)
         return {"idle_cpu": cost.milliseconds, "idle_bytes": cost.kilobytes,
-                "idle_memory": (self.collections()[-1] - self.empty_memory) / 1000 / len(names)}
+                "idle_memory": (self.memory() - self.empty_memory) / 1000 / len(names)}
 
     def work(self, names: list[str]) -> Figures:
         """The round is equally long at every size, so that each member has the same workload and idle time."""
@@ -240,7 +258,7 @@ class Network(Quloud):
 
     def weigh(self, names: list[str]) -> Figures:
         return {"resident": self.broker.memory("VmRSS") / 1e6,
-                "memory": (self.memory_during_reload() - self.empty_memory) / 1000 / len(names)}
+                "memory": (self.memory_during_reload() - self.empty_reload) / 1000 / len(names)}
 
     def upload(self, names: list[str]) -> Figures:
         start = statistics.median(timed(self.back_up, name) for name in names[-9:])
