@@ -69,6 +69,10 @@ import Testing
 
             let again = try await fleet.owner.begin("mount", place)
             try await eventually("it is mounted again") { access(shown + "/new", F_OK) == 0 }
+            // As a shell does whose working directory is in a snapshot.
+            let user = open(shown, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+            defer { close(user) }
+            #expect(user >= 0)
             again.process.signal(SIGINT)
             #expect(await again.process.wait() == .code(0))
             #expect(try FileManager.default.contentsOfDirectory(atPath: place).isEmpty)

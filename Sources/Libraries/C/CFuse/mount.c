@@ -6,9 +6,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fuse3/fuse.h>
+#include <fuse3/fuse_lowlevel.h>
+#include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/mount.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
@@ -22,6 +26,12 @@ struct quloud_mount {
     pid_t guard;
     /// Closed when this process ends, however it ends.
     int guarded;
+    /// Becomes readable when serving is to end.
+    int ending;
+    /// Held by the one thread that waits for the next request.
+    pthread_mutex_t turn;
+    /// 0, or the negative errno that ended serving.
+    int status;
 };
 
 // A process that unmounts the folder when this one dies without a word. The library's own `auto_unmount` gives up when the kernel has
@@ -125,6 +135,12 @@ struct quloud_mount *quloud_mount_open(const char *folder, const struct quloud_t
     struct quloud_mount *mount = calloc(1, sizeof *mount);
     if (!mount) return NULL;
     mount->tree = *tree;
+    pthread_mutex_init(&mount->turn, NULL);
+    mount->ending = eventfd(0, EFD_CLOEXEC);
+    if (mount->ending < 0) {
+        free(mount);
+        return NULL;
+    }
     struct fuse_args args = FUSE_ARGS_INIT(0, NULL);
     fuse_opt_add_arg(&args, "quloud");
     fuse_opt_add_arg(&args, "-oro,fsname=quloud,subtype=quloud");
@@ -136,27 +152,57 @@ struct quloud_mount *quloud_mount_open(const char *folder, const struct quloud_t
     }
     int code = errno;
     if (mount->fuse) fuse_destroy(mount->fuse);
+    close(mount->ending);
     free(mount);
     errno = code ? code : EIO;
     return NULL;
 }
 
-int quloud_mount_serve(struct quloud_mount *mount) {
-    struct fuse_loop_config *config = fuse_loop_cfg_create();
-    fuse_loop_cfg_set_max_threads(config, 8);
-    int status = fuse_loop_mt(mount->fuse, config);
-    fuse_loop_cfg_destroy(config);
-    return status;
+// False once the folder is unmounted, or serving is to end.
+static bool receive(struct quloud_mount *mount, struct fuse_session *session, struct fuse_buf *request) {
+    struct pollfd sources[] = {{.fd = mount->ending, .events = POLLIN}, {.fd = fuse_session_fd(session), .events = POLLIN}};
+    int size;
+    pthread_mutex_lock(&mount->turn);
+    do {
+        if (poll(sources, 2, -1) < 0) size = -errno;
+        else size = sources[0].revents ? 0 : fuse_session_receive_buf(session, request);
+    } while (size == -EINTR || size == -EAGAIN);
+    if (size < 0) mount->status = size;
+    if (size <= 0) quloud_mount_end(mount);
+    pthread_mutex_unlock(&mount->turn);
+    return size > 0;
 }
 
-void quloud_mount_end(struct quloud_mount *mount) {
-    fuse_exit(mount->fuse);
-    fuse_unmount(mount->fuse);
+static void *work(void *context) {
+    struct quloud_mount *mount = context;
+    struct fuse_session *session = fuse_get_session(mount->fuse);
+    struct fuse_buf request = {0};
+    while (receive(mount, session, &request)) fuse_session_process_buf(session, &request);
+    free(request.mem);
+    return NULL;
 }
+
+// The library's own loop ends only with the connection, which lasts for as long as any process uses the folder.
+int quloud_mount_serve(struct quloud_mount *mount) {
+    // The kernel may withdraw a request between poll and read.
+    int device = fuse_session_fd(fuse_get_session(mount->fuse));
+    fcntl(device, F_SETFL, fcntl(device, F_GETFL) | O_NONBLOCK);
+    pthread_t others[7];
+    size_t count = 0;
+    while (count < sizeof others / sizeof *others && pthread_create(&others[count], NULL, work, mount) == 0) count++;
+    work(mount);
+    while (count > 0) pthread_join(others[--count], NULL);
+    fuse_unmount(mount->fuse);
+    return mount->status;
+}
+
+void quloud_mount_end(struct quloud_mount *mount) { eventfd_write(mount->ending, 1); }
 
 void quloud_mount_free(struct quloud_mount *mount) {
     fuse_unmount(mount->fuse);
     end_guard(mount);
     fuse_destroy(mount->fuse);
+    close(mount->ending);
+    pthread_mutex_destroy(&mount->turn);
     free(mount);
 }
