@@ -8,9 +8,27 @@ import Testing
 
 @testable import QuloudServices
 
+/// Follows the real clock, but leaves out the time for which other tests keep this one waiting. A request would expire.
+private final class PatientTime: TimeSource {
+    private let state = Mutex((uptime: Duration.zero, readAt: ContinuousClock.now))
+    private let startedAt = TestTime().now
+
+    var now: Timestamp { startedAt.advanced(by: uptime) }
+    var uptime: Duration {
+        state.withLock { state in
+            let moment = ContinuousClock.now
+            state = (state.uptime + min(moment - state.readAt, .milliseconds(50)), moment)
+            return state.uptime
+        }
+    }
+
+    func sleep(for duration: Duration) async throws { try await Task.sleep(for: duration) }
+    func live(_ duration: Duration) { state.withLock { $0.uptime += duration } }
+}
+
 /// An owner with two copies of a backup on the first two of three holders. The third is its delegate.
 private final class Circle {
-    let time = TestTime(speed: 1)
+    let time = PatientTime()
     let fabric: SimulatedFabric
     let tree = InMemoryTree()
     let owner: OwnerService
@@ -38,7 +56,7 @@ private final class Circle {
     deinit { for task in running { task.cancel() } }
 
     private static func service(
-        _ number: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ tree: InMemoryTree
+        _ number: UInt8, _ fabric: SimulatedFabric, _ time: PatientTime, _ tree: InMemoryTree
     ) throws -> OwnerService {
         var settings = OwnerSettings()
         (settings.quorum, settings.grace, settings.coverWithin) = (2, .seconds(3600), .seconds(3600))
