@@ -1,5 +1,5 @@
-// What the address sanitizer reports of Swift's own libraries, and of nothing else. Linked into every program that is built
-// with it, so that a program that another one starts knows it too.
+// What the address sanitizer reports of other people's libraries, and of nothing else. Linked into every program that is
+// built with it, so that a program that another one starts knows it too.
 
 /// Suppressions go by the names of functions, which the sanitizer asks of this program. QULOUD_SYMBOLIZER is its path.
 const char *__asan_default_options(void) { return "external_symbolizer_path=" QULOUD_SYMBOLIZER; }
@@ -12,6 +12,8 @@ const char *__asan_default_suppressions(void) {
 const char *__lsan_default_suppressions(void) {
     // FoundationEssentials loses its buffer whenever it reads an empty file. Only tests read files through it.
     return "leak:readBytesFromFile\n"
+           // libfuse never frees the handle of a folder that is still open when the mount ends.
+           "leak:libfuse3.so\n"
            // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
            "leak:formWeakReference\n";
 }
