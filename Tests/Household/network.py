@@ -38,6 +38,7 @@ ROUTER = """
 table inet router {{
     chain ports {{ type nat hook prerouting priority dstnat; }}
     chain nat {{ type nat hook postrouting priority srcnat; meta nfproto ipv4 oifname wan masquerade; }}
+    chain former {{ type filter hook prerouting priority raw; }}
     chain faults {{ }}
     chain through {{
         type filter hook forward priority filter; policy drop
@@ -163,7 +164,9 @@ class Home:
     def renumber(self):
         """The provider assigns another public address, which ends all connections without notice."""
         old, self.public = self.public, f"{self.internet.prefix}.{100 + self.number}"
-        self.router.shell(f"ip address delete {old}/24 dev wan; ip address add {self.public}/24 dev wan")
+        # Other routers remember whose address it was, and its forwarded ports would go on working.
+        self.router.shell(f"nft add rule inet router former ip daddr {old} drop;"
+                          f"ip address delete {old}/24 dev wan; ip address add {self.public}/24 dev wan")
         transcript(f"household {self.number} moves from {old} to {self.public}")
 
     # The line
