@@ -29,6 +29,7 @@ import getting_started
 import job_faults
 import jobs
 import links
+import mounts
 import outages
 import programs
 import questions
@@ -49,7 +50,7 @@ SHORT_FORM = clusters.SHORT_FORM | {
     "tables": tables.story, "web-ui": web_ui.story, "delegate": delegate.story, "cuts": outages.cuts,
     "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
     "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
-    "ipv6": links.ipv6, "links-off": versions.links_off,
+    "ipv6": links.ipv6, "links-off": versions.links_off, "mount": mounts.story,
 }
 STORIES = SHORT_FORM | clusters.LONG_FORM | {
     "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,

@@ -14,10 +14,10 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mount.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 struct quloud_mount {
@@ -33,6 +33,12 @@ struct quloud_mount {
     /// 0, or the negative errno that ended serving.
     int status;
 };
+
+// Whether the folder is a mount whose server has died. The call waits for a server that is still dying.
+static bool is_abandoned(const char *folder) {
+    struct statfs ignored;
+    return statfs(folder, &ignored) != 0 && (errno == ENOTCONN || errno == ECONNABORTED);
+}
 
 // A process that unmounts the folder when this one dies without a word. The library's own `auto_unmount` gives up when the kernel has
 // not noticed the death yet. Only async-signal-safe calls after the fork: this process has other threads.
@@ -55,7 +61,8 @@ static int begin_guard(struct quloud_mount *mount, const char *folder) {
     syscall(SYS_close_range, 4U, ~0U, 0U);
     char word;
     if (read(3, &word, 1) != 0) _exit(0);
-    nanosleep(&(struct timespec){.tv_nsec = 300000000}, NULL);
+    // If ours is already gone, the folder may be the mount point of something else.
+    if (!is_abandoned(folder)) _exit(0);
     if (umount2(folder, MNT_DETACH) != 0) execl("/usr/bin/fusermount3", "fusermount3", "-uzq", folder, (char *)NULL);
     _exit(0);
 }
