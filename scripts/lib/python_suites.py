@@ -30,6 +30,8 @@ PYTHON = "/usr/bin/python3"
 CANNOT_RUN = 77
 TIME_LIMIT = 45 * 60
 COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
+# With the indented lines that give the reason.
+FAILURE = re.compile(r"^FAILED.*(?:\n +.*)*", re.MULTILINE)
 
 
 def execute(script: Path, binary: str) -> tuple[int, str]:
@@ -55,7 +57,7 @@ def judge(name: str, status: int, output: str) -> Tally:
     tally = Tally(int(count[1]), int(count[2]), int(count[3] or 0)) if count else Tally(passed=int(status == 0))
     if status != 0 or tally.failed:
         tally.failed = max(tally.failed, 1)
-        tally.failures += [line for line in lines if line.startswith("FAILED")] or [name]
+        tally.failures += [" ".join(failure.split()) for failure in FAILURE.findall(output)] or [name]
         tally.notes.append("\n".join([f"✘ {name} exited with status {status}", *lines[-40:]]))
     elif tally.skipped:
         tally.notes += [f"- {name}: {line}" for line in lines[:-1] if "skipped" in line]

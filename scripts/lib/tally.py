@@ -43,7 +43,7 @@ class Tally:
         if self.notes:
             print("", *self.notes, sep="\n")
         if self.failures:
-            print("", *(f"failed: {failure[:300]}" for failure in self.failures), sep="\n")
+            print("", *(f"failed: {failure[:600]}" for failure in self.failures), sep="\n")
         if not self.passed and not self.failed:
             print("error: no test ran")
         print(f"{self.passed} passed, {self.failed} failed" + (f", {self.skipped} skipped" if self.skipped else ""))
