@@ -12,6 +12,8 @@ const char *__asan_default_suppressions(void) {
 const char *__lsan_default_suppressions(void) {
     // FoundationEssentials loses its buffer whenever it reads an empty file. Only tests read files through it.
     return "leak:readBytesFromFile\n"
+           // Foundation never frees what it keeps for each thread that has used it.
+           "leak:_CFGetTSDCreateIfNeeded\n"
            // libfuse never frees the handle of a folder that is still open when the mount ends.
            "leak:libfuse3.so\n"
            // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
