@@ -122,7 +122,7 @@ package struct BrokerConfig: Sendable, Equatable {
             "lame_duck_grace_period: \"1s\"",
             "authorization {",
             "  users: [",
-            "    { user: \(Self.quoted(login.user)), password: \(Self.quoted(login.password)) }",
+            "    { user: \(Self.userName(login.user)), password: \(Self.quoted(login.password)) }",
         ]
         lines += users
         lines += [
@@ -155,9 +155,14 @@ package struct BrokerConfig: Sendable, Equatable {
         return edited
     }
 
-    /// The name "door". The escape makes the server copy it: a plain string would share the text of the whole file, and
-    /// the server's record of closed connections would keep one version of the file in memory for every join.
-    private static let door = #""\x64oor""#
+    private static let door = userName("door")
+
+    /// An escape makes the server copy the name. A plain string would share the text of the whole file, and the server's
+    /// record of closed connections would keep one version of the file in memory for every join.
+    private static func userName(_ name: String) -> String {
+        let escapes = name.prefix(1).utf8.map { "\\x" + String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }
+        return "\"" + escapes.joined() + quoted(String(name.dropFirst())).dropFirst()
+    }
 
     /// All but the one whose the broker is.
     private var users: [String] {
