@@ -2,6 +2,7 @@
 
 import re
 import shlex
+import time
 
 import circle
 import peers
@@ -9,14 +10,46 @@ import readme
 from machine import Machine
 from network import BROKER_PORT
 from story import eventually, expect
+from versions import previous_release
 
 COPIES = 3
+GRACE_SECONDS = 15
 PLANTED = "the-plaintext-of-a-letter"
 
 
 def story(internet):
     absence = Absence(internet)
     yield from (getattr(absence, name) for name in vars(Absence) if not name.startswith("_"))
+
+
+def previous_holder(internet):
+    """shed runs the previous release, which knows no tokens."""
+    absence = Absence(internet, previous_release())
+    laptop, shed = absence.laptop, absence.shed
+
+    def held():
+        return absence.garden.json("quloud delegate")[0]["held"][0]
+
+    def the_owner_is_told_of_the_old_holder():
+        expect(stored([shed]) > 0, "shed has copies")
+        laptop.sudo("quloud delegate add garden", (0, 3)).says("shed")
+        eventually("status says so too", lambda: "delegate_limited" in findings(laptop))
+
+    def its_copies_count_while_it_is_online():
+        laptop.stop()
+        eventually("garden has been through the list", lambda: held().get("auditedAt"))
+        time.sleep(3 * GRACE_SECONDS)
+        report = held()
+        expect(report["restored"] == 0 and report["unchecked"] == stored([shed]), f"garden makes no copy: {report}")
+
+    def its_copies_are_replaced_when_it_is_lost():
+        shed.kill()
+        shed.destroy()
+        eventually("every chunk has all its copies", lambda: stored(absence.survivors) >= COPIES * held()["chunks"])
+
+    yield the_owner_is_told_of_the_old_holder
+    yield its_copies_count_while_it_is_online
+    yield its_copies_are_replaced_when_it_is_lost
 
 
 def findings(machine):
@@ -30,10 +63,11 @@ def stored(machines):
 class Absence:
     """laptop backs up to four holders, and attic has no links. Each public method is a test, in this order."""
 
-    def __init__(self, internet):
+    def __init__(self, internet, program_on_shed=None):
         home = internet.home()
         self.hub, self.garden, self.attic, self.shed, self.laptop = (
-            Machine(home, name) for name in ("hub", "garden", "attic", "shed", "laptop"))
+            Machine(home, name, program_on_shed if name == "shed" else None)
+            for name in ("hub", "garden", "attic", "shed", "laptop"))
         home.forward(BROKER_PORT, self.hub.address)
         peers.init(self.hub, "--quorum 1")
         readme.start(self.hub)
@@ -41,7 +75,7 @@ class Absence:
         for machine in members:
             peers.join(self.hub, machine, COPIES, self.hub.address)
         self.attic.sudo("quloud config set links.enabled false")
-        self._shorten_grace("15s")
+        self._shorten_grace(f"{GRACE_SECONDS}s")
         circle.start(members)
         self.survivors = self.hub, self.garden, self.attic
         eventually("laptop knows garden", lambda: "garden" in self.laptop.sudo("quloud friends").text)

@@ -55,7 +55,7 @@ SHORT_FORM = clusters.SHORT_FORM | {
 STORIES = SHORT_FORM | clusters.LONG_FORM | {
     "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,
     "previous-host": versions.previous_host, "previous-member": versions.previous_member,
-    "previous-trustee": jobs.previous_trustee,
+    "previous-trustee": jobs.previous_trustee, "previous-holder": delegate.previous_holder,
 }
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
