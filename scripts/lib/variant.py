@@ -85,7 +85,10 @@ class Build:
         command = [*self.links[program], "-use-ld=lld"]
         command[command.index("-o") + 1] = str(folder / program)
         place = next(index for index, word in enumerate(command) if word.startswith("@"))
-        files = shlex.split(Path(command[place][1:]).read_text())
-        (folder / "objects").write_text("\n".join(shlex.quote(objects.get(file, file)) for file in files))
+        first, *rest = (objects.get(file, file) for file in shlex.split(Path(command[place][1:]).read_text()))
+        # The driver writes its list of libraries beside the first object, where links that run at once would share it.
+        alias = folder / f"{program}.first.o"
+        alias.symlink_to(first)
+        (folder / "objects").write_text("\n".join(map(shlex.quote, [str(alias), *rest])))
         command[place] = f"@{folder / 'objects'}"
         run(command)
