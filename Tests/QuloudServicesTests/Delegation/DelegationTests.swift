@@ -12,17 +12,26 @@ import Testing
 private final class PatientTime: TimeSource {
     private let state = Mutex((uptime: Duration.zero, readAt: ContinuousClock.now))
     private let startedAt = TestTime().now
+    private let step = Duration.milliseconds(50)
 
     var now: Timestamp { startedAt.advanced(by: uptime) }
     var uptime: Duration {
         state.withLock { state in
             let moment = ContinuousClock.now
-            state = (state.uptime + min(moment - state.readAt, .milliseconds(50)), moment)
+            state = (state.uptime + min(moment - state.readAt, step), moment)
             return state.uptime
         }
     }
 
-    func sleep(for duration: Duration) async throws { try await Task.sleep(for: duration) }
+    /// In steps that each wait their turn, so that a timeout cannot overtake a response that waits too.
+    func sleep(for duration: Duration) async throws {
+        var left = duration
+        repeat {
+            try await Task.sleep(for: min(left, step))
+            left -= step
+        } while left > .zero
+    }
+
     func live(_ duration: Duration) { state.withLock { $0.uptime += duration } }
 }
 
