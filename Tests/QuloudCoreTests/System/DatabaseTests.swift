@@ -205,8 +205,8 @@ extension SystemTests {
                 owner.tree.write(Self.path, database.bytes)
                 owner.tree.write(Self.path + "-journal", [1])
                 database.change([1], seed: 5)
-                owner.tree.afterLook { [tree = owner.tree, bytes = database.bytes] in
-                    if $0 == "/home" { tree.write(Self.path, bytes) }
+                owner.tree.afterLook { [weak tree = owner.tree, bytes = database.bytes] in
+                    if $0 == "/home" { tree?.write(Self.path, bytes) }
                 }
                 let restored = try await owner.restore(try await owner.backup().snapshot)
                 #expect(owner.databases.copied == [Self.path])

@@ -14,6 +14,8 @@ const char *__lsan_default_suppressions(void) {
     return "leak:readBytesFromFile\n"
            // Foundation never frees what it keeps for each thread that has used it.
            "leak:_CFGetTSDCreateIfNeeded\n"
+           // A Foundation process and its run loop source keep each other alive. Only tests use that class.
+           "leak:10Foundation7ProcessC\n"
            // libfuse never frees the handle of a folder that is still open when the mount ends.
            "leak:libfuse3.so\n"
            // A live object points to its table of weak references with a shifted address. A lost one is reported itself.
