@@ -8,7 +8,7 @@ import Testing
 
 /// Databases are copied by SQLite however the program is installed.
 @Suite struct DatabaseCopyTests {
-    private static let script = URL(filePath: #filePath).deletingLastPathComponent().path + "/../Databases/writer.py"
+    private static let script = Checkout.path("Tests/Databases/writer.py")
 
     @Test(.timeLimit(.minutes(10))) func aRenamedProgramSavesTheRowsInTheLog() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in

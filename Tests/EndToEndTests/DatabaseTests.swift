@@ -9,8 +9,7 @@ import Testing
 
 /// Databases that are written to while they are backed up.
 @Suite struct DatabaseTests {
-    private static let script =
-        URL(filePath: #filePath).deletingLastPathComponent().path + "/../Databases/writer.py"
+    private static let script = Checkout.path("Tests/Databases/writer.py")
     /// Twenty take a minute and a half.
     private static let rounds = ProcessInfo.processInfo.environment["QULOUD_DATABASE_ROUNDS"].flatMap(Int.init) ?? 3
 

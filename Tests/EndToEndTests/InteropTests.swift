@@ -6,8 +6,7 @@ import Testing
 /// A member written in another language, from docs/protocol alone, in one fabric with nodes of ours.
 @Suite struct InteropTests {
     @Test(.timeLimit(.minutes(10))) func aPythonMemberBacksUpHoldsAndRecovers() async throws {
-        let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .appendingPathComponent("Interop")
+        let folder = URL(fileURLWithPath: Checkout.path("Tests/Interop"))
         let home = try TestFolder()
         for script in ["member.py vectors", "rehearsal.py '\(Program.path)'"] {
             let outcome = try await Program.shell("python3 '\(folder.path)'/\(script)", home: home.path, [:])
@@ -17,8 +16,7 @@ import Testing
 
     /// The commands of the README, on machines that are namespaces of this one, with LAN, losses and a broker that moves.
     @Test(.timeLimit(.minutes(15))) func whatTheReadmeSaysWorksOnSeveralMachines() async throws {
-        let script = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .appendingPathComponent("Rehearsal/rehearsal.py").path
+        let script = Checkout.path("Tests/Rehearsal/rehearsal.py")
         let home = try TestFolder()
         let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, [:])
         // 77: this machine cannot play several, and the script says why.

@@ -26,7 +26,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func aRestoreGivesAdviceThatWorks() async throws { try await play("obstacles") }
 
     private func play(_ story: String) async throws {
-        let script = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../Views/stories.py"
+        let script = Checkout.path("Tests/Views/stories.py")
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let outcome = try await Program.shell(
                 "python3 -B '\(script)' \(story) '\(fleet.folder.path)' '\(Program.path)' '\(fleet.owner.configuration)'",

@@ -1,5 +1,6 @@
 import Foundation
 import QuloudSystem
+import QuloudTestKit
 import Testing
 
 /// Searches the models of the protocol (Tests/Model) within small bounds; `scripts/model` searches them within larger ones.
@@ -29,8 +30,7 @@ import Testing
     }
 
     private func model(_ arguments: String...) async throws -> (exit: ChildProcess.Exit, output: String) {
-        let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().path
+        let root = Checkout.root
         let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
         return try await CapturedRun.run(
             "/usr/bin/env", ["PATH=" + path, "python3", root + "/scripts/lib/model.py"] + arguments)

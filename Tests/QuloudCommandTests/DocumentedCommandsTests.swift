@@ -1,13 +1,14 @@
 import FoundationEssentials
 import QuloudCore
 import QuloudDaemon
+import QuloudTestKit
 import Testing
 
 @testable import quloud
 
 /// What people copy out of the documents is understood.
 @Suite struct DocumentedCommandsTests {
-    private static let root = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined()
+    private static let root = Checkout.root
 
     /// The pages for users, with their text.
     private static func pages() throws -> [(name: String, text: String)] {

@@ -1,13 +1,14 @@
 import FoundationEssentials
 import Glibc
 import QuloudPresentation
+import QuloudTestKit
 import Testing
 
 @testable import QuloudServices
 @testable import quloud
 
 @Suite struct ReferenceTests {
-    private static let root = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined()
+    private static let root = Checkout.root
 
     /// After a change of commands, keys or reports: QULOUD_WRITE_REFERENCE=1 scripts/test ReferenceTests
     private func isCurrent(_ name: String, _ text: String) throws {

@@ -181,9 +181,7 @@ import Testing
         let table = Self.lines.map { line in
             "| \(line.what) | " + MemberRole.allCases.map { mark(line, $0) }.joined(separator: " | ") + " |"
         }
-        let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
-        let text = try String(contentsOf: folder.appending(path: "docs/protocol/permissions.md"), encoding: .utf8)
+        let text = try String(contentsOfFile: Checkout.path("docs/protocol/permissions.md"), encoding: .utf8)
         for line in table { #expect(text.contains(line), "docs/protocol/permissions.md lacks:\n\(line)") }
     }
 

@@ -78,9 +78,8 @@ private final class Node: OperationRunner {
     }
 
     @Test func everyRouteIsDocumented() throws {
-        let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
         let text = try ["api", "api-web-ui"].map {
-            try String(contentsOfFile: "/\(folder)/docs/reference/\($0).md", encoding: .utf8)
+            try String(contentsOfFile: Checkout.path("docs/reference/\($0).md"), encoding: .utf8)
         }
         for route in API.routes {
             let path = route.path.replacing("*", with: "ID")

@@ -1,12 +1,13 @@
 import Foundation
 import QuloudCore
+import QuloudTestKit
 import Testing
 
 @testable import QuloudPresentation
 
 /// Pages of docs/reference that are made from the source. After a change: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests
 enum Reference {
-    static let root = URL(fileURLWithPath: #filePath).appending(path: "../../..").standardized
+    static let root = URL(fileURLWithPath: Checkout.root)
 
     static func check(_ name: String, _ text: String) throws {
         let file = root.appending(path: "docs/reference/\(name)")

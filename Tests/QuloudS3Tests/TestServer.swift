@@ -4,6 +4,7 @@ import QuloudCrypto
 import QuloudS3
 import QuloudSystem
 import Synchronization
+import QuloudTestKit
 import Testing
 
 /// An S3 server on loopback, which lives as long as a test.
@@ -20,7 +21,7 @@ struct TestServer: Sendable {
 
     /// - Parameter kind: "garage", "seaweedfs" or "faulty".
     static func with(_ kind: String, _ body: (TestServer) async throws -> Void) async throws {
-        let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+        let root = Checkout.root
         let script = kind == "faulty" ? "Tests/Buckets/faulty_server.py" : "scripts/lib/s3_servers.py"
         let (process, input, output) = (Process(), Foundation.Pipe(), Foundation.Pipe())
         // The server ends with its input, so no other test's child may inherit that.

@@ -8,8 +8,7 @@ import Testing
 
 /// Databases as well-known programs keep them, copied while these write.
 @Suite struct ProgramTests {
-    private static let script =
-        URL(filePath: #filePath).deletingLastPathComponent().path + "/../Databases/programs.py"
+    private static let script = Checkout.path("Tests/Databases/programs.py")
     private let folder: TestFolder
 
     init() throws { folder = try TestFolder() }

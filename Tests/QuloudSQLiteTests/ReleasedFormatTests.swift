@@ -8,7 +8,7 @@ import Testing
 
 /// What a release has written is never edited: a change needs a new format, a migration and a new file.
 @Suite struct ReleasedFormatTests {
-    private static let tests = "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/")
+    private static let tests = Checkout.path("Tests")
 
     /// Lines of `sha256sum`, by name.
     private func pins() throws -> [String: String] {

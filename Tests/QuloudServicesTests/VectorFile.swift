@@ -1,11 +1,10 @@
 import FoundationEssentials
 import QuloudCore
 import QuloudCrypto
+import QuloudTestKit
 
 func readVectors(_ name: String) throws -> [String: [UInt8]] {
-    let file: String = #filePath
-    let tests = "/" + file.split(separator: "/").dropLast(2).joined(separator: "/")
-    let text = try String(contentsOfFile: tests + "/QuloudCoreTests/Vectors/" + name, encoding: .utf8)
+    let text = try String(contentsOfFile: Checkout.path("Tests/QuloudCoreTests/Vectors/" + name), encoding: .utf8)
     var vectors: [String: [UInt8]] = [:]
     for line in text.split(separator: "\n") where line.first != "#" {
         let words = line.split(separator: " ")

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCrypto
+import QuloudTestKit
 import Testing
 
 /// A text file of named values in the folder `Vectors`.
@@ -25,10 +26,7 @@ struct VectorFile {
 
     static var isWriting: Bool { getenv("QULOUD_WRITE_VECTORS") != nil }
 
-    static func path(_ name: String, from file: String = #filePath) -> String {
-        let folder = file.split(separator: "/").dropLast(2).joined(separator: "/")
-        return "/\(folder)/Vectors/\(name)"
-    }
+    static func path(_ name: String) -> String { Checkout.path("Tests/QuloudCoreTests/Vectors/" + name) }
 
     static func read(_ name: String) throws -> String {
         let file = try #require(fopen(path(name), "r"))

@@ -1,11 +1,11 @@
 import Glibc
+import QuloudTestKit
 import Testing
 
 @testable import QuloudDaemon
 
 @Suite struct ConfigurationTemplateTests {
-    private static let example =
-        #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/node.example.toml"
+    private static let example = Checkout.path("node.example.toml")
 
     /// The template with the "#" before every key removed.
     private func uncommented(_ text: String) -> String {

@@ -14,9 +14,8 @@ import Testing
     init() throws {
         keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](32..<64)))
         hello = LinkHello(incarnation: 0x0102_0304_0506_0708, serves: true, addresses: try Fixture.addresses())
-        let file: String = #filePath
-        let tests = "/" + file.split(separator: "/").dropLast(3).joined(separator: "/")
-        let text = try String(contentsOfFile: tests + "/QuloudCoreTests/Vectors/links.txt", encoding: .utf8)
+        let file = Checkout.path("Tests/QuloudCoreTests/Vectors/links.txt")
+        let text = try String(contentsOfFile: file, encoding: .utf8)
         var vectors: [String: String] = [:]
         for line in text.split(separator: "\n") where line.first != "#" {
             let words = line.split(separator: " ")

@@ -4,6 +4,7 @@ import QuloudCrypto
 import QuloudSharing
 import QuloudSystem
 import Synchronization
+import QuloudTestKit
 import Testing
 
 @testable import QuloudRooms
@@ -138,4 +139,4 @@ func refusal<Value>(_ work: () async throws -> Value) async throws -> RoomError.
     }
 }
 
-let testsFolder = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+let testsFolder = Checkout.path("Tests")

@@ -1,12 +1,10 @@
 import Foundation
 import QuloudSystem
+import QuloudTestKit
 
 /// The library that makes a process's file calls fail, built for the tests that need it.
 enum FaultShim {
-    private static let script: String = {
-        let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path
-        return tests + "/../../../../scripts/lib/fault-shim.sh"
-    }()
+    private static let script = Checkout.path("scripts/lib/fault-shim.sh")
 
     /// The environment under which a process meets the faults of a plan.
     static func settings(plan: String, in folder: String) async throws -> [String: String] {
