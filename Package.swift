@@ -10,12 +10,6 @@ func debianLibrary(_ name: String, pkgConfig: String? = nil, package: String) ->
 
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
 // docs/internals/architecture.md tells what lives where.
-let pageScripts = [
-    "activity", "api", "backups", "charts", "dialogs", "dom", "findings", "format", "forms", "friends", "icons",
-    "login", "overview", "page", "phrase", "picker", "restore", "rooms", "saving", "selection", "set-editor",
-    "settings", "setup", "sharing", "state",
-]
-
 let package = Package(
     name: "quloud",
     products: [.executable(name: "quloud", targets: ["quloud"])],
@@ -157,8 +151,9 @@ let package = Package(
                 "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
                 "QuloudObjects",
                 "QuloudPresentation", "QuloudRooms", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
-            ], path: "Sources/App/Page", exclude: ["Assets/types.d.ts"],
-            resources: [.embedInCode("Assets/page.css")] + pageScripts.map { .embedInCode("Assets/\($0).js") }),
+                "CPageAssets",
+            ], path: "Sources/App/Page", exclude: ["Assets"]),
+        .target(name: "CPageAssets", path: "Sources/App/PageAssets", cSettings: [.unsafeFlags(["-std=gnu23"])]),
         .target(
             name: "QuloudDaemon",
             dependencies: [
@@ -340,7 +335,21 @@ default:
     break
 }
 
-let writtenInC: Set = ["CTOML", "CBuild", "CSystem", "CKernels", "CFaultDisk"]
+/// The optimizer takes two thirds of a build, so only the data path gets it: docs/internals/toolchain.md.
+func optimization(of target: Target) -> [String] {
+    let offTheDataPath = [
+        "quloud", "QuloudDaemon", "QuloudPage", "QuloudSharing", "QuloudJobs", "QuloudWorker", "QuloudRooms",
+        "QuloudBFV",
+    ]
+    // They mostly wait for other code, and size is quicker to optimize for.
+    let orchestrating = ["QuloudOwner", "QuloudServices", "QuloudPresentation"]
+    if target.name == "CompilerTests" { return ["-O"] }
+    if Context.environment["QULOUD_UNOPTIMIZED"] != nil { return ["-Onone", "-DDEBUG"] }
+    if target.type == .test || offTheDataPath.contains(target.name) { return ["-Onone"] }
+    return orchestrating.contains(target.name) ? ["-Osize"] : ["-O"]
+}
+
+let writtenInC: Set = ["CTOML", "CBuild", "CSystem", "CKernels", "CFaultDisk", "CPageAssets", "CSeeded"]
 
 for target in package.targets where [.regular, .executable, .test].contains(target.type) {
     guard !writtenInC.contains(target.name) else { continue }
