@@ -146,6 +146,11 @@ let package = Package(
             dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices", "QuloudSystem", "CArchive"],
             path: "Sources/App/Archive"),
         .target(
+            name: "QuloudBrowsing",
+            dependencies: [
+                "QuloudCore", "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudServices", "QuloudSystem",
+            ], path: "Sources/App/Browsing"),
+        .target(
             name: "QuloudPage",
             dependencies: [
                 "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
@@ -168,7 +173,7 @@ let package = Package(
             dependencies: [
                 "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
                 "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudRooms", "QuloudSystem", "CBuild",
+                "QuloudRooms", "QuloudSystem", "QuloudBrowsing", "CBuild",
             ], path: "Sources/App/CLI"),
 
         // Test support and tools, which are not shipped.
@@ -367,9 +372,5 @@ for target in package.targets where [.regular, .executable, .test].contains(targ
     if target.name == "QuloudSimulation" {
         target.swiftSettings?.append(.unsafeFlags(["-enable-testing"], .when(configuration: .release)))
     }
-    // What is tested is optimized in a release build. Optimizing the tests themselves takes longer than all of them run; but for those that
-    // look at what the compiler makes of them.
-    if target.type == .test, target.name != "CompilerTests" {
-        target.swiftSettings?.append(.unsafeFlags(["-Onone"], .when(configuration: .release)))
-    }
+    target.swiftSettings?.append(.unsafeFlags(optimization(of: target), .when(configuration: .release)))
 }

@@ -1,3 +1,4 @@
+import QuloudBrowsing
 import QuloudCore
 import QuloudPresentation
 import Synchronization

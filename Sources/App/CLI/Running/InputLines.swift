@@ -1,6 +1,7 @@
 import Dispatch
 import Glibc
 import QuloudCore
+import QuloudEventLogs
 import QuloudSystem
 import Synchronization
 
@@ -29,11 +30,12 @@ final class InputLines: Sendable {
     }
 
     private func read() throws -> [InputLine] {
-        var buffer = [UInt8](repeating: 0, count: 128 << 10)
+        let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 128 << 10, alignment: 1)
+        defer { buffer.deallocate() }
         while !isCancelled.load(ordering: .relaxed) {
             var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
             guard poll(&input, 1, 200) > 0 else { continue }
-            let count = Glibc.read(STDIN_FILENO, &buffer, buffer.count)
+            let count = Glibc.read(STDIN_FILENO, buffer.baseAddress, buffer.count)
             if count < 0, errno == EINTR || errno == EAGAIN { continue }
             guard count >= 0 else {
                 throw Failure(.failed, "cannot read standard input: \(Errno(errno, "read").message)")
@@ -43,15 +45,7 @@ final class InputLines: Sendable {
                     defer { rest = [] }
                     return rest.isEmpty ? [] : [InputLine(bytes: rest)]
                 }
-                var lines = buffer[..<count].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-                    .map { Array($0) }
-                lines[0] = rest + lines[0]
-                rest = lines.removeLast()
-                let complete = lines.map { InputLine(bytes: $0) }
-                guard rest.count > sizeMax else { return complete }
-                let (part, remainder) = InputLine(bytes: rest).split(near: sizeMax)
-                rest = remainder.bytes
-                return complete + [part]
+                return InputLine.lines(in: Array(buffer[..<count]), after: &rest, sizeMax: sizeMax)
             }
             if count == 0 || !lines.isEmpty { return lines }
         }

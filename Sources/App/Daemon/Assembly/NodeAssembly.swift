@@ -7,8 +7,8 @@ import QuloudServices
 import QuloudSystem
 
 /// A node put together: the lock on its data directory, its broker, its roles. Everything is wired here, in the two
-/// role files and in `OpenExtensions`, and nowhere else.
-struct NodeAssembly: Sendable {
+/// role files and in `OpenExtensions`, and nowhere else. A class, because every copy of a struct this large costs 40 kB of code.
+final class NodeAssembly: Sendable {
     enum Purpose: Sendable {
         /// With what is to be told while the broker is waited for.
         case daemon(BrokerWait)
@@ -35,6 +35,28 @@ struct NodeAssembly: Sendable {
     private let hold: DirectoryHold
     /// Unless whoever opened it holds the directory.
     private let isOwnHold: Bool
+
+    private init(
+        configuration: Configuration, directory: DataDirectory, node: NodeID, provider: NATSProvider?, links: LinkRole?,
+        peers: PeerBook, owner: OwnerRole?, holder: HolderRole?, hub: HubRole?, hosting: HostingRole?,
+        answering: AnsweringRole?, friends: FriendBook, extensions: OpenExtensions, hold: DirectoryHold, isOwnHold: Bool
+    ) {
+        self.configuration = configuration
+        self.directory = directory
+        self.node = node
+        self.provider = provider
+        self.links = links
+        self.peers = peers
+        self.owner = owner
+        self.holder = holder
+        self.hub = hub
+        self.hosting = hosting
+        self.answering = answering
+        self.friends = friends
+        self.extensions = extensions
+        self.hold = hold
+        self.isOwnHold = isOwnHold
+    }
 
     /// - Parameter held: the data directory, if the caller holds it already, and `logger` writes its journal.
     static func open(

@@ -4,7 +4,7 @@ import QuloudNATS
 import QuloudServices
 
 /// A daemon's part in hosting the broker, and what it knows of the other hosts.
-struct HostingRole: Hosting {
+final class HostingRole: Hosting {
     private let directory: DataDirectory
     private let node: NodeID
     private let provider: NATSProvider

@@ -1,3 +1,4 @@
+import QuloudBrowsing
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation

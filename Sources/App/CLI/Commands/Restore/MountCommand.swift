@@ -1,4 +1,5 @@
 import Glibc
+import QuloudBrowsing
 import QuloudCore
 import QuloudDaemon
 import QuloudMount

@@ -8,7 +8,7 @@ import QuloudSystem
 import Synchronization
 
 /// All snapshots as folders: of each set, and in it one for each snapshot.
-final class SnapshotFiles: MountedTree {
+package final class SnapshotFiles: MountedTree {
     /// What a path of the mount means.
     private enum Meaning {
         /// A folder of the mount's own, with these names in it.
@@ -37,12 +37,12 @@ final class SnapshotFiles: MountedTree {
     private static let keptMax = 20_000
     private static let slash = UInt8(ascii: "/")
 
-    init(_ node: any OperationRunner, complain: @escaping @Sendable (Failure) -> Void) {
+    package init(_ node: any OperationRunner, complain: @escaping @Sendable (Failure) -> Void) {
         self.node = node
         self.complain = complain
     }
 
-    func entry(at path: [UInt8]) async throws(Errno) -> MountedEntry {
+    package func entry(at path: [UInt8]) async throws(Errno) -> MountedEntry {
         switch try await meaning(of: path) {
         case .folder(_, let modified): return MountedEntry(own: path, mode: S_IFDIR | 0o555, modified: modified)
         case .latest(let name, let modified):
@@ -60,7 +60,7 @@ final class SnapshotFiles: MountedTree {
         }
     }
 
-    func names(in path: [UInt8], _ take: ([[UInt8]]) -> Void) async throws(Errno) {
+    package func names(in path: [UInt8], _ take: ([[UInt8]]) -> Void) async throws(Errno) {
         switch try await meaning(of: path) {
         case .folder(let names, _): take(names.map { Array($0.utf8) })
         case .latest: throw Errno(ENOTDIR, "list")
@@ -75,7 +75,7 @@ final class SnapshotFiles: MountedTree {
         }
     }
 
-    func read(_ path: [UInt8], at offset: Int64, count: Int) async throws(Errno) -> [UInt8] {
+    package func read(_ path: [UInt8], at offset: Int64, count: Int) async throws(Errno) -> [UInt8] {
         do throws(Errno) {
             guard case .inside(let snapshot, let file) = try await meaning(of: path) else {
                 throw Errno(EISDIR, "read")

@@ -5,7 +5,7 @@ import QuloudSystem
 
 /// A table of any length. Column widths are known only after the last row, so the rows of a long table wait in a
 /// temporary file that has no name.
-struct SpooledTable {
+package struct SpooledTable {
     private var layout: TableLayout
     private let folder: String
     private let memoryMax: Int
@@ -19,11 +19,11 @@ struct SpooledTable {
     private static let newline = UInt8(ascii: "\n")
 
     /// - Parameter folder: where the temporary file is made.
-    init(_ layout: TableLayout, in folder: String, memoryMax: Int = 8 << 20) {
+    package init(_ layout: TableLayout, in folder: String, memoryMax: Int = 8 << 20) {
         (self.layout, self.folder, self.memoryMax) = (layout, folder, memoryMax)
     }
 
-    mutating func add(_ row: [String]) {
+    package mutating func add(_ row: [String]) {
         guard failure == nil else { return }
         buffer += layout.fit(row).joined(separator: "\t").utf8
         buffer.append(Self.newline)
@@ -32,7 +32,7 @@ struct SpooledTable {
     }
 
     /// Writes the titles and all rows, many lines at a time; nothing when there are no rows.
-    func write(_ take: (String) -> Void) throws(Failure) {
+    package func write(_ take: (String) -> Void) throws(Failure) {
         do throws(Errno) {
             if let failure { throw failure }
             guard spooled > 0 || !buffer.isEmpty else { return }

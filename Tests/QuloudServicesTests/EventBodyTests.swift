@@ -1,7 +1,6 @@
 import QuloudCore
+import QuloudEventLogs
 import Testing
-
-@testable import QuloudPage
 
 @Suite struct EventBodyTests {
     @Test(arguments: [

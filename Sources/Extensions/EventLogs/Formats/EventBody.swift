@@ -1,10 +1,9 @@
 import QuloudCore
-import QuloudEventLogs
 
 /// Splits the body of an append into events, and leaves their text as it is.
-enum EventBody {
+package enum EventBody {
     /// Accepts one JSON object, one on each line, or an array of them.
-    static func events(in body: [UInt8]) throws(Failure) -> [String] {
+    package static func events(in body: [UInt8]) throws(Failure) -> [String] {
         func isBlank(_ byte: UInt8) -> Bool { [0x20, 0x09, 0x0A, 0x0D].contains(byte) }
         var rest = TextFile.utf8(body).drop(while: isBlank)
         while let last = rest.last, isBlank(last) { rest.removeLast() }
