@@ -178,12 +178,15 @@ let package = Package(
 
         // Test support and tools, which are not shipped.
         .target(name: "CFaultDisk", path: "Tests/Support/CFaultDisk"),
+        .target(name: "CSeeded", path: "Tests/Support/CSeeded", cSettings: [.unsafeFlags(["-O2"])]),
         .systemLibrary(name: "CJobHooks", path: "Tests/Support/CJobHooks"),
         .target(
             name: "QuloudTestKit",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudSharing", "QuloudSystem", "CFaultDisk",
+                "CJobHooks", "CSeeded",
             ], path: "Tests/Support/TestKit"),
+        .target(name: "QuloudTestTraits", dependencies: ["QuloudTestKit"], path: "Tests/Support/Traits"),
         .target(
             name: "QuloudSimulation",
             dependencies: [
@@ -318,26 +321,22 @@ if Context.environment["QULOUD_FUZZ"] != nil {
         .executableTarget(name: "quloud-fuzz", dependencies: ["QuloudForeignBytes"], path: "Tests/Programs/fuzz"))
 }
 
-// scripts/test makes two builds, and compiles in each only what its tests need. Without the variable, all targets remain.
-let shippedTests: Set = ["EndToEndTests", "SimulationTests", "CrashPointTests", "CompilerTests"]
-switch Context.environment["QULOUD_TEST_TARGETS"] {
-case "unit":
-    let simulator: Set = ["QuloudSimulation", "quloud-simulate"]
-    package.targets.removeAll { shippedTests.contains($0.name) || simulator.contains($0.name) }
-case "shipped":
-    let tools: Set = ["QuloudForeignBytes", "quloud-bench"]
-    package.targets.removeAll { $0.type == .test && !shippedTests.contains($0.name) || tools.contains($0.name) }
-    // These tests run the programs and import neither. Linked into the bundle, a program's optimized async entry point
-    // can take the place of the bundle's own, because both get the same symbol.
-    for target in package.targets where target.type == .test {
-        target.dependencies.removeAll {
-            if case .byNameItem(let name, _) = $0 { ["quloud", "quloud-simulate"].contains(name) } else { false }
-        }
+// Every test may use the test kit and the traits.
+for target in package.targets where target.type == .test {
+    target.dependencies.append("QuloudTestTraits")
+}
+
+// The shipped build has only the tests that are too slow, or prove nothing, without the optimizer.
+if Context.environment["QULOUD_TEST_TARGETS"] == "shipped" {
+    let kept: Set = ["SimulationTests", "CrashPointTests", "CompilerTests"]
+    package.targets.removeAll { $0.type == .test && !kept.contains($0.name) || $0.name == "QuloudForeignBytes" }
+    // These tests run the simulator and do not import it. Linked into the bundle, a program's optimized async entry
+    // point can take the place of the bundle's own, because both get the same symbol.
+    package.targets.first { $0.name == "SimulationTests" }?.dependencies.removeAll {
+        if case .byNameItem("quloud-simulate", _) = $0 { true } else { false }
     }
     // Only unit tests run the conformance suites, and they are slow to optimize.
     package.targets.first { $0.name == "QuloudTestKit" }?.exclude = ["Conformance"]
-default:
-    break
 }
 
 /// The optimizer takes two thirds of a build, so only the data path gets it: docs/internals/toolchain.md.

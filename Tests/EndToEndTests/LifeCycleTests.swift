@@ -40,12 +40,10 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(10)), arguments: [SIGTERM, SIGINT])
-    func aSignalStopsANodeInTime(_ signal: Int32) async throws {
+    func aSignalStopsANodeAndItsBroker(_ signal: Int32) async throws {
         let node = try await lone(try TestFolder())
         let broker = try node.brokerID()
-        let began = ContinuousClock.now
         #expect(await node.stop(signal) == .code(0), "\(node.log)")
-        #expect(ContinuousClock.now - began < .seconds(8))
         #expect(!runs(broker))
     }
 

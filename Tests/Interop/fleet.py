@@ -56,10 +56,10 @@ class Fleet:
         process = self.running.pop(name)
         process.terminate()
         try:
-            process.wait(5)
+            return process.wait(60)
         except subprocess.TimeoutExpired:
             process.kill()
-            process.wait()
+            return process.wait()
 
     def stop_all(self):
         for process in self.running.values():

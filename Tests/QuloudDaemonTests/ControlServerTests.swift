@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func aClientThatSaysNothingDoesNotHoldUpTheEnd() async throws {
+    @Test(.timeLimit(.minutes(10))) func anUnfinishedRequestDoesNotHoldUpTheEnd() async throws {
         try await withTemporaryFolder { folder in
             let path = folder + "/control.sock"
             let server = try ControlServer(path: path, service: Nothing(), logger: .silent)
@@ -85,9 +85,12 @@ import Testing
             await #expect(throws: Failure(.failed, "nothing is done here")) {
                 try await client.perform(SnapshotsRequest()) { _ in }
             }
-            let start = ContinuousClock.now
+            // A byte now and then keeps the server's read from timing out.
+            let trickle = Task {
+                while send(silent, " ", 1, Int32(MSG_NOSIGNAL)) == 1 { try await Task.sleep(for: .milliseconds(100)) }
+            }
             await server.drain()
-            #expect(ContinuousClock.now - start < .seconds(5))
+            try await trickle.value
         }
     }
 }

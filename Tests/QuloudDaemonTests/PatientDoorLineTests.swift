@@ -1,11 +1,12 @@
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
 @testable import QuloudDaemon
 
-@Suite struct PatientDoorLineTests {
+@Suite(.virtualTime) struct PatientDoorLineTests {
     /// Fails in the given ways, and then echoes.
     private final class Host: DoorLine {
         private let failures: Mutex<[FabricError.Kind]>
@@ -19,13 +20,13 @@ import Testing
     }
 
     @Test func aHostThatDoesNotListenYetIsAskedAgain() async throws {
-        #expect(try await PatientDoorLine(line: Host([.nobody]), time: TestTime(speed: 1)).ask([7]) == [7])
+        #expect(try await PatientDoorLine(line: Host([.nobody]), time: TestTime.virtual).ask([7]) == [7])
     }
 
     @Test(arguments: [[FabricError.Kind.timeout], Array(repeating: .nobody, count: 1000)])
     func aTimeoutOrAnAbsentHostIsReported(failures: [FabricError.Kind]) async {
         await #expect(throws: FabricError(failures[0], "failed")) {
-            try await PatientDoorLine(line: Host(failures), time: TestTime(speed: 100)).ask([7])
+            try await PatientDoorLine(line: Host(failures), time: TestTime.virtual).ask([7])
         }
     }
 }

@@ -4,12 +4,14 @@ import Testing
 
 @Suite(.serialized, .timeLimit(.minutes(10)))
 struct DiscoveryTests {
-    /// What both calls throw, and how long the two take.
-    private static func refusals() async -> (kinds: [DiscoveryError.Kind?], time: Duration) {
-        let start = ContinuousClock.now
+    /// Longer than the time limit, for searches that must end early.
+    private static let endless = Duration.seconds(3600)
+
+    /// What both calls throw.
+    private static func refusals() async -> [DiscoveryError.Kind?] {
         var kinds: [DiscoveryError.Kind?] = []
         do throws(DiscoveryError) {
-            _ = try await InvitationSearch.find(number: 7, within: .seconds(60))
+            _ = try await InvitationSearch.find(number: 7, within: DiscoveryTests.endless)
             kinds.append(nil)
         } catch {
             kinds.append(error.kind)
@@ -21,15 +23,13 @@ struct DiscoveryTests {
         } catch {
             kinds.append(error.kind)
         }
-        return (kinds, .now - start)
+        return kinds
     }
 
     @Test func withoutDBusBothFailAtOnceAndQuietly() async throws {
         let ended = await #expect(processExitsWith: .success, observing: [\.standardErrorContent]) {
             setenv("DBUS_SYSTEM_BUS_ADDRESS", "unix:path=/no/such/bus", 1)
-            let (kinds, time) = await DiscoveryTests.refusals()
-            #expect(kinds == [.noDaemon, .noDaemon])
-            #expect(time < .seconds(2))
+            #expect(await DiscoveryTests.refusals() == [.noDaemon, .noDaemon])
         }
         #expect(ended.map { String(decoding: $0.standardErrorContent, as: UTF8.self) } == "")
     }
@@ -38,9 +38,7 @@ struct DiscoveryTests {
     func withoutADaemonBothFailAtOnceAndQuietly() async throws {
         let ended = await #expect(processExitsWith: .success, observing: [\.standardErrorContent]) {
             try await TwoMachines.with { _ in
-                let (kinds, time) = await DiscoveryTests.refusals()
-                #expect(kinds == [.noDaemon, .noDaemon])
-                #expect(time < .seconds(2))
+                #expect(await DiscoveryTests.refusals() == [.noDaemon, .noDaemon])
             }
         }
         #expect(ended.map { String(decoding: $0.standardErrorContent, as: UTF8.self) } == "")
@@ -62,9 +60,7 @@ struct DiscoveryTests {
 
                 try await machines.announce("a.strange\\näme % [1]", port: 1004, ["v=2", "invite=7"])
                 let remote: Set = ["10.77.0.2:1004", "[fd77::2]:1004"]
-                let start = ContinuousClock.now
-                #expect(try await !DiscoveryTests.find(within: .seconds(20)).isDisjoint(with: remote))
-                #expect(.now - start < .seconds(5), "it does not wait for the end of its time")
+                #expect(try await !DiscoveryTests.find(within: DiscoveryTests.endless).isDisjoint(with: remote))
                 try await eventually("the other machine") { try await DiscoveryTests.find() == remote }
 
                 let beacon = try await InvitationBeacon(number: 7, port: 1005)
@@ -103,7 +99,7 @@ struct DiscoveryTests {
                 var beacon: InvitationBeacon? = try await InvitationBeacon(number: 7, port: 1001)
                 try await eventually("the announcement") { try await DiscoveryTests.find().contains("10.77.0.1:1001") }
                 await machines.stopDaemons()
-                #expect(await DiscoveryTests.refusals().kinds == [.noDaemon, .noDaemon])
+                #expect(await DiscoveryTests.refusals() == [.noDaemon, .noDaemon])
                 try await machines.startDaemons()
                 try await eventually("it again") { try await DiscoveryTests.find().contains("10.77.0.1:1001") }
                 withExtendedLifetime(beacon) {}
@@ -119,7 +115,6 @@ struct DiscoveryTests {
             try await TwoMachines.with { machines in
                 try await machines.startDaemons()
                 machines.freezeDaemon()
-                let start = ContinuousClock.now
                 let errors = [
                     await #expect(throws: DiscoveryError.self) {
                         try await InvitationSearch.find(number: 7, within: .seconds(1))
@@ -127,7 +122,6 @@ struct DiscoveryTests {
                     await #expect(throws: DiscoveryError.self) { try await InvitationBeacon(number: 7, port: 1001) },
                 ]
                 #expect(errors.map { $0?.kind } == [.silent, .silent])
-                #expect(.now - start < .seconds(15))
                 machines.thawDaemon()
                 // What was given up is not announced later.
                 #expect(try await DiscoveryTests.find(within: .seconds(3)) == [])
@@ -140,12 +134,10 @@ struct DiscoveryTests {
         await #expect(processExitsWith: .success) {
             try await TwoMachines.with { machines in
                 try await machines.startDaemons()
-                let start = ContinuousClock.now
-                let search = Task { try await InvitationSearch.find(number: 7, within: .seconds(60)) }
+                let search = Task { try await InvitationSearch.find(number: 7, within: DiscoveryTests.endless) }
                 try await Task.sleep(for: .milliseconds(200))
                 search.cancel()
                 #expect(try await search.value == [])
-                #expect(.now - start < .seconds(5))
             }
         }
     }

@@ -66,7 +66,7 @@ struct SlowLinkTests {
     /// Small questions get through while chunks are on their way.
     @Test func whatIsUnderWayDoesNotHoldUpTheRest() async throws {
         let binary = try #require(NATSServers.all.first)
-        try await Self.over(LinkProxy.Line(up: 300_000, delay: .milliseconds(20)), binary) { _, owner, _ in
+        try await Self.over(LinkProxy.Line(up: 300_000, delay: .milliseconds(20)), binary) { proxy, owner, _ in
             let chunks = (0..<6).map { _ in Self.chunk() }
             let sending = Task {
                 try await forAll(chunks.map(\.id)) { id async throws(FabricError) in
@@ -74,10 +74,9 @@ struct SlowLinkTests {
                     try await owner.publish(bytes, as: id, in: .numbered(1))
                 }
             }
-            try await Task.sleep(for: .seconds(8))
-            let start = ContinuousClock.now
+            while proxy.passed.up < Self.chunkSize { try await Task.sleep(for: .milliseconds(20)) }
             _ = try await owner.receipts(in: .numbered(1), limit: 1, wait: .milliseconds(1))
-            #expect(ContinuousClock.now - start < .seconds(7), "no more than a chunk or two is ahead of it")
+            #expect(proxy.passed.up < Self.chunkSize * chunks.count, "the question waited behind every chunk")
             try await sending.value
         }
     }

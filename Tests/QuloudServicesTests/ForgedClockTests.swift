@@ -3,12 +3,13 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudServices
 
 /// Somebody has the owner's machine for a while, and wants its snapshots gone by its own rule.
-@Suite struct ForgedClockTests {
+@Suite(.virtualTime) struct ForgedClockTests {
     /// A clock on the wall that was set forward.
     private struct ForgedTime: TimeSource {
         let base: TestTime
@@ -18,7 +19,7 @@ import Testing
         func sleep(for duration: Duration) async throws { try await base.sleep(for: duration) }
     }
 
-    private let time = TestTime(speed: 20)
+    private let time = TestTime.virtual
     private static let day: Duration = .seconds(86_400)
 
     private func holder(_ number: UInt8, _ fabric: SimulatedFabric) async throws -> Task<Void, Never> {
@@ -62,11 +63,7 @@ import Testing
         var set = BackupSet(name: "letters", paths: ["/home/letters"])
         set.keep.daily = 5
         let service = OwnerService(context, tree: InMemoryTree(), sets: BackupSets([set]))
-        var forgetting = try await service.forgetByRule(of: set, isDry: true, observer: { _ in })
-        // On a busy machine they may answer too late.
-        for _ in 0..<20 where context.clock.finding == .unknown {
-            forgetting = try await service.forgetByRule(of: set, isDry: true, observer: { _ in })
-        }
+        let forgetting = try await service.forgetByRule(of: set, isDry: true, observer: { _ in })
         #expect(forgetting.verdicts.count == 12 && forgetting.gone.isEmpty, "\(forgetting.gone.map(\.number))")
     }
 }

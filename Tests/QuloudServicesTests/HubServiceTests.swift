@@ -2,10 +2,11 @@ import QuloudCore
 import QuloudCrypto
 import QuloudServices
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
-@Suite struct HubServiceTests {
+@Suite(.virtualTime) struct HubServiceTests {
     private final class Broker: Sendable {
         private struct State {
             var book = HubService.Book()
@@ -205,7 +206,7 @@ import Testing
         // Its login ends once it has heard that.
         for _ in 0..<100 where !broker.logins.isEmpty {
             time.advance(by: .seconds(1))
-            try await Task.sleep(for: .milliseconds(10))
+            try await TestTime.pause(for: .milliseconds(10))
         }
         #expect(broker.logins.isEmpty)
     }

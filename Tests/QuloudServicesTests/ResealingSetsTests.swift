@@ -3,17 +3,18 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudServices
 
 /// How the chunks of a set lie is the set's own matter, whoever places them.
-@Suite struct ResealingSetsTests {
+@Suite(.virtualTime) struct ResealingSetsTests {
     private let time: TestTime
     private let fabric: SimulatedFabric
 
     init() {
-        time = TestTime(speed: 20)
+        time = TestTime.virtual
         fabric = SimulatedFabric(time: time)
     }
 

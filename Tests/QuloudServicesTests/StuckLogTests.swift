@@ -3,13 +3,14 @@ import QuloudCrypto
 import QuloudEventLogs
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudServices
 
-@Suite struct StuckLogTests {
+@Suite(.virtualTime) struct StuckLogTests {
     @Test func eventsThatWaitTooLongAreAProblem() async throws {
-        let (time, spool) = (TestTime(speed: 1), InMemoryLogSpool())
+        let (time, spool) = (TestTime.virtual, InMemoryLogSpool())
         let context = OwnerContext(
             keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
             catalog: InMemoryOwnerCatalog(), fabric: SimulatedFabric(time: time).owner(), time: time,

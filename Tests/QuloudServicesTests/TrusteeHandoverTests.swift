@@ -3,6 +3,7 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
@@ -21,7 +22,7 @@ private final class NodeSet: Sendable {
 
 /// An owner with the vault `papers`, its heir Mia, and four holders, of which the last is not a trustee.
 private final class Estate: Sendable {
-    let time = TestTime(speed: 20)
+    let time = TestTime.virtual
     let nodes: [NodeID]
     let service: OwnerService
     /// Holders that ignore requests about deeds and keys.
@@ -110,7 +111,7 @@ private final class Estate: Sendable {
     func access() async throws -> KeyAccess { try #require(try await TrustService(service).keyAccess().first) }
 }
 
-@Suite struct TrusteeHandoverTests {
+@Suite(.virtualTime) struct TrusteeHandoverTests {
     @Test func aNodeThatIsNoTrusteeReplacesNobody() async throws {
         let estate = try await Estate()
         let before = try await TrustService(estate.service).requiredTrust(of: "papers")

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct LinkConformanceTests {
@@ -7,9 +8,9 @@ import Testing
     func tlsConforms(_ rule: LinkConformance) async throws { try await rule.check { try LoopbackNode() } }
 
     /// - Parameter rate: of every machine's line; nil takes no time.
-    @Test(arguments: LinkConformance.allCases, [nil, 100e6] as [Double?])
+    @Test(.virtualTime, arguments: LinkConformance.allCases, [nil, 100e6] as [Double?])
     func simulationConforms(_ rule: LinkConformance, _ rate: Double?) async throws {
-        let network = SimulatedLinks()
+        let network = SimulatedLinks(time: TestTime.virtual)
         defer { network.close() }
         var count: UInt8 = 0
         try await rule.check {

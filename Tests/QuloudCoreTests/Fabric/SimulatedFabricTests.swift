@@ -1,22 +1,22 @@
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
-@Suite(.timeLimit(.minutes(10))) struct SimulatedFabricTests {
-    private let fabric = SimulatedFabric()
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct SimulatedFabricTests {
+    private let fabric = SimulatedFabric(time: TestTime.virtual)
 
     @Test(arguments: FabricConformance.allCases)
     func conforms(_ rule: FabricConformance) async throws { try await check(rule, hurries: true) }
 
-    /// Without those rules that bet on answers within a second: a busy machine loses the bet.
-    @Test(arguments: FabricConformance.allCases.filter { ![.askAllGathers, .silentNodesAreLeftOut].contains($0) })
+    @Test(arguments: FabricConformance.allCases)
     func conformsWithPatience(_ rule: FabricConformance) async throws { try await check(rule, hurries: false) }
 
     private func check(_ rule: FabricConformance, hurries: Bool) async throws {
         try await rule.check {
             var rules = SimulatedFabric.Rules()
             rules.hurries = hurries
-            let fabric = SimulatedFabric(rules: rules)
+            let fabric = SimulatedFabric(time: TestTime.virtual, rules: rules)
             let owner = fabric.owner()
             return FabricWorld(
                 owner: owner, as: owner.member, holders: [fabric.holder(), fabric.holder()],
@@ -65,7 +65,7 @@ import Testing
     @Test func goingAwayEndsAWait() async throws {
         let owner = fabric.owner()
         let waiting = Task { try await owner.receipts(in: .numbered(1), limit: 1, wait: .seconds(60)) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         fabric.setReachable(false)
         await #expect(throws: FabricError.self) { try await waiting.value }
     }
@@ -73,7 +73,7 @@ import Testing
     @Test func cancellingEndsAWait() async throws {
         let owner = fabric.owner()
         let waiting = Task { try await owner.receipts(in: .numbered(1), limit: 1, wait: .seconds(60)) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         waiting.cancel()
         await #expect(throws: FabricError.self) { try await waiting.value }
     }

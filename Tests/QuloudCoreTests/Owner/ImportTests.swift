@@ -1,10 +1,11 @@
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
 @testable import QuloudOwner
 
-@Suite struct ImportTests {
+@Suite(.virtualTime) struct ImportTests {
     private func snapshot(_ number: UInt64, at seconds: Int64, set: String = "a", isImported: Bool = false) -> Snapshot
     {
         var snapshot = Sample.snapshot(number, at: seconds).numbered(number)

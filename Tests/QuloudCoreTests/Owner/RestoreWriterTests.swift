@@ -1,11 +1,12 @@
 import QuloudCrypto
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
 @testable import QuloudOwner
 
-@Suite(.timeLimit(.minutes(10))) struct RestoreWriterTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct RestoreWriterTests {
     private let tree = InMemoryTree()
     private let gate = ByteGate(capacity: 1 << 20)
     private let attributes = EntryAttributes(mode: 0o750, user: 1, group: 2, modifiedSeconds: 7, modifiedNanoseconds: 8)
@@ -48,7 +49,7 @@ import Testing
     }
 
     private func wait(for name: String) async throws {
-        while !names.contains(name) { try await Task.sleep(for: .milliseconds(2)) }
+        while !names.contains(name) { try await TestTime.pause(for: .milliseconds(2)) }
     }
 
     /// Thousands of steps are read ahead; paths, link targets and extended attributes have up to 64 KiB each.
@@ -131,7 +132,7 @@ import Testing
             .finishDirectory(.base, .made, attributes),
         ]
         let restoring = Task { try await carryOut(steps) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         restoring.cancel()
         await #expect(throws: CancellationError.self) { try await restoring.value }
     }

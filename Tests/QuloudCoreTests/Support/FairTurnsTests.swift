@@ -1,8 +1,10 @@
+import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
 
-@Suite struct FairTurnsTests {
+@Suite(.virtualTime) struct FairTurnsTests {
     @Test(.timeLimit(.minutes(10))) func whoeverAsksALotWaitsBehindItself() async throws {
         let turns = FairTurns<Int>(width: 1, waitingMax: 3)
         #expect(await turns.enter(0))
@@ -15,7 +17,7 @@ import Testing
                     order.add(member)
                     turns.leave(member)
                 }
-                try await Task.sleep(for: .milliseconds(20))
+                try await TestTime.pause(for: .milliseconds(20))
             }
             #expect(await !turns.enter(1), "a fourth does not wait")
             turns.leave(0)
@@ -29,7 +31,7 @@ import Testing
         let turns = FairTurns<Int>(width: 1, waitingMax: 3)
         #expect(await turns.enter(0))
         let waiting = Task { await turns.enter(1) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         waiting.cancel()
         #expect(await !waiting.value)
         let next = Task { await turns.enter(2) }

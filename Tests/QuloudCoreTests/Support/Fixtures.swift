@@ -80,7 +80,10 @@ func testBytes(_ count: Int, seed: UInt64 = 1) -> [UInt8] { SeededEntropy(seed: 
 
 /// Some text that compresses well.
 func testText(_ count: Int) -> [UInt8] {
-    Array((0..<count / 16 + 1).flatMap { Array("line of text \($0 % 97) ".utf8) }.prefix(count))
+    let (lines, period) = (count / 16 + 1, 97)
+    func text(_ lines: Int) -> String { (0..<lines).map { "line of text \($0) " }.joined() }
+    let whole = String(repeating: text(period), count: lines / period) + text(lines % period)
+    return Array(Array(whole.utf8).prefix(count))
 }
 
 extension Array where Element == UInt8 {

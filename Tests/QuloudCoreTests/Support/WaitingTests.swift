@@ -1,12 +1,13 @@
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
 
-@Suite(.timeLimit(.minutes(10))) struct WaitingTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct WaitingTests {
     /// Waits until a condition holds that another task brings about.
     private func eventually(_ condition: () -> Bool) async {
-        while !condition() { await Task.yield() }
+        while !condition() { try? await TestTime.pause() }
     }
 
     // MARK: ByteGate
@@ -23,7 +24,7 @@ import Testing
                         $0.now += count
                         $0.most = max($0.most, $0.now)
                     }
-                    await Task.yield()
+                    try? await TestTime.pause()
                     inside.withLock { $0.now -= count }
                     gate.leave(count)
                 }
@@ -74,7 +75,7 @@ import Testing
                     gate.leave(index == 0 ? 10 : 1)
                 }
                 await eventually { started.withLock { $0 } == index + 1 }
-                try await Task.sleep(for: .milliseconds(5))
+                try await TestTime.pause(for: .milliseconds(5))
             }
             gate.leave(10)
             try await group.waitForAll()
@@ -86,7 +87,7 @@ import Testing
         let gate = ByteGate(capacity: 10)
         try await gate.enter(10)
         let waiting = Task { try await gate.enter(5) }
-        for _ in 0..<20 { await Task.yield() }
+        for _ in 0..<20 { try? await TestTime.pause() }
         waiting.cancel()
         await #expect(throws: CancellationError.self) { try await waiting.value }
         gate.leave(10)
@@ -98,9 +99,9 @@ import Testing
         let gate = ByteGate(capacity: 10)
         try await gate.enter(5)
         let large = Task { try await gate.enter(10) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         let small = Task { try await gate.enter(5) }
-        try await Task.sleep(for: .milliseconds(20))
+        try await TestTime.pause(for: .milliseconds(20))
         large.cancel()
         await #expect(throws: CancellationError.self) { try await large.value }
         try await small.value
@@ -109,7 +110,7 @@ import Testing
     @Test func aCancelledTaskDoesNotEnter() async throws {
         let gate = ByteGate(capacity: 10)
         let task = Task {
-            while !Task.isCancelled { await Task.yield() }
+            while !Task.isCancelled { try? await TestTime.pause() }
             try await gate.enter(10)
         }
         task.cancel()
@@ -154,7 +155,7 @@ import Testing
             }
             for item in 0..<2000 {
                 queue.put(item)
-                if item % 50 == 0 { await Task.yield() }
+                if item % 50 == 0 { try? await TestTime.pause() }
             }
             queue.close()
             return await group.reduce(into: []) { $0 += $1 }
@@ -165,7 +166,7 @@ import Testing
     @Test func closingWakesAllWhoWait() async {
         let queue = WorkQueue<Int>()
         let tasks = (0..<5).map { _ in Task { await queue.take() } }
-        for _ in 0..<20 { await Task.yield() }
+        for _ in 0..<20 { try? await TestTime.pause() }
         queue.close()
         for task in tasks { #expect(await task.value.isEmpty) }
     }
@@ -174,7 +175,7 @@ import Testing
         for _ in 0..<50 {
             let queue = WorkQueue<Int>()
             let cancelled = Task { await queue.take() }
-            await Task.yield()
+            try? await TestTime.pause()
             async let putting: Void = queue.put(1)
             cancelled.cancel()
             await putting
@@ -193,7 +194,7 @@ import Testing
         let promise = Promise<Int>()
         #expect(promise.current == nil)
         let tasks = (0..<5).map { _ in Task { try await promise.value() } }
-        for _ in 0..<20 { await Task.yield() }
+        for _ in 0..<20 { try? await TestTime.pause() }
         promise.fulfil(.success(7))
         for task in tasks { #expect(try await task.value == 7) }
         #expect(try await promise.value() == 7)
@@ -221,7 +222,7 @@ import Testing
         let promise = Promise<Int>()
         let cancelled = Task { try await promise.value() }
         let other = Task { try await promise.value() }
-        for _ in 0..<20 { await Task.yield() }
+        for _ in 0..<20 { try? await TestTime.pause() }
         cancelled.cancel()
         await #expect(throws: CancellationError.self) { try await cancelled.value }
         promise.fulfil(.success(1))

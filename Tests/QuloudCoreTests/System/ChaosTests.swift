@@ -166,7 +166,7 @@ extension SystemTests {
                 owner.tree.fillHome()
                 for pause in [0, 5, 20, 60, 150] {
                     let task = Task { try await owner.backup() }
-                    try await Task.sleep(for: .milliseconds(pause))
+                    try await TestTime.pause(for: .milliseconds(pause))
                     task.cancel()
                     _ = await task.result
                 }

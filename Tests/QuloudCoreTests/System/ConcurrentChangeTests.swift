@@ -110,7 +110,7 @@ extension SystemTests {
                     let slot = try await run.stage.submit(testBytes(1000)[...], source: [], purpose: .data)
                     let chunk = try await slot.value().ref.id
                     while try await owner.catalog.chunks([chunk]).isEmpty {
-                        try await Task.sleep(for: .milliseconds(10))
+                        try await TestTime.pause(for: .milliseconds(10))
                     }
                     await holders[0].stop()
                     _ = try await world.join(2)

@@ -2,12 +2,13 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
 
 /// What may go wrong between the steps: each of these once did.
-@Suite(.serialized, .timeLimit(.minutes(10))) struct DurabilityTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct DurabilityTests {
     /// Lets a holder answer questions of one kind as `answer` says.
     private func cheat(
         _ holder: TestHolder, _ kind: QuestionKind,
@@ -174,7 +175,7 @@ import Testing
                             inside.withLock { $0[key, default: 0] += 1 }
                             if inside.value[key] != 1 { overlaps.withLock { $0 += 1 } }
                         }
-                        await Task.yield()
+                        try? await TestTime.pause()
                         for key in mine { inside.withLock { $0[key, default: 0] -= 1 } }
                     }
                 }
@@ -245,7 +246,6 @@ import Testing
 
     @Test func holdersThatAreSlowToAnswerAreWaitedFor() async throws {
         try await World.with(holders: 3) { world, _ in
-            // Long enough that a busy machine's own delays do not matter on the fast clock.
             let owner = try world.owner { $0.placement.discovery = .seconds(60) }
             owner.tree.fillHome()
             // The twin waits for all answers that are on their way, unless it is told to be as impatient as a broker.
@@ -270,7 +270,7 @@ import Testing
                 }
             }
             let first = Task { try await owner.backup() }
-            while try await owner.replicaMap().isEmpty { try await Task.sleep(for: .milliseconds(2)) }
+            while try await owner.replicaMap().isEmpty { try await TestTime.pause(for: .milliseconds(2)) }
             first.cancel()
             await #expect(throws: (any Error).self) { try await first.value }
             let begun = try await owner.replicaMap()

@@ -138,7 +138,7 @@ extension SystemTests {
                                 try? await connection.send(crossing.bytes, to: Postbox(connection.member, mailbox))
                             }
                         }
-                        try? await Task.sleep(for: .milliseconds(2))
+                        try? await TestTime.pause(for: .milliseconds(2))
                     }
                 }
                 let result = try await owner.backup()

@@ -12,14 +12,10 @@ extension SystemTests {
             func bytes(_ count: Int) -> [UInt8] { SystemEntropy().bytes(count).map { count == 8 ? $0 | 0x80 : $0 } }
         }
 
-        /// An owner that has met all holders, and that a busy machine cannot make impatient.
+        /// An owner that has met all holders.
         private func owner(in world: World, _ edit: (inout OwnerSettings) -> Void = { _ in }) async throws -> TestOwner
         {
-            let owner = try world.owner {
-                $0.placement.discovery = .seconds(200)
-                ($0.placement.headPatience, $0.placement.askOthersAfter) = (.seconds(2000), .seconds(1000))
-                edit(&$0)
-            }
+            let owner = try world.owner(edit: edit)
             owner.tree.write("/home/file", testBytes(2000))
             _ = try await RollCall(owner.context).run()
             return owner

@@ -264,7 +264,7 @@ extension SystemTests {
                         {
                             break
                         }
-                        await Task.yield()
+                        try? await TestTime.pause()
                     }
                     step.cancel()
                     _ = await step.result
@@ -381,7 +381,7 @@ extension SystemTests {
 
         @Test func appendsAtTheSameTimeShareATransaction() async throws {
             let spool = InMemoryLogSpool()
-            let appender = LogAppender(spool, TestTime(speed: 1))
+            let appender = LogAppender(spool, TestTime.virtual)
             let name = try LogName("a")
             let numbers = try await withThrowingTaskGroup(of: ClosedRange<UInt64>.self) { group in
                 for key in 1...200 as ClosedRange<UInt64> {

@@ -1,13 +1,14 @@
 import QuloudCrypto
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
 @testable import QuloudCore
 
 /// Whatever the owner does, a broker that goes away in the middle costs time only, and is spoken of once.
-@Suite(.timeLimit(.minutes(10))) struct OutageTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct OutageTests {
     enum Operation: String, CaseIterable, Sendable { case backup, restore, audit, heal, recover, renew, locate }
 
     @Test(arguments: Operation.allCases) func everyOperationRidesItOut(_ operation: Operation) async throws {

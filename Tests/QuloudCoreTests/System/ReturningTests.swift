@@ -42,10 +42,8 @@ extension SystemTests {
             return owner
         }
 
-        /// Looks around until the node is seen: time runs fast here, and on a busy machine an answer may come late.
         private func see(_ node: TestHolder, again owner: TestOwner, after pause: Duration) async throws {
-            for _ in 0..<50 where try await owner.lookAround(after: pause).present.contains(node.id) { return }
-            Issue.record("the node is never seen")
+            #expect(try await owner.lookAround(after: pause).present.contains(node.id))
         }
 
         /// A disk with one unreadable sector: its excuses changed nothing, and it was challenged again without a pause.

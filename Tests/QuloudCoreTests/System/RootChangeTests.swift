@@ -98,7 +98,7 @@ extension SystemTests {
                         _ = await change.result
                         end.withLock { $0 = true }
                     }
-                    while world.crossings.value.count < sent + steps, !end.value { await Task.yield() }
+                    while world.crossings.value.count < sent + steps, !end.value { try? await TestTime.pause() }
                     change.cancel()
                     await watch.value
                     let head = try CatalogHead.verified(try #require(try await catalog.head()).bytes)

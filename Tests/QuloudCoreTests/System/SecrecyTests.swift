@@ -151,7 +151,7 @@ extension SystemTests {
                 try await connection.publish(
                     (0..<8).map { Ticket(address: .lane($0), chunk: .numbered(1), request: entropy.bytes(300)) })
                 holders[0].context.lanes.alert()
-                while world.fabric.ticketCount > 0 { try await Task.sleep(for: .milliseconds(10)) }
+                while world.fabric.ticketCount > 0 { try await TestTime.pause(for: .milliseconds(10)) }
                 #expect(try await owner.audit().lost.isEmpty)
             }
         }

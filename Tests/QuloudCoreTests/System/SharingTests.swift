@@ -37,8 +37,7 @@ extension SystemTests {
 
         /// Somebody else in the same fabric, who knows nothing but the words.
         private func reading(_ code: ShareCode, _ world: World, _ number: UInt8 = 9) throws -> ReadShare {
-            // Time runs fast here, and the machine may be busy.
-            let reader = try world.owner(number) { $0.placement.headPatience = .seconds(60) }
+            let reader = try world.owner(number)
             return try ReadShare(reader.context, ShareCode(words: code.words), over: InMemoryOwnerCatalog())
         }
 

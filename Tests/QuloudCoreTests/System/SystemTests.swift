@@ -1,4 +1,5 @@
+import QuloudTestTraits
 import Testing
 
-/// Owners, holders and a broker in one process, one world at a time: each keeps a processor busy by itself.
-@Suite(.serialized, .timeLimit(.minutes(10))) enum SystemTests {}
+/// Owners, holders and a broker in one process.
+@Suite(.virtualTime, .timeLimit(.minutes(10))) enum SystemTests {}

@@ -60,8 +60,7 @@ extension SystemTests {
             let owner = try world.owner { $0.quorum = min(3, holders.count) }
             for number in 0..<20 { owner.tree.write("/home/\(number)", testBytes(9000, seed: UInt64(number))) }
             try await owner.backup()
-            // Nobody else is waited for while time runs fast.
-            let mia = try world.owner(9) { $0.placement.headPatience = .seconds(60) }
+            let mia = try world.owner(9)
             try await mia.know(holders)
             let record = try await GiveDeeds(owner.context).newTrust(
                 of: "default", to: holders.map(\.id), needed: needed, as: "Ada")

@@ -113,7 +113,7 @@ extension SystemTests {
                         defer { isOver.withLock { $0 = true } }
                         return try await reseal(owner)
                     }
-                    while world.crossings.value.count < sent + steps, !isOver.value { await Task.yield() }
+                    while world.crossings.value.count < sent + steps, !isOver.value { try? await TestTime.pause() }
                     move.cancel()
                     if case .failure = await move.result { interrupted += 1 }
                     let snapshot = try #require(try await owner.catalog.snapshots().first)
@@ -141,7 +141,7 @@ extension SystemTests {
                 let sent = world.crossings.value.count
                 let move = Task { try await reseal(owner) }
                 while world.crossings.value.count < sent + 60, try await newest(owner).takesEarlier {
-                    await Task.yield()
+                    try? await TestTime.pause()
                 }
                 move.cancel()
                 _ = await move.result

@@ -7,8 +7,7 @@ import QuloudTestKit
 
 /// A whole fabric in one process: a simulated broker, holders and owners with all that they keep in memory.
 final class World: Sendable {
-    /// Twenty times as fast as the real thing.
-    let time = TestTime(speed: 20)
+    let time = TestTime.virtual
     let fabric: SimulatedFabric
     /// Every byte that crossed the fabric.
     let crossings = Shared<[Crossing]>([])
@@ -156,9 +155,6 @@ struct TestOwner: Sendable {
         edit: (inout OwnerSettings) -> Void
     ) throws {
         var settings = OwnerSettings()
-        // Time runs fast here, and on a busy machine a short outage becomes a long one.
-        settings.placement.giveUpAfter = .seconds(2000)
-        settings.brokerPatience = .seconds(2000)
         edit(&settings)
         self.catalog = catalog
         self.connection = connection
@@ -208,12 +204,7 @@ struct TestOwner: Sendable {
     }
     func heal() async throws -> HealResult { try await Heal(context, tree: tree, observer: observer).run() }
     func recover(withoutList: Bool = false, withForgotten: Bool = false) async throws -> RecoverResult {
-        // A new catalog expects nobody, so a holder that a busy machine delays would count as away.
-        var settings = context.settings
-        settings.placement.discovery = max(settings.placement.discovery, .seconds(10))
-        return try await Recover(
-            context.with(settings), observer: observer, withoutList: withoutList, withForgotten: withForgotten
-        ).run()
+        try await Recover(context, observer: observer, withoutList: withoutList, withForgotten: withForgotten).run()
     }
 
     func forget(_ snapshots: Snapshot...) async throws {

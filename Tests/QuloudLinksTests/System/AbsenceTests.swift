@@ -17,8 +17,6 @@ extension LinkSystemTests {
                 world.network.stall(between: node.id, and: holders[0].id)
                 node.links.noteMove()
                 try await world.time.flow(until: { node.fabric.isAbsent(holders[0].id) })
-                // On a busy machine, the healthy link may not have kept up with the clock.
-                try await world.link(holders[1], to: node)
                 let chunk = try await owner.chunk(at: holders[0])
                 for _ in 0..<20 { _ = try await ChunkFetcher(owner.context).fromHolders(chunk) }
                 #expect(world.relayed.all.isEmpty)

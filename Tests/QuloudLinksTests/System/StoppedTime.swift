@@ -1,8 +1,8 @@
 import QuloudCore
 import QuloudTestKit
 
-/// A clock on which short pauses pass by themselves, and timeouts only while a test lets time flow. A slow machine
-/// therefore cannot make a healthy link look dead.
+/// A clock on which short pauses pass by themselves, and timeouts only while a test lets time flow. A test
+/// that needs a timeout to finish has to say so.
 final class StoppedTime: TimeSource {
     private let manual = ManualTime()
 
@@ -13,17 +13,16 @@ final class StoppedTime: TimeSource {
         if duration > .milliseconds(500) {
             try await manual.sleep(for: duration)
         } else {
-            try await Task.sleep(for: duration / 20)
+            try await TestTime.pause(for: duration)
         }
     }
 
     func end() { manual.end() }
 
-    /// Each step queues behind the work that the last one woke, so time flows more slowly on a busy machine.
     func flow(until isOver: () -> Bool) async throws {
         while !isOver() {
             manual.advance(by: .milliseconds(250))
-            try await Task.sleep(for: .milliseconds(4))
+            try await TestTime.pause(for: .milliseconds(250))
         }
     }
 
@@ -39,6 +38,6 @@ final class StoppedTime: TimeSource {
 func eventually(_ isTrue: () async throws -> Bool) async throws {
     while true {
         if try await isTrue() { return }
-        try await Task.sleep(for: .milliseconds(2))
+        try await TestTime.pause(for: .milliseconds(10))
     }
 }

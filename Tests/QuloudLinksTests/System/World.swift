@@ -2,10 +2,11 @@ import QuloudCore
 import QuloudLinks
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
-/// Owners and holders with their real services, one world at a time.
-@Suite(.serialized, .timeLimit(.minutes(10))) enum LinkSystemTests {}
+/// Owners and holders with their real services.
+@Suite(.virtualTime, .timeLimit(.minutes(10))) enum LinkSystemTests {}
 
 /// A broker, a network of links and some nodes, all in memory.
 final class World: Sendable {
@@ -23,7 +24,7 @@ final class World: Sendable {
         // Holders send no heartbeats while time stands still.
         rules.redeliverAfter = .seconds(86_400)
         // The broker's polls have to end, so its clock runs.
-        broker = SimulatedFabric(time: TestTime(speed: 20), rules: rules)
+        broker = SimulatedFabric(time: TestTime.virtual, rules: rules)
         network = SimulatedLinks(time: time)
         let relayed = self.relayed
         broker.tap { crossing in

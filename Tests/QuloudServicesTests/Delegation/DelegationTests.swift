@@ -3,41 +3,15 @@ import QuloudCrypto
 import QuloudHolder
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
 @testable import QuloudServices
 
-/// Follows the real clock, but leaves out the time for which other tests keep this one waiting. A request would expire.
-private final class PatientTime: TimeSource {
-    private let state = Mutex((uptime: Duration.zero, readAt: ContinuousClock.now))
-    private let startedAt = TestTime().now
-    private let step = Duration.milliseconds(50)
-
-    var now: Timestamp { startedAt.advanced(by: uptime) }
-    var uptime: Duration {
-        state.withLock { state in
-            let moment = ContinuousClock.now
-            state = (state.uptime + min(moment - state.readAt, step), moment)
-            return state.uptime
-        }
-    }
-
-    /// In steps that each wait their turn, so that a timeout cannot overtake a response that waits too.
-    func sleep(for duration: Duration) async throws {
-        var left = duration
-        repeat {
-            try await Task.sleep(for: min(left, step))
-            left -= step
-        } while left > .zero
-    }
-
-    func live(_ duration: Duration) { state.withLock { $0.uptime += duration } }
-}
-
 /// An owner with two copies of a backup on the first two of three holders. The third is its delegate.
 private final class Circle {
-    let time = PatientTime()
+    let time = TestTime.virtual
     let fabric: SimulatedFabric
     let tree = InMemoryTree()
     let owner: OwnerService
@@ -65,12 +39,11 @@ private final class Circle {
     deinit { for task in running { task.cancel() } }
 
     private static func service(
-        _ number: UInt8, _ fabric: SimulatedFabric, _ time: PatientTime, _ tree: InMemoryTree
+        _ number: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ tree: InMemoryTree
     ) throws -> OwnerService {
         var settings = OwnerSettings()
         (settings.quorum, settings.grace, settings.coverWithin) = (2, .seconds(3600), .seconds(3600))
         settings.chunkSizes = ChunkSizes(least: 1024, average: 2048, most: 4096, bundled: 512)
-        settings.placement.giveUpAfter = .seconds(2000)
         let node = try TokenBench.keys(number).id
         let context = OwnerContext(
             keys: try OwnerKeys(root: SecretBytes(copying: TokenBench.bytes(number))), catalog: InMemoryOwnerCatalog(),
@@ -118,7 +91,7 @@ private final class Circle {
     }
 }
 
-@Suite struct DelegationTests {
+@Suite(.virtualTime) struct DelegationTests {
     private let hours = Duration.seconds(7200)
 
     @Test(arguments: [true, false]) func aRestoredCopyCountsOnlyIfItsHolderProvesIt(isIntact: Bool) async throws {

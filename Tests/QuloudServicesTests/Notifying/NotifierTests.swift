@@ -1,12 +1,13 @@
 import QuloudCore
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
 @testable import QuloudServices
 
-@Suite struct NotifierTests {
+@Suite(.virtualTime) struct NotifierTests {
     /// Takes messages, or hangs for ever.
     private final class Channel: MessageChannel {
         private let log = Mutex<[String]>([])
@@ -15,7 +16,7 @@ import Testing
         init(hangs: Bool = false) { self.hangs = hangs }
 
         func deliver(_ message: HookMessage) async throws {
-            if hangs { try await Task.sleep(for: .seconds(3600)) }
+            if hangs { try await TestTime.pause(for: .seconds(3600)) }
             if message.text == "unacceptable" { throw MessageRefused(Failure(.failed, "status 400")) }
             log.withLock { $0.append("\(message.event) \(message.finding ?? "")") }
         }
@@ -52,7 +53,7 @@ import Testing
         defer { task.cancel() }
         for _ in 0..<2000 where !condition() {
             time.advance(by: .seconds(1))
-            try await Task.sleep(for: .milliseconds(1))
+            try await TestTime.pause(for: .milliseconds(1))
         }
         task.cancel()
         await task.value
@@ -107,7 +108,7 @@ import Testing
         let task = Task { await notifier.run() }
         for _ in 0..<200 {
             time.advance(by: .seconds(5))
-            try await Task.sleep(for: .milliseconds(1))
+            try await TestTime.pause(for: .milliseconds(1))
         }
         task.cancel()
         await task.value

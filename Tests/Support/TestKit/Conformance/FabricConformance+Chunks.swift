@@ -84,7 +84,7 @@ extension FabricConformance {
             await owner.free([id], in: box)
             try await owner.publish(bytes, as: id, in: box)
             try await owner.publish(scene.chunk().bytes, as: scene.chunk().id, in: box)
-            try await Task.sleep(for: .milliseconds(300))
+            try await TestTime.pause(for: .milliseconds(300))
             try require(try await owner.has(id, in: box), "a chunk published after it was freed is gone")
         case .closedMailboxForgets:
             try await owner.publish(bytes, as: id, in: box)

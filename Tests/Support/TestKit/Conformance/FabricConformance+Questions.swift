@@ -103,9 +103,9 @@ extension FabricConformance {
         }
         let honest: Answering = { question in
             while !junkSent.all.contains(where: { $0.request == question.request }), !Task.isCancelled {
-                try? await Task.sleep(for: .milliseconds(5))
+                try? await TestTime.pause(for: .milliseconds(5))
             }
-            try? await Task.sleep(for: .milliseconds(100))
+            try? await TestTime.pause(for: .milliseconds(100))
             return [7] + question.request
         }
         try await serving(scene, [(node, impostor), (node, honest)]) {
@@ -177,10 +177,10 @@ extension FabricConformance {
                     continue
                 }
                 let limit = self == .askAllKeepsTheLimit ? 1 : 2
-                let start = ContinuousClock.now
-                let answers = try await owner.askAll(kind, patience: .seconds(20), limit: limit) { _ in [9] }
+                let start = scene.time.uptime
+                let answers = try await owner.askAll(kind, patience: Self.endless, limit: limit) { _ in [9] }
                 try require(
-                    ContinuousClock.now - start < .seconds(15), "waited on although \(limit) answers are enough")
+                    scene.time.uptime - start < Self.endless, "waited on although \(limit) answers are enough")
                 let expected: Set<[UInt8]> = [[1, 9], [2, 9]]
                 try require(
                     answers.count == limit && expected.isSuperset(of: answers), "answers to \(kind): \(answers)")

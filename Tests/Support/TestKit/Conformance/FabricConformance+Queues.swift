@@ -19,20 +19,20 @@ extension FabricConformance {
             try require((1...4).contains(taken.count), "asked for 4 of 10 tickets, got \(taken.count)")
             try require(try await scene.take(10 - taken.count, from: .lane(3)).count, is: 10 - taken.count, "the rest")
         case .emptyLaneWaitsThenGivesNone:
-            let start = ContinuousClock.now
+            let start = scene.time.uptime
             let none = try await scene.first.tickets(from: .lane(5), limit: 4, wait: .milliseconds(300))
-            try require(none.isEmpty && ContinuousClock.now - start >= .milliseconds(250), "an empty lane did not wait")
+            try require(none.isEmpty && scene.time.uptime - start >= .milliseconds(250), "an empty lane did not wait")
             try require(
                 try await scene.first.tickets(from: .lane(5), limit: 4, wait: .zero).isEmpty,
                 "an empty lane gave tickets")
         case .ticketEndsTheWait:
             let ticket = scene.tickets(1, to: .lane(6))
-            let start = ContinuousClock.now
-            async let taken = scene.first.tickets(from: .lane(6), limit: 16, wait: .seconds(110))
-            try await Task.sleep(for: .milliseconds(200))
+            let start = scene.time.uptime
+            async let taken = scene.first.tickets(from: .lane(6), limit: 16, wait: Self.endless)
+            try await TestTime.pause(for: .milliseconds(200))
             try await owner.publish(ticket)
             try require(try await taken.map(\.payload) == ticket.map(\.request), "another ticket came")
-            try require(ContinuousClock.now - start < .seconds(100), "a ticket did not end the wait")
+            try require(scene.time.uptime - start < Self.endless, "a ticket did not end the wait")
         case .sameTicketAgainIsFine:
             let tickets = scene.tickets(1, to: .lane(0))
             for _ in 0..<3 { try await owner.publish(tickets) }
@@ -104,10 +104,10 @@ extension FabricConformance {
         try require(taken.count, is: 2, "tickets taken")
         switch self {
         case .laterComesAgain:
-            let start = ContinuousClock.now
+            let start = scene.time.uptime
             try await scene.first.settle(taken, .later(.milliseconds(500)))
             let early = try await scene.second.tickets(from: .lane(1), limit: 2, wait: .zero)
-            let isEarly = ContinuousClock.now - start < .milliseconds(500)
+            let isEarly = scene.time.uptime - start < .milliseconds(500)
             try require(early.isEmpty || !isEarly, "a ticket came again before its time")
             if !early.isEmpty { return }
             let again = try await scene.take(2, from: .lane(1), by: scene.second)

@@ -80,10 +80,14 @@ package enum FabricConformance: String, ConformanceRule {
         }
     }
 
+    /// A wait that must end early. By the real clock, the time limit of the test expires first.
+    static let endless = Duration.seconds(3600)
+
     /// What a rule plays with.
     struct Scene: Sendable {
         let world: FabricWorld
         let entropy = SeededEntropy(seed: 42)
+        let time = TestTime()
         var owner: any OwnerFabric { world.owner }
         var first: any HolderFabric { world.holders[0] }
         var second: any HolderFabric { world.holders[1] }
@@ -138,24 +142,24 @@ package enum FabricConformance: String, ConformanceRule {
 
     /// Repeats until the condition holds; a failure after some seconds.
     func eventually(_ what: String, _ condition: () async throws -> Bool) async throws {
-        let deadline = ContinuousClock.now + .seconds(120)
-        while ContinuousClock.now < deadline {
+        let time = TestTime()
+        while time.uptime < .seconds(120) {
             if try await condition() { return }
-            try await Task.sleep(for: .milliseconds(20))
+            try await TestTime.pause(for: .milliseconds(20))
         }
         try require(false, what)
     }
 
     /// Repeats what the broker refuses while it comes back.
     func patiently<Value>(_ operation: () async throws -> Value) async throws -> Value {
-        let deadline = ContinuousClock.now + .seconds(120)
+        let time = TestTime()
         while true {
             do {
                 return try await operation()
             } catch let error as FabricError {
-                guard ContinuousClock.now < deadline else { throw error }
+                guard time.uptime < .seconds(120) else { throw error }
             }
-            try await Task.sleep(for: .milliseconds(50))
+            try await TestTime.pause(for: .milliseconds(50))
         }
     }
 }

@@ -142,7 +142,7 @@ package enum LinkConformance: String, ConformanceRule {
         case .cancelledFrameIsDropped:
             try await block(near)
             let send = Task { try await near.send(.sample(98, size: 40_000)) }
-            try await Task.sleep(for: .milliseconds(20))
+            try await TestTime.pause(for: .milliseconds(20))
             send.cancel()
             try require(try await failure { try await send.value }, is: .closed, "a cancelled send")
             near.post(last)
@@ -250,6 +250,6 @@ extension LinkConformance {
 
     /// Only the test's time limit ends the wait.
     private func eventually(_ condition: () -> Bool) async throws {
-        while !condition() { try await Task.sleep(for: .milliseconds(5)) }
+        while !condition() { try await TestTime.pause(for: .milliseconds(5)) }
     }
 }

@@ -105,7 +105,7 @@ package final class SimulatedFabric: Sendable {
     let bell = Bell()
     let time: any TimeSource
 
-    package init(time: any TimeSource = TestTime(), rules: Rules = Rules()) {
+    package init(time: any TimeSource, rules: Rules = Rules()) {
         self.time = time
         state = Mutex(State(rules: rules))
     }

@@ -43,7 +43,7 @@ package final class SimulatedLinks: Sendable {
     private let state = Mutex(SimulatedNetwork())
     private let hooks = Mutex(Hooks())
 
-    package init(time: any TimeSource = TestTime()) { self.time = time }
+    package init(time: any TimeSource) { self.time = time }
 
     /// A node's process on the machine with this address, which is switched on if it was off. The machine keeps its
     /// settings and counters from one carrier to the next.
