@@ -70,11 +70,8 @@ import Testing
     /// The machine is gone, with the event that only it had.
     private func recover(_ fleet: Fleet) async throws {
         await fleet.owner.stop()
-        let other = Node("other", in: fleet.folder, fleet.login)
-        try fleet.folder.write("words", fleet.words.joined(separator: " "))
-        chmod(fleet.folder.path + "/words", 0o600)
-        let recovered = try await other.run(
-            "recover", "--words-file", fleet.folder.path + "/words", "--data-dir", other.data, "--broker", fleet.broker)
+        let other = Node("other", in: fleet.folder, fleet.broker.settings)
+        let recovered = try await fleet.recover(on: other)
         #expect(recovered.exit == .code(0), "\(recovered)")
         let all = try await other.run("log", "query", "house", "--json")
         #expect(all.lines(Line.self).map(\.number) == Array(1...2501), "\(all)")

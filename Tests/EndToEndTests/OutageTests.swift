@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test(arguments: Outage.allCases) func everyOperationRidesOutABroker(_ outage: Outage) async throws {
-        try await Fleet.with(holders: 3, quorum: 2) { fleet in
+        try await Fleet.with(holders: 3, quorum: 2, login: .password) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 16)
             try await fleet.withOwnerBehindLine { owner, proxy in
                 let backup = try await owner.run("backup", documents.path)

@@ -40,7 +40,7 @@ import Testing
 
     /// A second machine sees and restores what the first backs up, and never backs up itself.
     @Test(.timeLimit(.minutes(10))) func aSecondMachineReadsOnly() async throws {
-        try await Fleet.with(holders: 2, quorum: 2) { fleet in
+        try await Fleet.with(holders: 2, quorum: 2, login: .password) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
             // One holder comes later; the file that is wanted most comes first.
@@ -48,9 +48,9 @@ import Testing
             try fleet.folder.write("words", fleet.words.joined(separator: " "))
             chmod(fleet.folder.path + "/words", 0o600)
             let second = Node(
-                "second", in: fleet.folder, fleet.login.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
+                "second", in: fleet.folder, fleet.broker.settings.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
             let recovering = try await second.begin(
-                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
+                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker.url, "--data-dir",
                 second.data, "--read-only", "--wait", "1m", "--first", documents.path + "/inside", "--to",
                 second.folder + "/first", "--json")
             let first = second.folder + "/first" + documents.path + "/inside/zeros"
@@ -61,9 +61,10 @@ import Testing
             #expect(try recovered.object(RecoverReport.self).first?.files == 4, "\(recovered)")
 
             // What is not there to come first keeps nothing else from coming back.
-            let third = Node("third", in: fleet.folder, fleet.login.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
+            let third = Node(
+                "third", in: fleet.folder, fleet.broker.settings.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
             let other = try await third.run(
-                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
+                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker.url, "--data-dir",
                 third.data, "--read-only", "--first", documents.path + "/nowhere", "--to", third.folder + "/first")
             #expect(
                 other.exit == .code(3) && other.text.contains("the files named with --first were not restored"),

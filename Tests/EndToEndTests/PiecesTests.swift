@@ -9,7 +9,7 @@ import Testing
 @Suite struct PiecesTests {
     @Test(.timeLimit(.minutes(10))) func twoOfFiveHoldersAreLostAndReplaced() async throws {
         let settings = ["QULOUD_OWNER_PIECES": "3 of 5"]
-        try await Fleet.with(holders: 5, quorum: 2, owner: settings) { fleet in
+        try await Fleet.with(holders: 5, quorum: 2, login: .password, owner: settings) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 6)
             let original = try description(of: documents.path)
             let backup = try await fleet.owner.run("backup", documents.path)
@@ -35,9 +35,9 @@ import Testing
 
             try fleet.folder.write("words", fleet.words.joined(separator: " "))
             chmod(fleet.folder.path + "/words", 0o600)
-            let fresh = Node("fresh", in: fleet.folder, fleet.login.merging(settings) { $1 })
+            let fresh = Node("fresh", in: fleet.folder, fleet.broker.settings.merging(settings) { $1 })
             let recovered = try await fresh.run(
-                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
+                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker.url, "--data-dir",
                 fresh.data, "--quorum", "2", "--first", documents.path + "/inside", "--to", fresh.folder + "/first",
                 "--json")
             #expect(recovered.exit == .code(0), "\(recovered)")

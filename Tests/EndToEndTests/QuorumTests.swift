@@ -29,8 +29,9 @@ import Testing
 
     /// Neither holders nor broker see plaintext, names or keys; a broker that keeps what waits for its quorum on disk
     /// neither.
-    @Test(.timeLimit(.minutes(10))) func nothingReadableLiesWithHoldersOrTheBroker() async throws {
-        try await Fleet.with(holders: 2, hub: ["QULOUD_BROKER_DATA_IN": "file"]) { fleet in
+    @Test(.timeLimit(.minutes(10)), arguments: Broker.Login.allCases)
+    func nothingReadableLiesWithHoldersOrTheBroker(login: Broker.Login) async throws {
+        try await Fleet.with(holders: 2, login: login, hub: ["QULOUD_BROKER_DATA_IN": "file"]) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             let backup = try await fleet.owner.run("backup", documents.path)
             #expect(backup.exit == .code(3), "\(backup)")

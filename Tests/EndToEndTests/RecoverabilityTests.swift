@@ -68,10 +68,8 @@ import Testing
             #expect(try await fleet.findings().contains(.notRestorable))
 
             await fleet.owner.stop()
-            try fleet.folder.write("words", fleet.words.joined(separator: " "))
             let new = Node("new", in: fleet.folder, fleet.owner.settings)
-            let recovery = try await new.run(
-                "recover", "--words-file", folder + "/words", "--data-dir", new.data, "--broker", fleet.broker)
+            let recovery = try await fleet.recover(on: new)
             #expect(recovery.text.contains("2 snapshots"), "\(recovery)")
             #expect(try await new.run("restore", first, "--to", folder + "/out").exit == .code(0))
         }

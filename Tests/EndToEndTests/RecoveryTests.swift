@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(10))) func aHolderThatFailsToReadOnceIsAskedAgain() async throws {
-        try await Fleet.with(holders: 1, quorum: 1) { fleet in
+        try await Fleet.with(holders: 1, quorum: 1, login: .password) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
             await fleet.owner.stop()
@@ -108,9 +108,10 @@ import Testing
             let blobs = fleet.holders[0].blobs
             for blob in blobs { #expect(rename(blob, blob + ".away") == 0 && symlink(blob, blob) == 0) }
             try fleet.folder.write("words", fleet.words.joined(separator: " "))
-            let new = Node("new", in: fleet.folder, fleet.login.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
+            let new = Node(
+                "new", in: fleet.folder, fleet.broker.settings.merging(["QULOUD_HOLDER_ENABLED": "false"]) { $1 })
             let recovering = try await new.begin(
-                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir",
+                "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker.url, "--data-dir",
                 new.data, "--wait", "5m")
             try await eventually("it has failed once") { try recovering.soFar().text.contains("waiting for more") }
             for blob in blobs { #expect(rename(blob + ".away", blob) == 0) }

@@ -12,8 +12,8 @@ import Testing
             let (owner, folder) = (fleet.owner, fleet.folder.path)
             _ = try Documents(at: folder + "/docs", megabytes: 2)
             #expect(try await owner.run("backup", folder + "/docs").exit == .code(0))
-            let mia = Node("mia", in: fleet.folder, fleet.login.merging(Fleet.ownerSettings) { $1 })
-            try await mia.make("--no-holder", "--broker", fleet.broker)
+            let mia = Node("mia", in: fleet.folder, fleet.broker.settings.merging(Fleet.ownerSettings) { $1 })
+            try await fleet.broker.admit(mia, "--no-holder")
             try await mia.start()
             do {
                 try await byWords(from: owner, to: mia, folder)

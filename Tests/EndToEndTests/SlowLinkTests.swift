@@ -19,7 +19,7 @@ import Testing
     /// cut short by a kill is not sent again either.
     @Test func aLargeFileGoesThroughASlowLink() async throws {
         try await Trial.run { trial in
-            try await Fleet.with(holders: 2, quorum: 2) { fleet in
+            try await Fleet.with(holders: 2, quorum: 2, login: .password) { fleet in
                 try await fleet.withOwnerBehindLine { try await send(trial, fleet, $0, over: $1) }
             }
         }

@@ -101,10 +101,7 @@ import Testing
         try FileManager.default.removeItem(atPath: fleet.owner.folder)
         let fresh = Node("fresh", in: fleet.folder, fleet.owner.settings)
         #expect(fleet.words.count == 24)
-        try fleet.folder.write("words", fleet.words.joined(separator: "\n") + "\n")
-        let recovered = try await fresh.run(
-            "recover", "--words-file", fleet.folder.path + "/words", "--broker", fleet.broker, "--data-dir", fresh.data,
-            "--json")
+        let recovered = try await fleet.recover(on: fresh, "--json")
         #expect(recovered.exit == .code(0), "\(recovered)")
         let report = try recovered.object(RecoverReport.self)
         #expect(report.snapshots == snapshots)

@@ -25,8 +25,8 @@ import Testing
                     toFile: folder + "/photos/\(name).txt", atomically: true, encoding: .utf8)
             }
             #expect(try await owner.run("backup", folder + "/photos", "--vault", "photos").exit == .code(0))
-            let mia = Node("mia", in: fleet.folder, fleet.login.merging(Fleet.ownerSettings) { $1 })
-            try await mia.make("--no-holder", "--broker", fleet.broker)
+            let mia = Node("mia", in: fleet.folder, fleet.broker.settings.merging(Fleet.ownerSettings) { $1 })
+            try await fleet.broker.admit(mia, "--no-holder")
             try await mia.start()
             do {
                 try await mia.run("contact", "--name", "Mia", "--json").object(ContactReport.self).card.write(

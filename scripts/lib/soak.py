@@ -1,8 +1,9 @@
-"""Runs ten daemons against a real broker for hours, with trouble, and counts. See scripts/force --help.
+"""Runs ten daemons and a broker host for hours, with trouble, and counts. See scripts/force --help.
 
 Usage: soak.py --binary QULOUD --server NATS-SERVER --shim LIBRARY [--hours H] [--pace S] [--seed N] [--output FILE]
 
-Three of the ten are owners and holders, the rest holders; the last has room for little. Each owner changes a folder,
+Three of the ten are owners and holders, the rest holders; the last has room for little. All join by invitation, and one
+owner and two holders have their links off, so that the broker relays their data. Each owner changes a folder,
 backs it up, audits, heals and restores, and compares what it restores with what was there. Meanwhile the broker is
 killed and stopped, daemons are killed, stopped and restarted, and blobs are deleted and falsified at one holder at a
 time. In the end all of that stops, and everything must be protected, proved and restored.
@@ -11,6 +12,7 @@ time. In the end all of that stops, and everything must be protected, proved and
 import argparse
 import collections
 import concurrent.futures
+import contextlib
 import ctypes
 import hashlib
 import importlib.util
@@ -30,6 +32,7 @@ import traceback
 HERE = os.path.dirname(os.path.abspath(__file__))
 OWNERS, HOLDERS = 3, 7
 QUORUM = 3
+RELAYED = {2, 3, 4}
 MB = 1 << 20
 # Longer than any operation takes: who is still at work then hangs.
 PATIENCE = 1200
@@ -164,7 +167,7 @@ class Node:
         self.environment = {
             "PATH": "/usr/bin:/bin:/usr/sbin", "HOME": self.folder, "TZ": "UTC", "LD_PRELOAD": soak.options.shim,
             "SWIFT_BACKTRACE": "enable=no", "LD_LIBRARY_PATH": os.environ.get("LD_LIBRARY_PATH", ""),
-            "QULOUD_NODE_LABEL": name, "QULOUD_FABRIC_USER": "soak", "QULOUD_FABRIC_PASSWORD_FILE": soak.password,
+            "QULOUD_NODE_LABEL": name, "QULOUD_LINKS_LAN_DISCOVERY": "false",
             "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "64 MiB",
             "QULOUD_AUDIT_RETRY_AFTER": "10s", "QULOUD_AUDIT_GRACE": "30m", "QULOUD_AUDIT_COVER_WITHIN": "1h",
             "QULOUD_LOG_FORMAT": "text", **settings,
@@ -177,12 +180,21 @@ class Node:
     def command(self, words):
         return [self.soak.options.binary, *words, "--config", self.configuration]
 
-    def make(self):
-        words = ["init", "--data-dir", os.path.join(self.folder, "data"), "--broker", self.soak.address, "--json"]
-        words += ["--quorum", str(QUORUM)] if self.is_owner else ["--no-owner"]
-        status, text = self.run(*words)
+    def make(self, *words):
+        self.result(*words, "--data-dir", os.path.join(self.folder, "data"),
+                    *(["--quorum", str(QUORUM)] if self.is_owner else ["--no-owner"]))
+
+    def result(self, *words):
+        """What a command that has to succeed reports."""
+        status, text = self.run(*words, "--json")
         if status != 0:
-            raise RuntimeError(f"init of {self.name}: {status}\n{text}")
+            raise RuntimeError(f"{words[0]} on {self.name}: {status}\n{text}")
+        return last_object(text)
+
+    def linked(self):
+        """The names of the peers to which it has a direct link."""
+        links = last_object(self.run("status", "--json")[1]).get("machine", {}).get("links", {})
+        return {peer.get("name") for peer in links.get("peers", []) if peer["path"] == "direct"}
 
     def run(self, *words):
         """A command to its end: its exit status, and what it printed."""
@@ -394,28 +406,27 @@ def last_object(text):
     return {}
 
 
-class Broker:
-    """A real nats-server."""
+class Host(Node):
+    """The node that runs the broker, a real nats-server, and invites the others."""
 
     def __init__(self, soak):
-        self.soak = soak
-        self.configuration = os.path.join(soak.work, "broker.conf")
-        with open(self.configuration, "w", encoding="utf-8") as file:
-            file.write(f"""
-listen: "127.0.0.1:{soak.port}"
-jetstream {{ store_dir: "{soak.work}/broker", max_memory_store: 1GB, max_file_store: 16GB }}
-authorization {{ user: soak, password: "{soak.secret}" }}
-""")
-        self.process = None
+        super().__init__(soak, "host", False, {
+            "QULOUD_BROKER_SERVER": soak.options.server, "QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1"})
 
-    def start(self):
-        self.process = Process(self.soak, "broker", [self.soak.options.server, "-c", self.configuration],
-                               dict(os.environ), os.path.join(self.soak.work, "broker.log"))
+    def admit(self, node):
+        invitation = self.result("invite", node.name, "--ticket")
+        node.make("join", invitation["address"], invitation["code"])
 
-    def kill(self):
-        self.process.signal(signal.SIGKILL)
-        self.process.wait(30)
-        self.process.clean()
+    def server(self):
+        """The process id of its nats-server, or None while that is being replaced."""
+        try:
+            with open(os.path.join(self.folder, "data/broker/broker.pid"), encoding="ascii") as file:
+                pid = int(file.read())
+            with open(f"/proc/{pid}/stat", encoding="utf-8") as file:
+                parent = int(file.read().rpartition(")")[2].split()[1])
+        except (OSError, ValueError):
+            return None
+        return pid if parent == self.daemon.popen.pid else None
 
 
 class Soak:
@@ -430,26 +441,29 @@ class Soak:
         self.work = tempfile.mkdtemp(prefix="quloud-soak-", dir=os.environ.get("TMPDIR", "/tmp"))
         self.cores = os.path.join(self.work, "cores")
         os.makedirs(self.cores)
-        self.secret = f"{random.SystemRandom().getrandbits(96):x}"
-        self.password = os.path.join(self.work, "password")
-        with open(os.open(self.password, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="ascii") as file:
-            file.write(self.secret + "\n")
-        self.port = free_port()
-        self.address = f"nats://127.0.0.1:{self.port}"
-        self.broker = Broker(self)
+        self.host = Host(self)
         self.nodes, self.owners = [], []
 
     def set_up(self):
-        self.broker.start()
+        self.host.make("init", "--no-holder")
+        self.host.start()
         for number in range(OWNERS + HOLDERS):
             is_owner = number < OWNERS
             settings = {"QULOUD_HOLDER_CAPACITY": "24 MiB" if number == OWNERS + HOLDERS - 1 else "20 GiB"}
+            settings["QULOUD_LINKS_ENABLED"] = "false" if number in RELAYED else "true"
             node = Node(self, f"{'owner' if is_owner else 'holder'}{number}", is_owner, settings)
-            node.make()
+            self.host.admit(node)
             node.start()
             self.nodes.append(node)
             if is_owner:
                 self.owners.append(Owner(self, node, self.options.seed * 100 + number))
+
+    def await_links(self):
+        """The run must not pass on the relay alone, and links must come back after all the trouble."""
+        names = {node.name for number, node in enumerate(self.nodes) if number not in RELAYED}
+        for owner in self.owners:
+            if owner.node.name in names:
+                owner.until("has all its links", lambda: owner.node.linked() >= names - {owner.node.name})
 
     # MARK: Trouble
 
@@ -460,16 +474,25 @@ class Soak:
             self.random.choices([kind for kind, _ in kinds], [weight for _, weight in kinds])[0]()
 
     def kill_broker(self):
-        self.report.count("broker", "killed")
-        self.broker.kill()
-        self.over.wait(self.random.choice([0, 1, 5, 20]))
-        self.broker.start()
+        """The server alone, which its host starts again, or the host with it."""
+        with self.host.lock:
+            if self.random.random() < 0.5 and (server := self.host.server()):
+                self.report.count("broker", "killed")
+                os.kill(server, signal.SIGKILL)
+                return
+            self.report.count("broker", "killed with its host")
+            self.host.end(signal.SIGKILL)
+            self.over.wait(self.random.choice([0, 1, 5, 20]))
+            self.host.start()
 
     def stop_broker(self):
-        self.report.count("broker", "stopped for seconds")
-        self.broker.process.signal(signal.SIGSTOP)
-        self.over.wait(self.random.uniform(1, 12))
-        self.broker.process.signal(signal.SIGCONT)
+        if server := self.host.server():
+            self.report.count("broker", "stopped for seconds")
+            # It may have been dying, and its host replaces one that hangs.
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(server, signal.SIGSTOP)
+                self.over.wait(self.random.uniform(1, 12))
+                os.kill(server, signal.SIGCONT)
 
     def stop_daemon(self):
         node = self.random.choice(self.nodes)
@@ -531,7 +554,7 @@ class Soak:
         """Tells what goes on, and finds who died."""
         told = time.monotonic()
         while not self.over.wait(1):
-            for node in self.nodes:
+            for node in [*self.nodes, self.host]:
                 if node.lock.acquire(blocking=False):
                     node.lock.release()
                     node.look_after()
@@ -547,6 +570,7 @@ class Soak:
         if pattern[0] in "|/" or resource.getrlimit(resource.RLIMIT_CORE)[1] == 0:
             report.say(f"note: core files go elsewhere or nowhere ({pattern}); there will be no backtraces")
         self.set_up()
+        self.await_links()
         report.say(f"{len(self.nodes)} daemons serve, {OWNERS} of them are owners")
         works = [self.guarded(self.trouble), self.guarded(self.watch)] + [self.guarded(o.work) for o in self.owners]
         threads = [threading.Thread(target=work) for work in works]
@@ -562,11 +586,12 @@ class Soak:
         for owner in self.owners:
             if not self.aborted:
                 self.guarded(owner.settle)()
-        for node in self.nodes:
+        if not self.aborted:
+            self.await_links()
+        for node in [*self.nodes, self.host]:
             node.look_after()
             with node.lock:
                 node.end(signal.SIGTERM)
-        self.broker.kill()
 
     def guarded(self, work):
         def run():
@@ -594,13 +619,6 @@ class Soak:
         else:
             shutil.rmtree(self.work, ignore_errors=True)
         return 1 if report.wrong else 0
-
-
-def free_port():
-    import socket
-    with socket.socket() as one:
-        one.bind(("127.0.0.1", 0))
-        return one.getsockname()[1]
 
 
 def main():

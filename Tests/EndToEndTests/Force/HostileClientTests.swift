@@ -35,7 +35,7 @@ extension ForceOnProcesses {
             _ hostility: @escaping @Sendable (HostileClient, [NodeID]) async throws -> Void
         ) async throws {
             try await Trial.run { trial in
-                try await Fleet.with(holders: 3, quorum: 2) { fleet in
+                try await Fleet.with(holders: 3, quorum: 2, login: .password) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 1)
                     try await ledger.backUp(fleet.owner)
                     let client = try await HostileClient(fleet, trial)

@@ -71,9 +71,10 @@ extension ForceOnProcesses {
         }
 
         /// The server alone, which its node starts again, and the node with it.
-        @Test(.timeLimit(.minutes(10))) func theBrokerIsKilledUnderLoad() async throws {
+        @Test(.timeLimit(.minutes(10)), arguments: Broker.Login.allCases)
+        func theBrokerIsKilledUnderLoad(login: Broker.Login) async throws {
             try await Trial.run { trial in
-                try await Fleet.with(holders: 2, quorum: 2) { fleet in
+                try await Fleet.with(holders: 2, quorum: 2, login: login) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder)
                     for round in 0..<trial.rounds(2, long: 10) {
                         try ledger.change()

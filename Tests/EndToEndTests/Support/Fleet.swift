@@ -8,46 +8,36 @@ import QuloudTestKit
 /// A broker, holders and an owner on this machine, each a process of its own, in a temporary folder.
 final class Fleet: Sendable {
     let folder: TestFolder
-    let hub: Node
+    let broker: Broker
     let holders: [Node]
     let owner: Node
-    let broker: String
     let words: [String]
-    /// What a node needs to log in to the broker.
-    let login: [String: String]
+
+    var hub: Node { broker.hub }
 
     /// What makes a small fleet quick: silent holders are lost after a second, and nothing happens by itself.
     static let ownerSettings = [
         "QULOUD_AUDIT_AUTOMATIC": "false", "QULOUD_AUDIT_RETRY_AFTER": "1s", "QULOUD_AUDIT_GRACE": "1s",
         "QULOUD_HEAL_AUTOMATIC": "false",
     ]
-    /// Of the broker's user `test`.
-    static let password = "not a secret of anybody"
-    private static let everywhere = [
-        "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "1 MiB",
-    ]
 
-    private init(
-        folder: TestFolder, hub: Node, holders: [Node], owner: Node, broker: String, words: [String],
-        login: [String: String]
-    ) {
+    private init(folder: TestFolder, broker: Broker, holders: [Node], owner: Node, words: [String]) {
         self.folder = folder
-        self.hub = hub
+        self.broker = broker
         self.holders = holders
         self.owner = owner
-        self.broker = broker
         self.words = words
-        self.login = login
     }
 
     /// Runs `body` with a fleet that is up, and stops it.
     static func with(
-        holders count: Int, quorum: Int = 3, owner settings: [String: String] = [:],
-        hub hubSettings: [String: String] = [:],
+        holders count: Int, quorum: Int = 3, login: Broker.Login = .invitation,
+        owner settings: [String: String] = [:], hub hubSettings: [String: String] = [:],
         _ body: (Fleet) async throws -> Void
     ) async throws {
-        let fleet = try await start(holders: count, quorum: quorum, owner: settings, hub: hubSettings)
+        let fleet = try await start(holders: count, quorum: quorum, login: login, owner: settings, hub: hubSettings)
         do {
+            try await fleet.awaitLinks()
             try await body(fleet)
         } catch {
             await fleet.stop()
@@ -57,47 +47,50 @@ final class Fleet: Sendable {
     }
 
     private static func start(
-        holders count: Int, quorum: Int, owner settings: [String: String], hub hubSettings: [String: String]
+        holders count: Int, quorum: Int, login: Broker.Login, owner settings: [String: String],
+        hub hubSettings: [String: String]
     ) async throws -> Fleet {
         let folder = try TestFolder()
-        let password = folder.path + "/password"
-        try folder.write("password", Fleet.password + "\n")
-        let hub = Node(
-            "hub", in: folder,
-            everywhere.merging(["QULOUD_BROKER_USER": "test", "QULOUD_BROKER_PASSWORD_FILE": password]) { $1 }
-                .merging(hubSettings) { $1 })
-        try await hub.make("--no-owner", "--no-holder")
-        try await hub.start()
-        let port = try String(contentsOfFile: hub.data + "/broker/broker.port", encoding: .utf8)
-        let broker = "nats://127.0.0.1:" + port.trimmingCharacters(in: .whitespacesAndNewlines)
-        let login = everywhere.merging(
-            ["QULOUD_FABRIC_USER": "test", "QULOUD_FABRIC_PASSWORD_FILE": password]) { $1 }
-        let owner = Node(
-            "owner", in: folder, login.merging(ownerSettings) { $1 }.merging(settings) { $1 })
-        let words = try await owner.make("--no-holder", "--broker", broker, "--quorum", "\(quorum)")
+        let broker = try await Broker.start(login, in: folder, hubSettings)
+        let owner = Node("owner", in: folder, broker.settings.merging(ownerSettings) { $1 }.merging(settings) { $1 })
+        let words = try await broker.admit(owner, "--no-holder", "--quorum", "\(quorum)")
         var holders: [Node] = []
-        for number in 1...count { holders.append(try await holder(number, folder, broker, login)) }
+        for number in 1...count { holders.append(try await holder(number, folder, broker)) }
         try await owner.start()
-        return Fleet(
-            folder: folder, hub: hub, holders: holders, owner: owner, broker: broker, words: words, login: login)
+        return Fleet(folder: folder, broker: broker, holders: holders, owner: owner, words: words)
     }
 
-    private static func holder(
-        _ number: Int, _ folder: TestFolder, _ broker: String, _ login: [String: String]
-    ) async throws -> Node {
+    private static func holder(_ number: Int, _ folder: TestFolder, _ broker: Broker) async throws -> Node {
         let name = "holder\(number)"
-        let node = Node(name, in: folder, login.merging(["QULOUD_NODE_LABEL": name]) { $1 })
-        try await node.make("--no-owner", "--broker", broker)
+        let node = Node(name, in: folder, broker.settings.merging(["QULOUD_NODE_LABEL": name]) { $1 })
+        try await broker.admit(node, "--no-owner")
         try await node.start()
         return node
     }
 
+    /// A test that is meant for direct links must not pass on the relay unnoticed.
+    private func awaitLinks() async throws {
+        guard broker.login == .invitation else { return }
+        try await eventually("the owner has a direct link to every holder") {
+            let peers = try await owner.run("status", "--json").object(StatusReport.self).machine.links?.peers ?? []
+            return holders.allSatisfy { holder in peers.contains { $0.name == holder.name && $0.path == .direct } }
+        }
+    }
+
     /// One more holder; the caller stops it.
-    func join(_ number: Int) async throws -> Node { try await Self.holder(number, folder, broker, login) }
+    func join(_ number: Int) async throws -> Node { try await Self.holder(number, folder, broker) }
+
+    /// Recovers the owner's keys and catalog on a new machine.
+    func recover(on node: Node, _ options: String...) async throws -> Outcome {
+        try folder.write("words", words.joined(separator: "\n") + "\n")
+        let places = ["--words-file", folder.path + "/words", "--data-dir", node.data]
+        return try await node.run(try await broker.recovery(of: owner) + places + options)
+    }
 
     /// Runs `body` with the owner behind a line of its own.
     func withOwnerBehindLine(_ body: (Node, LinkProxy) async throws -> Void) async throws {
-        guard let port = UInt16(broker.split(separator: ":").last ?? "") else { throw Failure("no port in \(broker)") }
+        try require(broker.login == .password, "direct links would bypass the line")
+        guard let port = UInt16(broker.url.split(separator: ":").last ?? "") else { throw Failure("no broker port") }
         let proxy = try LinkProxy(to: port)
         defer { proxy.close() }
         await owner.stop()

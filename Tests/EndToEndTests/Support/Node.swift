@@ -58,9 +58,11 @@ final class Node: Sendable {
 
     /// Makes its keys. Returns the recovery words, if it is an owner.
     @discardableResult
-    func make(_ arguments: String...) async throws -> [String] {
+    func make(_ options: String...) async throws -> [String] { try await make(with: ["init"] + options) }
+
+    func make(with command: [String]) async throws -> [String] {
         struct Made: Decodable { let words: [String]? }
-        let outcome = try await run(["init", "--data-dir", data, "--json"] + arguments)
+        let outcome = try await run(command + ["--data-dir", data, "--json"])
         guard outcome.exit == .code(0) else { throw Failure(outcome.description) }
         return try outcome.object(Made.self).words ?? []
     }

@@ -5,8 +5,9 @@ import QuloudTestKit
 
 /// The built `quloud`, run as a process of its own.
 enum Program {
-    /// Beside the test bundle.
+    /// The one that `QULOUD` names, or else the one beside the test bundle.
     static let path: String = {
+        if let named = ProcessInfo.processInfo.environment["QULOUD"] { return named }
         let bundle = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
         return (bundle as NSString).deletingLastPathComponent + "/quloud"
     }()

@@ -18,8 +18,8 @@ final class HostileClient: Sendable {
         self.trial = trial
         connection = try await NATSConnection.connect(
             NATSSettings(
-                urls: [fleet.broker], name: "hostile",
-                credentials: .userPassword(user: "test", password: Fleet.password)))
+                urls: [fleet.broker.url], name: "hostile",
+                credentials: .userPassword(user: "test", password: Broker.password)))
     }
 
     func close() async { await connection.close() }
