@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The household suite: the shipped program as README sets it up, in households behind routers, as the packaged service.
 
-Usage: QULOUD=PATH-OF-QULOUD household.py [-v] [--all | STORY...]
+Usage: QULOUD=PATH-OF-QULOUD household.py [-v | --list] [--all | STORY...]
 
 Stories run side by side. Each has network, mount and process namespaces of its own, which have no way out and end with
 it. -v shows every command with its output. --all adds the stories of the long form, whose programs scripts/households
@@ -41,7 +41,7 @@ import versions
 import web_ui
 from fleet import Failed
 from network import Internet
-from story import Skipped, transcript
+from story import PATIENCE, Skipped, transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
@@ -59,8 +59,8 @@ STORIES = SHORT_FORM | clusters.LONG_FORM | {
 }
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
-SECONDS_MAX = 1200
-AT_ONCE = 4
+SECONDS_MAX = 8 * PATIENCE
+AT_ONCE = int(os.environ.get("QULOUD_TEST_JOBS", "4"))
 PROGRAMS = "ip", "ss", "tc", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3"
 
 
@@ -102,6 +102,7 @@ def play(name, folder):
         for machine in internet.machines:
             if machine.node:
                 machine.expect_running()
+            machine.expect_no_sanitizer_report()
 
     os.umask(0o022)
     internet = Internet(Path(folder), os.environ["QULOUD"])
@@ -166,9 +167,11 @@ def stop(*_):
 def main(arguments):
     if arguments[:1] == ["--play"]:
         return play(*arguments[1:])
-    names = [word for word in arguments if word != "-v"] or list(SHORT_FORM)
+    names = [word for word in arguments if word not in ("-v", "--list")] or list(SHORT_FORM)
     if names == ["--all"]:
         names = list(STORIES)
+    if "--list" in arguments:
+        return print(*names, sep="\n")
     if "QULOUD" not in os.environ or not set(names) <= set(STORIES):
         return f"{__doc__}\nStories: {', '.join(STORIES)}"
     if reason := reason_to_skip():

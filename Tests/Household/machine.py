@@ -19,6 +19,7 @@ from network import UNIT_RUNNER, UNITS, Namespaces
 from story import PATIENCE, eventually, expect, transcript
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8", "HOME": "/root"}
+ENVIRONMENT |= {name: os.environ[name] for name in ["QULOUD_SANITIZER"] if name in os.environ}
 # /tmp comes last: the others are usually below it.
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 MODELS, ENGINE = "/opt/models", "/opt/bfv"
@@ -142,6 +143,7 @@ class Machine:
 
     def _conclude(self, line, outcome, status, began):
         transcript(f"{self.name}$ {line}  [status {outcome.status}, {time.monotonic() - began:.1f} s]\n{outcome.text}")
+        expect("Sanitizer" not in outcome.text, f"{line} leaves the sanitizer silent:\n{outcome.text}")
         expected = status if isinstance(status, tuple) else (status,)
         if status is not None and outcome.status not in expected:
             raise Failed(f"{self.name}$ {line}\nended with status {outcome.status}, not {status}:\n{outcome.text}")
@@ -207,6 +209,12 @@ class Machine:
     def expect_running(self):
         if self.node.poll() is not None:
             raise Failed(f"the service on {self.name} ended with status {self.node.returncode}")
+
+    def expect_no_sanitizer_report(self):
+        """The thread sanitizer lets a process go on."""
+        text = self.log.read_text(errors="replace") if self.log.exists() else ""
+        if report := re.search(r".*Sanitizer.*(\n.*){,80}", text):
+            raise Failed(f"the service on {self.name} has a sanitizer report:\n{report[0]}")
 
     def stop(self):
         self.expect_running()

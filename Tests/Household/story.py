@@ -1,12 +1,13 @@
 """Assertions, waiting, and the transcript of a story."""
 
+import os
 import sys
 import time
 
 from fleet import Failed
 
 # Seconds after which a command or a wait counts as stuck. It only matters when a test fails.
-PATIENCE = 150
+PATIENCE = 600 if "QULOUD_SANITIZER" in os.environ else 150
 
 
 class Skipped(Exception):

@@ -185,7 +185,9 @@ def main(unit, directive, stage="root"):
         restrict_files(service)
         # The filter comes last: it forbids changing the user.
         become_user(service, [sys.executable, "-B", __file__, unit, directive, "user"])
-    filter_calls(service)
+    # A sanitizer needs calls that the unit forbids, such as ptrace and personality.
+    if "QULOUD_SANITIZER" not in os.environ:
+        filter_calls(service)
     command = words(service, directive)
     os.execv(command[0], command)
 

@@ -13,7 +13,7 @@ from story import Skipped
 def previous_release():
     program = os.environ.get("QULOUD_OLD", "")
     if not os.access(program, os.X_OK):
-        raise Skipped("the previous release is not built: run scripts/households --build-previous")
+        raise Skipped("QULOUD_OLD does not name release 0.2: use scripts/households, or scripts/test --all")
     return program
 
 

@@ -313,8 +313,11 @@ STORIES = [
     restic_history, borg_history, borg_is_left_as_it_was,
     restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies, each_error_has_its_own_message,
     an_interrupted_password_prompt_restores_the_terminal,
-    the_first_release_is_recognised_and_left_alone, the_first_release_arrives_whole,
+    the_first_release_is_recognised_and_left_alone,
 ]
+# It needs a build of the first release.
+IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
+STORIES += [the_first_release_arrives_whole] * IS_LONG_FORM
 
 if __name__ == "__main__":
     PROGRAM = fabric.binary()
@@ -323,7 +326,7 @@ if __name__ == "__main__":
         sys.exit(77)
     # The build may install packages, so it comes before the network is taken away.
     if "QULOUD_FIRST_RELEASE" not in os.environ:
-        os.environ["QULOUD_FIRST_RELEASE"] = build_first_release()
+        os.environ["QULOUD_FIRST_RELEASE"] = build_first_release() if IS_LONG_FORM else ""
     FIRST_RELEASE = os.environ["QULOUD_FIRST_RELEASE"]
     fabric.isolate()
     # Without a controlling terminal, nobody is asked for a password.

@@ -192,7 +192,10 @@ def check_flags():
     # With the target that only scripts/fuzz builds.
     manifest = subprocess.run(["swift", "package", "dump-package"], env={**os.environ, "QULOUD_FUZZ": "1"},
                               stdout=subprocess.PIPE, check=True).stdout
-    for target in json.loads(manifest)["targets"]:
+    targets = json.loads(manifest)["targets"]
+    for finding in layout.dependency_findings(targets):
+        find(*finding)
+    for target in targets:
         folder = target.get("path") or os.path.join("Tests", target["name"])
         if any(True for _ in files(folder, ".swift")) and SAFE_STORES not in json.dumps(target["settings"]):
             find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/internals/toolchain.md")
@@ -200,7 +203,7 @@ def check_flags():
 
 def check_testable():
     """The shipped configuration has no -enable-testing, but a debug build would not show that."""
-    for target in ("EndToEndTests", "SimulationTests", "CrashPointTests", "CompilerTests"):
+    for target in ("SimulationTests", "CrashPointTests", "CompilerTests"):
         for path in files(os.path.join("Tests", target), ".swift"):
             for number, line in enumerate(lines(path), 1):
                 if re.match(r"@testable import (?!QuloudSimulation\b)", line):

@@ -2,7 +2,9 @@
 
 import re
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
+from typing import Any
 
 Finding = tuple[str, int, str]
 
@@ -100,6 +102,22 @@ def import_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
                 yield path, number, "import Foundation costs 40 MB: use FoundationEssentials or Glibc"
             elif name and name not in IMPORTS[target]:
                 yield path, number, f"{target} must not import {name} (allowed: {', '.join(sorted(IMPORTS[target]))})"
+
+
+def dependency_findings(targets: list[dict[str, Any]]) -> Iterator[Finding]:
+    """An undeclared import compiles if an earlier build left the module behind, and fails with an empty cache."""
+    direct = {target["name"]: {entry["byName"][0] for entry in target["dependencies"]} for target in targets}
+
+    @cache
+    def reach(name: str) -> frozenset[str]:
+        return frozenset(direct[name]).union(*map(reach, direct[name]))
+
+    for target in targets:
+        for path in sorted(Path(target.get("path") or f"Tests/{target['name']}").rglob("*.swift")):
+            for number, line in enumerate(path.read_text().splitlines(), 1):
+                name = found[1] if (found := IMPORT.match(line)) else ""
+                if (name in direct or name.startswith("Quloud")) and name not in reach(target["name"]):
+                    yield str(path), number, f"{target['name']} does not depend on {name} in Package.swift"
 
 
 def usable(folder: str | None, order: dict[str, str | None]) -> set[str]:

@@ -1,4 +1,4 @@
-"""Runs ruff on Python files, mypy on Python source (not tests), and shellcheck on shell scripts.
+"""Runs ruff on Python files, mypy on Python source (not tests), shellcheck on shell scripts, and clang-tidy on C.
 
 Usage: lint_scripts.py FOLDER
 
@@ -14,7 +14,8 @@ from pathlib import Path
 
 EXEMPT = Path(__file__).with_name("lint-exempt.txt")
 FOLDERS = (".ci", "scripts", "Sources", "Tests")
-CACHE = ".build/linters/cache"
+CACHE = ".build/mypy"
+C_DIALECTS = {".c": "c", ".h": "c", ".cpp": "c++"}
 
 
 def language(path: Path) -> str | None:
@@ -24,7 +25,7 @@ def language(path: Path) -> str | None:
         return "python"
     if path.suffix == ".sh" or re.match(rb"#!.*\b(ba|da)?sh\b", first_line):
         return "shell"
-    return None
+    return C_DIALECTS.get(path.suffix)
 
 
 def scripts() -> Iterator[tuple[Path, str]]:
@@ -55,6 +56,13 @@ def commands(tools: str, python: list[Path], shell: list[Path]) -> Iterator[list
         yield ["shellcheck", "--external-sources", "--source-path=.", *shell]
 
 
+def clang_tidy(path: Path, dialect: str) -> list[str | Path]:
+    """The checks are in .clang-tidy."""
+    standard = "gnu23" if dialect == "c" else "c++17"
+    return ["clang-tidy-19", "--quiet", path, "--", "-x", dialect, f"-std={standard}", "-Wall", "-Wextra",
+            "-fno-caret-diagnostics", f"-I{path.parent / 'include'}"]
+
+
 def main(tools: str) -> int:
     lines = EXEMPT.read_text(encoding="utf-8").splitlines()
     exempt = {Path(line) for line in lines if line and not line.startswith("#")}
@@ -64,7 +72,8 @@ def main(tools: str) -> int:
     checked = [(path, kind) for path, kind in scripts() if path not in exempt]
     python = [path for path, kind in checked if kind == "python"]
     shell = [path for path, kind in checked if kind == "shell"]
-    statuses = [subprocess.run(command, check=False).returncode for command in commands(tools, python, shell)]
+    in_c = [clang_tidy(path, kind) for path, kind in checked if kind in C_DIALECTS.values()]
+    statuses = [subprocess.run(command, check=False).returncode for command in [*commands(tools, python, shell), *in_c]]
     return 1 if stale or any(statuses) else 0
 
 

@@ -76,11 +76,11 @@ def plant(bug: Bug, build: Build) -> tuple[bool, str]:
 
 def main() -> int:
     patches = sorted((ROOT / "Tests/PlantedBugs").glob("*.patch"))
-    bugs = [Bug.read(patch) for patch in patches if any(name in patch.stem for name in sys.argv[1:] or [""])]
+    bugs = [Bug.read(patch) for patch in patches if any(name in patch.stem for name in sys.argv[2:] or [""])]
     if not bugs:
         print("error: no planted bug has that name; scripts/planted-bugs --list shows them", file=sys.stderr)
         return 2
-    build = Build(ROOT)
+    build = Build(Path(sys.argv[1]))
     names = sorted({name for bug in bugs if not bug.is_simulated for name in bug.arguments})
     if names:
         status, output = test(build.folder, names)

@@ -41,8 +41,12 @@ class Run:
         if kind == "testStarted":
             self.started[test] = time.monotonic()
         elif kind == "testSkipped":
+            reason = " ".join(said.get("text", "") for said in payload.get("messages", []))
+            # The trait .longForm: left to scripts/test --all.
+            if "long form" in reason:
+                return
             self.skipped.add(test)
-            self.skip_reasons[test] = " ".join(said.get("text", "") for said in payload.get("messages", []))
+            self.skip_reasons[test] = reason
             if test in self.functions:
                 self.tell(payload, test, "details", "warning")
         elif kind in ("testCancelled", "testCaseCancelled"):

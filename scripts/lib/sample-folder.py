@@ -1,4 +1,4 @@
-"""Fills a folder with some hundred MB of this system's own files, and with everything that is awkward to back up.
+"""Fills a folder with about 100 MB of this system's own files, and with everything that is awkward to back up.
 
 Usage: sample-folder.py FOLDER
 """
@@ -24,8 +24,8 @@ FILE_MAX = 24 * MB
 FILES_MAX = 9000
 
 
-def copy(target):
-    """Copies real files, in the order of their paths, until there is enough of them."""
+def copy(target, share=1):
+    """Copies real files, in the order of their paths, until there is enough of them: a share of each limit."""
     total = count = 0
     taken = set()
     for source, limit in SOURCES:
@@ -34,7 +34,7 @@ def copy(target):
             folders.sort()
             for name in sorted(names):
                 path = os.path.join(directory, name)
-                if total >= TOTAL or used >= limit or count >= FILES_MAX or path in taken:
+                if total >= TOTAL * share or used >= limit * share or count >= FILES_MAX * share or path in taken:
                     break
                 try:
                     facts = os.lstat(path)
@@ -127,7 +127,7 @@ def oddities(folder):
 
 def main(folder):
     os.makedirs(folder, exist_ok=True)
-    copy(folder)
+    copy(folder, share=1 / 3)
     oddities(folder)
 
 

@@ -4,6 +4,7 @@
 quloud_build_packages=(
     libsodium-dev libssl-dev libzstd-dev libsqlite3-dev libnats-dev libtomlplusplus-dev libqrencode-dev libarchive-dev libfuse3-dev
     libavahi-client-dev libisal-dev libcurl4-openssl-dev libmicrohttpd-dev libminiupnpc-dev libexpat1-dev pkg-config
+    python3
 )
 # What running a broker needs, and the scripts themselves.
 quloud_run_packages=(nats-server python3 fuse3)
@@ -23,8 +24,8 @@ quloud_test_packages+=("${quloud_job_packages[@]}")
 quloud_test_packages+=(python3-venv)
 # A router's UPnP daemon, without the package miniupnpd and its service.
 quloud_test_packages+=(miniupnpd-nftables)
-# Preparing the S3 servers.
-quloud_test_packages+=(curl)
+# Preparing the S3 servers, certificates, and small C programs.
+quloud_test_packages+=(curl openssl gcc)
 # Programs whose repositories are migrated.
 quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What making a Debian package and rehearsing it needs.
@@ -32,6 +33,10 @@ quloud_package_packages=(python3 python3-pip git debhelper dpkg-dev lintian debo
 
 # The oldest Swift that can build the package.
 quloud_swift_major=6 quloud_swift_minor=3
+
+# The one limit on tests that run at the same time. Most of them wait for processes, so it is above the number of cores.
+export QULOUD_TEST_JOBS=${QULOUD_TEST_JOBS:-$((2 * $(nproc) + 2))}
+export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=$QULOUD_TEST_JOBS
 
 say() { printf '%s\n' "$*"; }
 complain() { printf '%s\n' "$*" >&2; }
@@ -50,7 +55,6 @@ package_is_installed() {
 package_is_needed() {
     package_is_installed "$1" && return 1
     case $1 in
-        python3) ! command -v python3 >/dev/null ;;
         python3-pip) ! python3 -m pip --version >/dev/null 2>&1 ;;
         pkg-config) ! command -v pkg-config >/dev/null ;;
         nats-server) ! PATH="$PATH:/usr/sbin" command -v nats-server >/dev/null ;;
@@ -80,9 +84,15 @@ ensure_packages() {
     # A new machine has no package lists, so the first attempt often fails. Only the second one's errors matter.
     apt_install "${missing[@]}" 2>/dev/null || {
         say "Debian packages: refreshing the lists and trying again"
-        ${become[@]+"${become[@]}"} apt-get update -qq || fail "apt-get update failed" "is there a network?"
+        refresh_package_lists
         apt_install "${missing[@]}" || fail "cannot install ${missing[*]}" "see the lines of apt-get above"
     }
+}
+
+refresh_package_lists() {
+    local become=()
+    [ "$(id -u)" -eq 0 ] || become=(sudo)
+    ${become[@]+"${become[@]}"} apt-get update -qq || fail "apt-get update failed" "is there a network?"
 }
 
 # apt_install NAME...: quiet unless it fails. `become` is the caller's.
@@ -107,53 +117,7 @@ ensure_swift() {
     say "Swift: $version"
 }
 
-# How the scripts make debug builds. Assertions name their file and line anyway, and debug information is slow to link.
-quloud_debug_flags=(-debug-info-format none)
-
 # swift_clang ARGUMENTS...: the C compiler that came with Swift.
 swift_clang() { "$(dirname "$(readlink -f "$(command -v swift)")")/clang" "$@"; }
 
-# source_commit: what `quloud version` names; with "+changes" if the sources differ from it.
-source_commit() {
-    local top commit
-    top=$(dirname "${BASH_SOURCE[0]}")/../..
-    commit=$(git -C "$top" rev-parse HEAD 2>/dev/null) || return 0
-    [ -z "$(git -C "$top" status --porcelain -- Sources Package.swift)" ] || commit+=+changes
-    printf '%s\n' "$commit"
-}
-
-# show_build_steps: reads the output of `swift build`. A terminal shows the current step, and a log one step a minute.
-show_build_steps() {
-    local line shown='' last=$SECONDS
-    while IFS= read -r line; do
-        [[ $line =~ ^\[([0-9]+)/([0-9]+)\] ]] || continue
-        if [ -t 1 ]; then
-            printf '%s\e[K' "${shown//?/$'\b'}"
-            shown="step ${BASH_REMATCH[1]} of ${BASH_REMATCH[2]} "
-            printf '%s' "$shown"
-        elif ((SECONDS - last >= 60)); then
-            printf '%s/%s ' "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
-            last=$SECONDS
-        fi
-    done
-    [ -z "$shown" ] || printf '%s\e[K' "${shown//?/$'\b'}"
-}
-
-# quiet_build ARGUMENTS...: `swift build`, in one line when it works, with the compiler's errors when it does not.
-quiet_build() {
-    local log began=$SECONDS status=0
-    log=$(mktemp) || return 1
-    printf 'Building (the first time takes some minutes) … '
-    (
-        set -o pipefail
-        QULOUD_COMMIT=${QULOUD_COMMIT-$(source_commit)} swift build "$@" 2>&1 | tee "$log" | show_build_steps
-    ) || status=$?
-    if [ "$status" -eq 0 ]; then
-        printf 'done in %d s.\n' $((SECONDS - began))
-    else
-        printf 'failed.\n'
-        grep -v -E '^\[[0-9]+/[0-9]+\]' "$log" | grep -A 5 -E '(error|warning):' >&2 || tail -n 30 "$log" >&2
-    fi
-    rm -f "$log"
-    return "$status"
-}
+. "$(dirname "${BASH_SOURCE[0]}")/cache.sh"

@@ -1,10 +1,12 @@
 """Adds up the parts of a test run and prints the closing line: N passed, N failed[, N skipped].
 
-Usage: tally.py FILE...
+Usage: tally.py [--note TEXT]... FILE...
 
 Each part writes one FILE when it ends. A missing file counts as a failure, so no part can drop out unnoticed.
+The notes follow those of the parts.
 """
 
+import argparse
 import json
 import sys
 from dataclasses import asdict, dataclass, field
@@ -50,12 +52,17 @@ class Tally:
         return 0 if self.passed and not self.failed else 1
 
 
-def main(paths: list[str]) -> int:
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--note", action="append", default=[])
+    parser.add_argument("paths", nargs="+")
+    options = parser.parse_args()
     total = Tally()
-    for path in paths:
+    for path in options.paths:
         total.add(Tally.load(path))
+    total.notes += options.note
     return total.report()
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main())

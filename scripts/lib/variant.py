@@ -45,12 +45,12 @@ def exported(object_file: Path) -> set[str]:
 
 
 class Build:
-    """A finished `swift build --build-tests`."""
+    """A finished debug build with tests, in its folder of the cache."""
 
-    def __init__(self, root: Path) -> None:
-        self.root, self.folder = root, (root / ".build/debug").resolve()
+    def __init__(self, cached: Path) -> None:
+        self.root, self.folder = cached / "tree", (cached / "build/debug").resolve()
         self.modules = json.loads((self.folder / "description.json").read_text())["swiftCommands"].values()
-        plan = (root / ".build/debug.yaml").read_text()
+        plan = (cached / "build/debug.yaml").read_text()
         commands = (json.loads(line) for line in re.findall(r'^ +args: (\[.*"-emit-executable".*\])$', plan, re.MULTILINE))
         self.links = {Path(command[command.index("-o") + 1]).name: command for command in commands}
 

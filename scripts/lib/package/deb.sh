@@ -1,4 +1,4 @@
-# Sourced by scripts/package: from sources to a .deb. `fail` is setup.sh's, `shipped_folder` is shipped.sh's.
+# Sourced by scripts/package: from sources to a .deb. `fail` is setup.sh's, `built` is builds.sh's.
 
 # package_date ROOT: exports SOURCE_DATE_EPOCH, which every date in the package is taken from.
 package_date() {
@@ -44,7 +44,7 @@ make_deb() {
     # Two notes of the compiler depend on the folder in which it worked. Nobody reads them later. Swift's own objcopy takes them out, since
     # that of binutils also loses the protection of addresses (RELRO).
     "$(dirname "$(readlink -f "$(command -v swift)")")/llvm-objcopy" --strip-all --remove-section=.swift_modhash --remove-section=.note.gnu.build-id \
-        "$(shipped_folder "$root")/quloud" "$tree/program/quloud"
+        "$(built shipped)/quloud" "$tree/program/quloud"
     cp "$root/Sources/Extensions/BFV/Assets/quloud_bfv.py" "$tree/program/"
     cp -r "$here/debian" "$tree/debian"
     add_nats_server "$tree" "$nats"

@@ -1,0 +1,122 @@
+"""The cache of builds and tools, with a tiny Swift package: a second clone reuses it, and a stale one changes nothing."""
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import traceback
+from pathlib import Path
+
+LIBRARY = Path(__file__).resolve().parents[2] / "scripts/lib"
+FILES = {
+    "Package.swift": """// swift-tools-version: 6.0
+import PackageDescription
+let package = Package(name: "tiny", targets: [
+    .systemLibrary(name: "CNumber"), .executableTarget(name: "tiny", dependencies: ["CNumber"])])
+""",
+    "Sources/CNumber/module.modulemap": 'module CNumber [system] { header "number.h" }\n',
+    "Sources/CNumber/number.h": "#define NUMBER 1\n",
+    "Sources/tiny/main.swift": "import CNumber\nprint(NUMBER, word)\n",
+    "Sources/tiny/Word.swift": 'let word = "one"\n',
+}
+
+
+class Bench:
+    def __init__(self, folder):
+        self.folder, self.first, self.second = folder, folder / "first", folder / "second"
+        for name, text in FILES.items():
+            (self.first / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.first / name).write_text(text)
+        shutil.copytree(self.first, self.second, copy_function=shutil.copy)
+
+    def build(self, clone, setting=""):
+        return subprocess.run(
+            [sys.executable, "-B", LIBRARY / "build_cache.py", clone, self.folder / "cache", clone / "out",
+             "--program", "tiny", "--setting", setting], capture_output=True, text=True, check=False)
+
+    def says(self, clone):
+        return subprocess.run([clone / "out/tiny"], capture_output=True, text=True, check=True).stdout.strip()
+
+    def result(self, clone, setting=""):
+        done = self.build(clone, setting)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return self.says(clone)
+
+    def compiled_at(self):
+        return next(self.folder.glob("cache/build/*/debug/tiny.build/Word.swift.o")).stat().st_mtime_ns
+
+    def tool(self, key, command):
+        script = f'. {LIBRARY}/setup.sh; fill() {{ {command}; }}; folder=$(cached tool {key} fill) && cat "$folder"/*'
+        environment = os.environ | {"QULOUD_CACHE": str(self.folder / "tools")}
+        return subprocess.run(["bash", "-c", script], env=environment, capture_output=True, text=True, check=False)
+
+
+def edit_unseen(path, old, new):
+    """Keeps the size and the times."""
+    before = path.stat()
+    path.write_text(path.read_text().replace(old, new))
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+
+def a_second_clone_compiles_nothing(bench):
+    assert bench.result(bench.first) == "1 one"
+    before = bench.compiled_at()
+    assert bench.result(bench.second) == "1 one"
+    assert bench.compiled_at() == before
+
+
+def an_edit_counts_by_its_content_and_only_for_its_clone(bench):
+    edit_unseen(bench.second / "Sources/tiny/Word.swift", "one", "two")
+    assert bench.result(bench.second) == "1 two"
+    assert bench.says(bench.first) == "1 one"
+
+
+def a_removed_file_is_missed_and_the_error_names_the_clone(bench):
+    (bench.second / "Sources/tiny/Word.swift").unlink()
+    done = bench.build(bench.second)
+    assert done.returncode == 1 and f"{bench.second}/Sources/tiny/main.swift" in done.stderr, done.stderr
+
+
+def a_changed_header_is_compiled(bench):
+    edit_unseen(bench.first / "Sources/CNumber/number.h", "1", "2")
+    assert bench.result(bench.first) == "2 one"
+
+
+def another_toolchain_compiles_everything(bench):
+    before = bench.compiled_at()
+    assert bench.result(bench.first, "another compiler") == "2 one"
+    assert bench.compiled_at() != before
+
+
+def a_tool_is_installed_once_for_each_key_and_never_used_half_done(bench):
+    assert bench.tool("1", 'echo half >"$1/a"; false').returncode != 0
+    assert bench.tool("1", 'echo whole >"$1/b"').stdout == "whole\n"
+    assert bench.tool("1", "false").stdout == "whole\n"
+    assert bench.tool("2", 'echo newer >"$1/b"').stdout == "newer\n"
+
+
+# Each goes on from the state that the one before left.
+TESTS = [
+    a_second_clone_compiles_nothing, an_edit_counts_by_its_content_and_only_for_its_clone,
+    a_removed_file_is_missed_and_the_error_names_the_clone, a_changed_header_is_compiled,
+    another_toolchain_compiles_everything, a_tool_is_installed_once_for_each_key_and_never_used_half_done,
+]
+
+
+def main():
+    failed = 0
+    with tempfile.TemporaryDirectory() as folder:
+        bench = Bench(Path(folder).resolve())
+        for test in TESTS:
+            try:
+                test(bench)
+            except AssertionError:
+                failed += 1
+                print(f"FAILED: {test.__name__}\n{traceback.format_exc()}".replace("\n", "\n    "))
+    print(f"{len(TESTS) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
