@@ -120,7 +120,7 @@ class Node:
     def run(self, *arguments, stdin="", seconds=240):
         """As a person would; gives the finished process."""
         try:
-            return subprocess.run(
+            done = subprocess.run(
                 [self.program, *arguments, "--config", self.config],
                 input=stdin,
                 text=True,
@@ -133,6 +133,11 @@ class Node:
             )
         except subprocess.TimeoutExpired:
             raise Wrong(f"{self.name}: quloud {' '.join(arguments[:2])} does not end within {seconds} s") from None
+        if os.environ.get("COMPAT_TRACE"):
+            with open(os.environ["COMPAT_TRACE"], "a", errors="replace") as trace:
+                said = done.stdout[:9000] + done.stderr[:2000]
+                print(time.strftime("%T"), f"{self.name}$", *arguments, f"-> {done.returncode}\n{said}", file=trace)
+        return done
 
     def all(self, *arguments, ok=(0,), what=None, **more):
         """With --json; gives every object of standard output."""
@@ -217,8 +222,7 @@ UNSAFE = {"QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true"}
 def modest(node):
     node.set("holder", "allow_unsafe_filesystem", True)
     node.set("holder", "reserve_free", "16 MiB")
-    if "[page]" in read(node.config):
-        node.set("page", "enabled", False)
+    node.set("page", "enabled", False)
 
 
 def host(root, program, port, *options, name="host"):

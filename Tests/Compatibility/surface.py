@@ -1,0 +1,29 @@
+"""Collects the facts of an interface from what commands and routes answer."""
+
+facts = set()
+
+
+def fields(kind, what, value, path=""):
+    if isinstance(value, dict):
+        if path == ".fields":  # of an event: they depend on what happened
+            return
+        for key, inner in value.items():
+            fields(kind, what, inner, f"{path}.{key}")
+    elif isinstance(value, list):
+        for inner in value:
+            fields(kind, what, inner, path + "[]")
+    if path and value is not None:
+        name = {bool: "boolean", int: "number", float: "number", str: "text", list: "list", dict: "object"}[type(value)]
+        facts.add(f"{kind} {what}: {path} {name}")
+
+
+def seen(what, status, found):
+    facts.add(f"exit {what}: {status}")
+    for one in found:
+        fields("json", what, one)
+
+
+def tour(node, *lines, **more):
+    for line in lines:
+        what, words = line if isinstance(line, tuple) else (line, line)
+        node.all(*(words.split() if isinstance(words, str) else words), what=what, ok=None, **more)
