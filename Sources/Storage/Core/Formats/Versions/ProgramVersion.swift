@@ -1,6 +1,6 @@
 /// What this program calls itself, and what it speaks and stores. docs/formats.md has the history.
 package enum ProgramVersion {
-    package static let text = "0.3.0"
+    package static let text = "0.4.0"
     /// The versions of the protocol that it speaks.
     package static let protocols: ClosedRange<UInt16> = 2...2
     /// The format of a data directory and of what holders keep, taken as a whole.
