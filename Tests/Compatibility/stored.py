@@ -15,6 +15,16 @@ from story import rows
 DONE = (0,) if os.getuid() == 0 else (0, 3)
 
 
+class Skipped(str):
+    """The title of a step that cannot run on this machine."""
+
+
+def described(fixture):
+    """Its expected.json."""
+    with tarfile.open(fixture) as archive:
+        return json.load(archive.extractfile("./expected.json"))
+
+
 def unpack(fixture, program, old):
     root = scratch()
     with tarfile.open(fixture) as archive:
@@ -34,7 +44,9 @@ def unpack(fixture, program, old):
 
 def restored(owner, wanted, name):
     target = scratch()
-    same("what was not restored", owner.one("restore", name, "--to", target, ok=DONE)["problems"], 0)
+    has_shrunk = any(tag.startswith("shrunk@") for tag in wanted.get("listed", {}).get("tags", []))
+    ok = (3,) if has_shrunk else DONE
+    same("what was not restored", owner.one("restore", name, "--to", target, ok=ok)["problems"], 0)
     top = target + wanted["top"]
     if wanted["entries"] is not None:
         same(f"snapshot {wanted['id'][:8]}", listing(top), wanted["entries"])

@@ -1,0 +1,1 @@
+"""The story "extended": what "wide" leaves out. Each feature's module stores its data, and later uses it."""
