@@ -1,6 +1,6 @@
 """Usage: QULOUD=binary QULOUD_OLD=binary mixed_fabric.py [STORY...]
 
-Fabrics in which some nodes run the previous release. In each, every owner backs up, audits, heals, restores, and recovers
+Fabrics in which some nodes run an earlier release. In each, every owner backs up, audits, heals, restores, and recovers
 from its words. The last line is a count."""
 
 import glob
@@ -29,7 +29,7 @@ def admit(host, name, program, words=None):
     node.extra = dict(fabric.UNSAFE)
     back = ["--recover", "--words-file", "-"] if words else []
     arguments = ("join", f"127.0.0.1:{host.port}", code, "--data-dir", node.data, "--quorum", "2", *back)
-    for is_last in False, False, True:  # The previous release may open its door a moment after `invite` has ended.
+    for is_last in False, False, True:  # Release 0.2 may open its door a moment after `invite` has ended.
         joined = node.one(*arguments, stdin=" ".join(words or []), ok=(0,) if is_last else (0, 20))
         if node.status == 0:
             break
@@ -99,7 +99,7 @@ def recover_host(lost, others):
             "--quorum", "2", "--wait", "2m", stdin=" ".join(lost.words),
         )
         while not recovery.done():
-            # The previous release ends with 20 when the broker does not know it yet, and its service starts it again.
+            # Release 0.2 ends with 20 when the broker does not know it yet, and its service starts it again.
             for node in others:
                 if node.process.poll() == 20:
                     node.stop()
@@ -118,12 +118,18 @@ def upgrade(node, how=signal.SIGTERM):
     node.start()
 
 
+def announced(program):
+    """Its version, and whether it has features. Release 0.2 calls itself 0.1.0, and has none."""
+    about = Node(scratch(), "unused", program).one("version")
+    return about["version"], bool(about.get("features"))
+
+
 def old_host_with_new_members():
     nodes = found(scratch(), OLD, [NEW, NEW, NEW])
     fill(nodes[1])
     nodes[1].one("backup", files_of(nodes[1]))
     runs = [one["runs"] for one in nodes[1].one("status", ok=(0, 3))["owner"]["holders"]]
-    same("features by version", {(one["version"] == "0.1.0", bool(one["features"])) for one in runs}, {(True, False), (False, True)})
+    same("features by version", {(one["version"], bool(one["features"])) for one in runs}, {announced(OLD), announced(NEW)})
     exercise(nodes)
 
 
@@ -150,11 +156,11 @@ def upgrades_in_the_middle_of_a_backup():
         same("the backup is under way", backup.poll(), None)
         return backup
 
-    # The owner itself is killed, and goes on with a migrated catalog.
+    # The owner itself is killed, and goes on with its catalog, which is migrated if it is from 0.2.
     backup = begin()
     upgrade(anna, signal.SIGKILL)
     backup.wait()
-    same("the copy of the old catalog", os.path.exists(f"{anna.data}/catalog.sqlite.format-1"), True)
+    same("the copy of the old catalog", os.path.exists(f"{anna.data}/catalog.sqlite.format-1"), announced(OLD)[0] == "0.1.0")
     # A holder and the broker's host are upgraded beneath the next attempt, which has to outlast that.
     backup = begin()
     upgrade(nodes[2])
