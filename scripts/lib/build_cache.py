@@ -3,14 +3,13 @@
 Usage: build_cache.py PACKAGE FOLDER OUTPUT [--program NAME]... [--setting TEXT] -- SWIFT-BUILD-ARGUMENTS...
 
 SwiftPM judges files by path and time, and both differ between clones. So FOLDER keeps a copy of the sources, in which a
-file is rewritten only if its content differs. A change that SwiftPM would miss, such as another compiler or header,
+file is rewritten only if its content differs. A change that SwiftPM would miss, such as another compiler or an edited header,
 empties FOLDER. The programs are copied to OUTPUT, where a build from another clone cannot replace them.
 """
 
 import argparse
 import fcntl
 import filecmp
-import hashlib
 import os
 import shutil
 import subprocess
@@ -34,19 +33,16 @@ def source_files(package: Path) -> Iterator[Path]:
                 yield path.relative_to(package)
 
 
-def build_key(package: Path, setting: str) -> str:
-    """Of everything that affects the result without SwiftPM noticing."""
-    digest = hashlib.sha256(repr([setting, *map(os.environ.get, TOOL_VARIABLES)]).encode())
-    for name in sorted(source_files(package)):
-        # Swift code is rebuilt when a C target's objects change, but a header need not have any.
-        if name.suffix in (".h", ".modulemap"):
-            digest.update(repr((str(name), (package / name).read_bytes())).encode())
-    return digest.hexdigest()
+def has_changed_header(package: Path, copy: Path) -> bool:
+    """Swift code is rebuilt when a C target's objects change, but a header need not have any."""
+    headers = (name for name in source_files(copy) if name.suffix in (".h", ".modulemap"))
+    return any(not (package / name).exists() or (package / name).read_bytes() != (copy / name).read_bytes()
+               for name in headers)
 
 
-def reset_if_stale(folder: Path, key: str) -> None:
-    stamp = folder / "key"
-    if stamp.exists() and stamp.read_text() == key:
+def reset_if_stale(package: Path, folder: Path, setting: str) -> None:
+    stamp, key = folder / "setting", repr([setting, *map(os.environ.get, TOOL_VARIABLES)])
+    if stamp.exists() and stamp.read_text() == key and not has_changed_header(package, folder / "tree"):
         return
     stamp.unlink(missing_ok=True)
     if folder.exists():
@@ -122,7 +118,7 @@ def main() -> int:
         except BlockingIOError:
             print(f"Waiting for another build in {folder} …", flush=True)
             fcntl.flock(lock, fcntl.LOCK_EX)
-        reset_if_stale(folder, build_key(options.package, options.setting))
+        reset_if_stale(options.package, folder, options.setting)
         if not build(options.package, folder, options.program, arguments):
             return 1
         for name in options.program:
