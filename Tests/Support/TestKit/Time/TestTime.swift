@@ -7,6 +7,7 @@ import Synchronization
 package final class TestTime: TimeSource {
     private let passed = Mutex(Duration.zero)
     private let lived = Mutex(Duration.zero)
+    private let lastReading = Mutex(Duration.zero)
     private let scheduler = VirtualScheduler.current
     private let start = ContinuousClock.now
     private let startedAt: Timestamp
@@ -28,7 +29,16 @@ package final class TestTime: TimeSource {
         try await TestTime().sleep(for: duration)
     }
 
-    package var now: Timestamp { startedAt.advanced(by: uptime + passed.withLock { $0 }) }
+    /// In virtual time no two readings are equal, or whether one event is before the next would depend on chance.
+    package var now: Timestamp {
+        let elapsed = uptime
+        let reading = lastReading.withLock { last in
+            last = scheduler == nil ? elapsed : max(elapsed, last + .milliseconds(1))
+            return last
+        }
+        return startedAt.advanced(by: reading + passed.withLock { $0 })
+    }
+
     package var uptime: Duration { (scheduler?.uptime ?? ContinuousClock.now - start) + lived.withLock { $0 } }
 
     package func sleep(for duration: Duration) async throws {
