@@ -5,10 +5,9 @@
 install_bfv() {
     local pinned=(--quiet --disable-pip-version-check --require-hashes --only-binary :all: --no-deps -r "$1")
     say "BFV engine: installing TenSEAL"
-    /usr/bin/python3 -m venv "$2" &&
-        "$2/bin/python" -m pip download "${pinned[@]}" --dest "$2/wheels" &&
-        "$2/bin/python" -m pip install "${pinned[@]}" --no-index --find-links "$2/wheels" ||
-        fail "cannot install TenSEAL" "is python3-venv installed, and PyPI reachable?"
+    /usr/bin/python3 -m venv "$2" || fail "cannot make a virtual environment" "install python3-venv"
+    "$2/bin/python" -m pip download "${pinned[@]}" --dest "$2/wheels" || fail "cannot get TenSEAL" "is PyPI reachable?"
+    "$2/bin/python" -m pip install "${pinned[@]}" --no-index --find-links "$2/wheels"
 }
 
 # quloud_bfv: sets QULOUD_TEST_BFV to a virtual environment with TenSEAL, unless it is set.

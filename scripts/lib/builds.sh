@@ -2,6 +2,7 @@
 # Sourced after setup.sh. The one definition of each build, so that the package, the tests and the benchmarks all run the
 # same program. docs/internals/testing.md describes them.
 
+# shellcheck disable=SC2034  # For the scripts that source this one.
 quloud_bundle=quloudPackageTests.xctest
 
 # built NAME: the folder with the programs of that build.

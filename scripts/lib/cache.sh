@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Sourced by setup.sh. Downloads and builds live in the user's cache folder, which all clones share.
 
-quloud_cache=$(realpath --canonicalize-missing "${QULOUD_CACHE:-${XDG_CACHE_HOME:-$(echo ~)/.cache}/quloud}")
+quloud_cache=${QULOUD_CACHE:-${XDG_CACHE_HOME:-~/.cache}/quloud}
+quloud_cache=$(realpath --canonicalize-missing "$quloud_cache")
 
 # cache_entry NAME KEY: the folder for this content. KEY is everything that the content depends on.
 cache_entry() { printf '%s\n' "$quloud_cache/tools/$1-$(sha256sum <<<"$(uname -m) $2" | cut -c 1-12)"; }
@@ -28,9 +29,9 @@ cached() {
 install_from_pypi() {
     local folder=${*: -1} packages=("${@:1:$#-1}")
     say "PyPI: installing ${packages[*]}"
-    /usr/bin/python3 -m venv "$folder" &&
-        "$folder/bin/python" -m pip install --quiet --disable-pip-version-check "${packages[@]}" ||
-        fail "cannot install ${packages[*]}" "is python3-venv installed, and PyPI reachable?"
+    /usr/bin/python3 -m venv "$folder" || fail "cannot make a virtual environment" "install python3-venv"
+    "$folder/bin/python" -m pip install --quiet --disable-pip-version-check "${packages[@]}" ||
+        fail "cannot install ${packages[*]}" "is PyPI reachable?"
 }
 
 # pypi_tools NAME REQUIREMENT...: prints the folder of a virtual environment with these packages.
@@ -40,9 +41,9 @@ pypi_tools() { cached "$1" "$(/usr/bin/python3 --version) ${*:2}" install_from_p
 install_from_conda_forge() {
     local folder=${*: -1} packages=("${@:1:$#-1}")
     say "conda-forge: installing ${packages[*]}"
-    rmdir "$folder" &&
-        micromamba create --yes --quiet --root-prefix "$quloud_cache/micromamba" --prefix "$folder" \
-            --override-channels --channel conda-forge "${packages[@]}" >/dev/null ||
+    rmdir "$folder"
+    micromamba create --yes --quiet --root-prefix "$quloud_cache/micromamba" --prefix "$folder" \
+        --override-channels --channel conda-forge "${packages[@]}" >/dev/null ||
         fail "cannot install ${packages[*]}" "is conda-forge reachable?"
 }
 
@@ -52,6 +53,7 @@ has_conda_tools() { is_cached "$1" "${*:2}" || command -v micromamba >/dev/null;
 # conda_tools NAME PACKAGE...: prints the folder of an environment with these packages.
 conda_tools() { cached "$1" "${*:2}" install_from_conda_forge "${@:2}"; }
 
+# shellcheck disable=SC2034  # For the scripts that source this one.
 quloud_micromamba_hint="install micromamba (https://mamba.readthedocs.io), which fetches them from conda-forge"
 
 # unpack_package PACKAGE FOLDER

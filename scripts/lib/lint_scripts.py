@@ -15,7 +15,7 @@ from pathlib import Path
 EXEMPT = Path(__file__).with_name("lint-exempt.txt")
 FOLDERS = (".ci", "scripts", "Sources", "Tests")
 CACHE = ".build/mypy"
-C_DIALECTS = {".c": "c", ".h": "c", ".cpp": "c++"}
+C_DIALECTS = {".c": "c", ".h": "c-header", ".cpp": "c++"}
 
 
 def language(path: Path) -> str | None:
@@ -58,7 +58,7 @@ def commands(tools: str, python: list[Path], shell: list[Path]) -> Iterator[list
 
 def clang_tidy(path: Path, dialect: str) -> list[str | Path]:
     """The checks are in .clang-tidy."""
-    standard = "gnu23" if dialect == "c" else "c++17"
+    standard = "c++17" if dialect == "c++" else "gnu23"
     return ["clang-tidy-19", "--quiet", path, "--", "-x", dialect, f"-std={standard}", "-Wall", "-Wextra",
             "-fno-caret-diagnostics", f"-I{path.parent / 'include'}"]
 
