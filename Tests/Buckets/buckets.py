@@ -22,8 +22,8 @@ if __name__ == "__main__":
     if "--list" not in sys.argv and not ("QULOUD_TEST_S3" in os.environ and shutil.which("rclone")):
         print("skipped: Garage or rclone is not installed")
         sys.exit(household.CANNOT_RUN)
-    household.SHORT_FORM = {"further-holder": further_holder.story}
-    household.STORIES = household.SHORT_FORM | {"moved-store": moved_store.story}
+    household.STORIES = {"further-holder": further_holder.story, "moved-store": moved_store.story}
+    household.SHORT_FORM = ["further-holder"]
     # The runner starts each story by running its own file again.
     household.__file__, household.__doc__ = __file__, __doc__
     sys.exit(household.main(sys.argv[1:]))

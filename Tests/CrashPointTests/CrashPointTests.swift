@@ -1,5 +1,6 @@
 import Glibc
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Every moment at which the power may fail, and what may be left then. `QULOUD_CRASH_POINTS=all` tries every state.
@@ -21,15 +22,15 @@ import Testing
 
     @Test func index() async throws { try await check(CrashPoints(IndexSubject(), budget: 40)) }
 
-    @Test func witness() async throws { try await check(CrashPoints(try WitnessSubject(), budget: 40)) }
+    @Test(.longForm) func witness() async throws { try await check(CrashPoints(try WitnessSubject(), budget: 40)) }
 
     @Test func catalog() async throws { try await check(CrashPoints(CatalogSubject(), budget: 25)) }
 
-    @Test func migration() async throws { try await check(CrashPoints(MigrationSubject(), budget: 60)) }
+    @Test(.longForm) func migration() async throws { try await check(CrashPoints(MigrationSubject(), budget: 60)) }
 
     @Test func logs() async throws { try await check(CrashPoints(LogSubject(), budget: 25)) }
 
-    @Test func pieces() async throws { try await check(CrashPoints(PiecesSubject(), budget: 25)) }
+    @Test(.longForm) func pieces() async throws { try await check(CrashPoints(PiecesSubject(), budget: 25)) }
 
     @Test func restore() async throws { try await check(CrashPoints(RestoreSubject(), budget: 50)) }
 

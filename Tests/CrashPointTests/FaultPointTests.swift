@@ -1,9 +1,10 @@
 import Glibc
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Each file call fails in turn: the action fails or was done in truth, and nothing acknowledged is lost.
-@Suite struct FaultPointTests {
+@Suite(.longForm) struct FaultPointTests {
     /// A fault and the calls that may meet it.
     enum Fault: String, CaseIterable, Sendable {
         case eio, enospc, eintr, short

@@ -4,11 +4,12 @@ import QuloudDaemon
 import QuloudNATS
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Three servers that are one broker, one of which is killed while the owner works: it takes seconds, and nobody sees an error.
 /// It is always the same one: a server that came back a moment ago does not count as there.
-@Suite struct BrokersTests {
+@Suite(.longForm) struct BrokersTests {
     @Test(.timeLimit(.minutes(10)), arguments: NATSServers.all)
     func oneOfThreeIsKilledUnderLoad(_ server: String) async throws {
         let folder = try TestFolder()

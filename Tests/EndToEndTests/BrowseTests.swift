@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What is in snapshots, without a restore.
@@ -79,7 +80,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func whatIsBackedUpCanBeNamedInManyWays() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func whatIsBackedUpCanBeNamedInManyWays() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents")
             let dry = try await fleet.owner.run("backup", documents.path, "--dry-run", "--json")

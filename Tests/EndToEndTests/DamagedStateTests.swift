@@ -3,6 +3,7 @@ import Glibc
 import QuloudDaemon
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What is wrong with a node's own files is named, and nothing is changed.
@@ -33,7 +34,7 @@ import Testing
         #expect(try status.object(Complaint.self).error.contains("owner.key"), "\(status)")
     }
 
-    @Test(.timeLimit(.minutes(10))) func theKeyOfAnotherOwnerIsNamed() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theKeyOfAnotherOwnerIsNamed() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             let backup = try await fleet.owner.run("backup", documents.path)
@@ -76,7 +77,7 @@ import Testing
         #expect(status.text.contains("4") && status.text.contains("capcity"), "\(status)")
     }
 
-    @Test(.timeLimit(.minutes(10))) func restoringTwiceOverwritesNothingUnlessTold() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func restoringTwiceOverwritesNothingUnlessTold() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))

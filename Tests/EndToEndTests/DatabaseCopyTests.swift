@@ -4,10 +4,11 @@ import QuloudCore
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Databases are copied by SQLite however the program is installed.
-@Suite struct DatabaseCopyTests {
+@Suite(.longForm) struct DatabaseCopyTests {
     private static let script = Checkout.path("Tests/Databases/writer.py")
 
     @Test(.timeLimit(.minutes(10))) func aRenamedProgramSavesTheRowsInTheLog() async throws {

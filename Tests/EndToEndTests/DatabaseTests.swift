@@ -5,6 +5,7 @@ import QuloudDatabases
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Databases that are written to while they are backed up.
@@ -20,7 +21,7 @@ import Testing
         let failed: Int
     }
 
-    @Test(.timeLimit(.minutes(10)), arguments: ["wal", "delete"])
+    @Test(.longForm, .timeLimit(.minutes(10)), arguments: ["wal", "delete"])
     func everyVersionIsSound(mode: String) async throws {
         try await Fleet.with(holders: 3, quorum: 3) { fleet in
             let folder = fleet.folder.path + "/application"
@@ -61,7 +62,7 @@ import Testing
     }
 
     /// Pages of many sizes, and files that shrink: each version builds on the pages of the one before.
-    @Test(.timeLimit(.minutes(10))) func databasesOfKnownProgramsComeBack() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func databasesOfKnownProgramsComeBack() async throws {
         let script = Self.script.replacing("writer.py", with: "programs.py")
         try await Fleet.with(holders: 2, quorum: 2) { fleet in
             for program in ["browser", "packages", "mail", "home", "notes"] {
@@ -146,7 +147,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aBrokenDatabaseDoesNotTakeThePlaceOfAGoodOne() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aBrokenDatabaseDoesNotTakeThePlaceOfAGoodOne() async throws {
         try await Fleet.with(holders: 2, quorum: 2) { fleet in
             let folder = fleet.folder.path + "/application"
             mkdir(folder, 0o755)

@@ -1,6 +1,7 @@
 import Foundation
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct EditedConfigurationTests {
@@ -23,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func anAmbiguousRetentionPeriodForgetsNothing() async throws {
+    @Test(.longForm) func anAmbiguousRetentionPeriodForgetsNothing() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let (owner, source) = (fleet.owner, fleet.folder.path + "/source")
             let original = try String(contentsOfFile: owner.configuration, encoding: .utf8)

@@ -3,10 +3,11 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What a restore finds out reaches status.
-@Suite struct FailedRestoreTests {
+@Suite(.longForm) struct FailedRestoreTests {
     private func afterBackup(_ body: (Fleet, _ isRestorable: () async throws -> Bool?) async throws -> Void)
         async throws
     {
@@ -26,7 +27,7 @@ import Testing
         try await afterBackup { fleet, isRestorable in
             await fleet.owner.stop()
             let handed = try await Program.shell(
-                "chmod 711 '\(fleet.folder.path)'; chown -R 65534:65534 '\(fleet.owner.folder)' '\(fleet.folder.path)/password'",
+                "chmod 711 '\(fleet.folder.path)'; chown -R 65534:65534 '\(fleet.owner.folder)'",
                 home: fleet.owner.folder, [:])
             try #require(handed.exit == .code(0), "\(handed)")
             try await fleet.owner.start()

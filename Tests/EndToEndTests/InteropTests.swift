@@ -1,6 +1,7 @@
 import Foundation
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// A member written in another language, from docs/protocol alone, in one fabric with nodes of ours.
@@ -15,7 +16,7 @@ import Testing
     }
 
     /// The commands of the README, on machines that are namespaces of this one, with LAN, losses and a broker that moves.
-    @Test(.timeLimit(.minutes(15))) func whatTheReadmeSaysWorksOnSeveralMachines() async throws {
+    @Test(.longForm, .timeLimit(.minutes(15))) func whatTheReadmeSaysWorksOnSeveralMachines() async throws {
         let script = Checkout.path("Tests/Rehearsal/rehearsal.py")
         let home = try TestFolder()
         let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, [:])

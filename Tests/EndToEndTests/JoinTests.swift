@@ -2,6 +2,7 @@ import Foundation
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Friends that come with a code, and go.
@@ -40,7 +41,7 @@ import Testing
         return (inviting, try #require(code))
     }
 
-    @Test(.timeLimit(.minutes(10)), arguments: NATSServers.all)
+    @Test(.longForm, .timeLimit(.minutes(10)), arguments: NATSServers.all)
     func twoMachinesAreFriendsInTwoCommands(server: String) async throws {
         try await Self.withHub(server) { hub, folder in
             let (inviting, invitation) = try await speak("garden", at: hub)
@@ -112,7 +113,7 @@ import Testing
     }
 
     /// A node with a broker of its own goes to a friend's, and keeps its keys.
-    @Test(.timeLimit(.minutes(10))) func aNodeThatIsThereMovesToAFriend() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aNodeThatIsThereMovesToAFriend() async throws {
         try await Self.withHub(try #require(NATSServers.all.first)) { hub, folder in
             let garden = Node("garden", in: folder, Self.everywhere)
             try await garden.make("--quorum", "1")
@@ -130,7 +131,7 @@ import Testing
     }
 
     /// The machine that ran the broker is gone. Its 24 words, and the address that it had, bring broker, friends and data back.
-    @Test(.timeLimit(.minutes(10))) func theBrokersMachineIsLost() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theBrokersMachineIsLost() async throws {
         let folder = try TestFolder()
         let address = "127.0.0.1:\(try NATSServerProcess.freePort())"
         let shared = Self.everywhere.merging(["QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1"]) { $1 }
@@ -180,7 +181,7 @@ import Testing
     }
 
     /// A friend's machine is lost: another invitation, and its own words.
-    @Test(.timeLimit(.minutes(10))) func aFriendComesBackWithItsWords() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aFriendComesBackWithItsWords() async throws {
         try await Self.withHub(try #require(NATSServers.all.first)) { hub, folder in
             let garden = Node("garden", in: folder, Self.everywhere)
             let first = try await invite("garden", at: hub)
@@ -228,7 +229,7 @@ import Testing
     }
 
     /// Both sides go on, and the one that was let go is told why it cannot.
-    @Test(.timeLimit(.minutes(10))) func aMemberIsLetGoInTheMiddleOfABackup() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aMemberIsLetGoInTheMiddleOfABackup() async throws {
         try await Self.withHub(try #require(NATSServers.all.first)) { hub, folder in
             var friends: [Node] = []
             for name in ["garden", "shed"] {

@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Holders that go, and stores that move.
@@ -49,7 +50,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aHolderStaysAfterAll() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aHolderStaysAfterAll() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fleet.folder.write("docs", "text")
             #expect(try await fleet.holders[0].run("node", "drain").exit == .code(0))
@@ -61,7 +62,7 @@ import Testing
     }
 
     /// Commands wait for a node that begins anew, and chunks are wanted on as many holders as the configuration says by now.
-    @Test(.timeLimit(.minutes(10))) func theQuorumFollowsTheConfiguration() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theQuorumFollowsTheConfiguration() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fleet.folder.write("docs", "text")
             #expect(try await fleet.owner.run("backup", fleet.folder.path + "/docs").exit == .code(0))
@@ -77,7 +78,7 @@ import Testing
     }
 
     /// The blobs go to a larger disk, and the configuration says where.
-    @Test(.timeLimit(.minutes(10))) func aStoreMovesToAnotherDisk() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aStoreMovesToAnotherDisk() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let holder = fleet.holders[0]
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)

@@ -4,6 +4,7 @@ import QuloudEventLogs
 import QuloudPresentation
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Event logs, as programs and people use them.
@@ -79,7 +80,7 @@ import Testing
         #expect(next.text == "appended event 2502 to log house\n", "\(next)")
     }
 
-    @Test(.timeLimit(.minutes(10))) func whatCannotBeTakenIsNamed() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func whatCannotBeTakenIsNamed() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let owner = fleet.owner
             let bad = try await piping("printf '{\"n\":1}\\n{\"n\":2}\\nhello\\n{\"n\":4}\\n'", to: "append a", owner)
@@ -104,7 +105,7 @@ import Testing
     }
 
     /// Whoever follows a log sees events as they come.
-    @Test(.timeLimit(.minutes(10))) func aLogIsFollowed() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aLogIsFollowed() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let owner = fleet.owner
             _ = try await owner.run("log", "append", "a", #"{"n":1}"#)

@@ -4,10 +4,11 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// The broker goes away in the middle of an operation, and comes back: that costs time, and the command says so.
-@Suite(.serialized, .timeLimit(.minutes(10))) struct OutageTests {
+@Suite(.longForm, .serialized, .timeLimit(.minutes(10))) struct OutageTests {
     enum Outage: CaseIterable, Sendable {
         /// Killed, with the node that runs it, and started again.
         case killed

@@ -3,12 +3,13 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What owners of nodes do now and then.
 @Suite struct OwningTests {
     /// The configuration changes while the node runs; a wrong one changes nothing.
-    @Test(.timeLimit(.minutes(10))) func aNodeReadsItsConfigurationAgain() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aNodeReadsItsConfigurationAgain() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let holder = fleet.holders[0]
             try fleet.folder.write("docs", "text")
@@ -39,7 +40,7 @@ import Testing
     }
 
     /// A second machine sees and restores what the first backs up, and never backs up itself.
-    @Test(.timeLimit(.minutes(10))) func aSecondMachineReadsOnly() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aSecondMachineReadsOnly() async throws {
         try await Fleet.with(holders: 2, quorum: 2, login: .password) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))

@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Two times the room instead of three, and as many losses.
@@ -50,7 +51,7 @@ import Testing
         }
     }
     /// What one disk carries is whole, whatever lies in pieces elsewhere.
-    @Test(.timeLimit(.minutes(10))) func aDiskCarriesWholeChunks() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aDiskCarriesWholeChunks() async throws {
         try await Fleet.with(holders: 1, quorum: 2, owner: ["QULOUD_OWNER_PIECES": "2 of 3"]) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
             let original = try description(of: documents.path)

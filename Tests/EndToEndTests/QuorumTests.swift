@@ -4,12 +4,13 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite struct QuorumTests {
     /// Fewer holders than the quorum: the backup says so and ends with its own code; when a third holder joins, the daemon
     /// places what is missing without being told.
-    @Test(.timeLimit(.minutes(10))) func whatIsMissingIsPlacedWhenAHolderJoins() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func whatIsMissingIsPlacedWhenAHolderJoins() async throws {
         try await Fleet.with(holders: 2, owner: ["QULOUD_HEAL_AUTOMATIC": "true"]) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
             let backup = try await fleet.owner.run("backup", documents.path)

@@ -4,6 +4,7 @@ import QuloudCore
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Status, backup and repair report what was observed, not what was configured.
@@ -39,7 +40,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func anAuditWithNothingLeftToChallengeIsNoSuccess() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func anAuditWithNothingLeftToChallengeIsNoSuccess() async throws {
         try await Fleet.with(holders: 1, quorum: 1, owner: Self.patient) { fleet in
             try fleet.folder.write("letter", "text")
             #expect(try await fleet.owner.run("backup", fleet.folder.path + "/letter").exit == .code(0))
@@ -55,7 +56,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func anExportTakesNothingFromWhatFriendsHave() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func anExportTakesNothingFromWhatFriendsHave() async throws {
         try await Fleet.with(holders: 1, quorum: 1, owner: Self.patient) { fleet in
             let folder = fleet.folder.path
             let documents = try Documents(at: folder + "/documents", megabytes: 1)
@@ -75,7 +76,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func overlappingSetsAreRestoredWithoutConflict() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func overlappingSetsAreRestoredWithoutConflict() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let home = fleet.folder.path + "/home"
             try FileManager.default.createDirectory(atPath: home + "/docs", withIntermediateDirectories: true)
@@ -93,7 +94,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aMissingOwnerKeyOrNotifierSecretIsNotGreen() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aMissingOwnerKeyOrNotifierSecretIsNotGreen() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try await fleet.configure(
                 "[[notify]]\nwebhook = \"http://127.0.0.1:9/\"\nsecret_file = \"\(fleet.folder.path)/gone\"")
@@ -104,7 +105,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func copiesAtThisSiteDoNotCountWhileAnotherSiteHasSpace() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func copiesAtThisSiteDoNotCountWhileAnotherSiteHasSpace() async throws {
         let settings = Self.patient.merging(["QULOUD_NODE_LABEL": "holder1"]) { $1 }
         try await Fleet.with(holders: 1, quorum: 1, owner: settings) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
@@ -129,7 +130,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func sharedChunksGetTheStrongestRedundancyOfAnySet() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func sharedChunksGetTheStrongestRedundancyOfAnySet() async throws {
         try await Fleet.with(holders: 4, quorum: 1, owner: Self.patient) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
             try await fleet.configure(
@@ -159,7 +160,8 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aFriendWithTheOnlyCopiesIsRemovedOnlyOnceTheyAreMoved() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aFriendWithTheOnlyCopiesIsRemovedOnlyOnceTheyAreMoved() async throws
+    {
         let folder = try TestFolder()
         let settings = [
             "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "1 MiB",

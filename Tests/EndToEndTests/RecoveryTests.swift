@@ -2,6 +2,7 @@ import Foundation
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// A machine is lost, and its words bring back the data, the settings and its place among the others.
@@ -99,7 +100,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aHolderThatFailsToReadOnceIsAskedAgain() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aHolderThatFailsToReadOnceIsAskedAgain() async throws {
         try await Fleet.with(holders: 1, quorum: 1, login: .password) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
@@ -120,7 +121,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func theHostComesBackWithItsSettings() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theHostComesBackWithItsSettings() async throws {
         let homes = try await Households()
         let (papers, photos) = (try homes.source("papers"), try homes.source("photos"))
         let (armed, ran) = (homes.folder.path + "/armed", homes.folder.path + "/ran")
@@ -187,7 +188,7 @@ import Testing
         await homes.host.stop()
     }
 
-    @Test(.timeLimit(.minutes(10))) func aRemovedMemberStaysOut() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aRemovedMemberStaysOut() async throws {
         let homes = try await Households()
         try await homes.host.start()
         let garden = try await homes.member("garden").node
@@ -212,7 +213,7 @@ import Testing
         await homes.host.stop()
     }
 
-    @Test(.timeLimit(.minutes(10))) func aRecoveredMemberKeepsItsNameAndQuota() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aRecoveredMemberKeepsItsNameAndQuota() async throws {
         let homes = try await Households()
         try await homes.host.start()
         let (garden, advice) = try await homes.member("garden")
@@ -269,7 +270,7 @@ import Testing
     }
 
     /// The words change while no friend is online to keep the broker's key for the new ones.
-    @Test(.timeLimit(.minutes(10))) func theFirstWordsStandInForAFriendThatKeepsNoKey() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theFirstWordsStandInForAFriendThatKeepsNoKey() async throws {
         let homes = try await Households()
         try homes.folder.write("first-words", homes.words.joined(separator: " "))
         try await homes.host.start()

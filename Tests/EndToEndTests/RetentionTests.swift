@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Retention must know what a snapshot contains.
@@ -14,7 +15,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10)), arguments: [true, false])
+    @Test(.longForm, .timeLimit(.minutes(10)), arguments: [true, false])
     func aDiskThatIsNotMountedNeverCostsItsLastSnapshot(leavesMountPoint: Bool) async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let (disk, home) = (fleet.folder.path + "/disk", fleet.folder.path + "/home")
@@ -78,7 +79,7 @@ import Testing
     }
 
     /// Both snapshots have one problem, so their counts do not tell which one to keep.
-    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
+    @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
     func aFolderThatCanNoLongerBeReadKeepsItsLastSnapshot() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let (root, owner) = (fleet.folder.path + "/home", fleet.owner)
@@ -110,7 +111,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aLinkThatNowLeadsToAnEmptyFolderIsALoss() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aLinkThatNowLeadsToAnEmptyFolderIsALoss() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let (folder, link) = (fleet.folder.path, fleet.folder.path + "/current")
             try fill(folder + "/a", files: 3)
@@ -124,7 +125,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aPolicyThatCouldMeanMonthsForgetsNothing() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aPolicyThatCouldMeanMonthsForgetsNothing() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fill(fleet.folder.path + "/docs", files: 1)
             try await fleet.configure(
@@ -141,7 +142,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func anUndeletedSnapshotOutlivesTheNextBackup() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func anUndeletedSnapshotOutlivesTheNextBackup() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             try fill(fleet.folder.path + "/docs", files: 1)
             try await fleet.configure(
@@ -155,7 +156,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func anAfterCommandThatFailsOrIsPreventedIsNotForgotten() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func anAfterCommandThatFailsOrIsPreventedIsNotForgotten() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let folder = fleet.folder.path
             try fill(folder + "/docs", files: 1)

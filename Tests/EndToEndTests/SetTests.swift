@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What an owner writes once into the configuration, and the node does from then on.
@@ -55,7 +56,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aRuleSaysWhyASnapshotStaysAndAPinKeepsIt() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aRuleSaysWhyASnapshotStaysAndAPinKeepsIt() async throws {
         try await Fleet.with(holders: 3) { fleet in
             try fleet.folder.write("docs", "text")
             try await add(
@@ -89,7 +90,7 @@ import Testing
     }
 
     /// A command that fails keeps its set from being backed up, and no other; status says so.
-    @Test(.timeLimit(.minutes(10))) func whatFailsIsSaid() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func whatFailsIsSaid() async throws {
         try await Fleet.with(holders: 3) { fleet in
             try fleet.folder.write("docs", "text")
             try await add(
@@ -123,7 +124,7 @@ import Testing
     }
 
     /// It may undo what the command before the backup did.
-    @Test(.timeLimit(.minutes(10))) func theCommandAfterABackupRunsAlsoWhenThatIsBrokenOff() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theCommandAfterABackupRunsAlsoWhenThatIsBrokenOff() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let folder = fleet.folder.path
             try fleet.folder.write("docs", "text")

@@ -3,10 +3,11 @@ import Glibc
 import QuloudDaemon
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// The program over lines as people have them at home.
-@Suite(.serialized, .timeLimit(.minutes(20))) struct SlowLinkTests {
+@Suite(.longForm, .serialized, .timeLimit(.minutes(20))) struct SlowLinkTests {
     /// `QULOUD_SLOW_LINK=1`: 20 MB over 1 Mbit/s with 300 ms there and back. Else a few over a line as much faster.
     private static let isLong = ProcessInfo.processInfo.environment["QULOUD_SLOW_LINK"] != nil
     private static var megabytes: Int { isLong ? 20 : 5 }

@@ -3,6 +3,7 @@ import Glibc
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Backups of folders with real mounts in them.
@@ -34,7 +35,7 @@ import Testing
         }
     }
 
-    @Test(needsFUSE) func aBackupThatWaitsForAMountCanBeInterruptedOrGoOn() async throws {
+    @Test(.longForm, needsFUSE) func aBackupThatWaitsForAMountCanBeInterruptedOrGoOn() async throws {
         try await MountNamespace.with { fleet, space in
             let folder = fleet.folder.path
             let server = try await space.bindfs("nas", at: "home/nas")
@@ -68,7 +69,7 @@ import Testing
         }
     }
 
-    @Test(needsFUSE) func aFileThatHangsWhileItIsReadHoldsUpNoHook() async throws {
+    @Test(.longForm, needsFUSE) func aFileThatHangsWhileItIsReadHoldsUpNoHook() async throws {
         try await MountNamespace.with { fleet, space in
             let home = fleet.folder.path + "/home"
             let server = try await space.bindfs("nas", at: "home/nas", "--read-rate=1M")
@@ -95,7 +96,7 @@ import Testing
         }
     }
 
-    @Test(needsFUSE) func ownDataIsNotSavedThroughAView() async throws {
+    @Test(.longForm, needsFUSE) func ownDataIsNotSavedThroughAView() async throws {
         try await MountNamespace.with { fleet, space in
             let home = fleet.folder.path + "/home"
             try await space.bindfs("owner", at: "home/view")
@@ -114,6 +115,7 @@ import Testing
     }
 
     @Test(
+        .longForm,
         .enabled("needs root, loop devices and squashfs-tools") {
             await MountNamespace.isPossible(programs: ["mksquashfs"], fileSystems: ["squashfs"])
         })
@@ -139,6 +141,7 @@ import Testing
     }
 
     @Test(
+        .longForm,
         .enabled("needs root, loop devices and btrfs-progs") {
             await MountNamespace.isPossible(programs: ["mkfs.btrfs", "btrfs"], fileSystems: ["btrfs"])
         })

@@ -4,6 +4,7 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// How a node starts when something is not as it should be.
@@ -23,7 +24,8 @@ import Testing
 
     @Test(.timeLimit(.minutes(10))) func aNodeThatStartsBeforeItsBrokerWaitsAndSaysSo() async throws {
         // The holder may find the broker seconds after the owner does, and must not be declared lost meanwhile.
-        try await Fleet.with(holders: 1, quorum: 1, owner: ["QULOUD_AUDIT_GRACE": "1h"]) { fleet in
+        // A node with links would not wait, but work over them.
+        try await Fleet.with(holders: 1, quorum: 1, login: .password, owner: ["QULOUD_AUDIT_GRACE": "1h"]) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             try require(try await fleet.owner.run("backup", documents.path).exit == .code(0), "no first backup")
             for node in [fleet.owner, fleet.holders[0], fleet.hub] { await node.stop() }
@@ -93,7 +95,7 @@ import Testing
         return twin
     }
 
-    @Test(.timeLimit(.minutes(10))) func theSameNodeASecondTimeStops() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func theSameNodeASecondTimeStops() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 1)
             try require(try await fleet.owner.run("backup", documents.path).exit == .code(0), "no backup")

@@ -4,6 +4,7 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite struct StoryTests {
@@ -47,7 +48,7 @@ import Testing
     }
 
     /// What `ls` prints, other commands take; and so does what a person would write instead.
-    @Test(.timeLimit(.minutes(10))) func everyCommandUnderstandsTheSamePaths() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func everyCommandUnderstandsTheSamePaths() async throws {
         try await Fleet.with(holders: 3) { fleet in
             let folder = fleet.folder.path
             let odd = Array("caf".utf8) + [0xE9]

@@ -4,6 +4,7 @@ import QuloudCore
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Input that other programs write: backups of streams, and lines for event logs.
@@ -42,7 +43,7 @@ import Testing
     }
 
     /// Root's command continues as the user of the node, but a database dump needs the caller's identity.
-    @Test(.timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
+    @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: geteuid() == 0, "needs root"))
     func theProducerRunsAsTheCallingUser() async throws {
         try await Fleet.with(holders: 1, quorum: 1) { fleet in
             await fleet.owner.stop()
@@ -57,7 +58,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aLongLineDoesNotEndATextStream() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aLongLineDoesNotEndATextStream() async throws {
         struct Line: Decodable {
             struct Event: Decodable {
                 let text: String

@@ -4,6 +4,7 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// What a user sees after a crash, a deleted index, or a restored disk image.
@@ -13,7 +14,7 @@ import Testing
         try await node.start()
     }
 
-    @Test(.timeLimit(.minutes(10))) func aKilledHolderWithoutIndexKeepsItsPromises() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aKilledHolderWithoutIndexKeepsItsPromises() async throws {
         try await Fleet.with(holders: 2, quorum: 2) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 2)
             let backup = try await fleet.owner.run("backup", documents.path)

@@ -7,6 +7,7 @@ import QuloudServices
 import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Friends hold the key to a vault, for people whom its owner names: by the commands that all of them type.
@@ -108,6 +109,7 @@ import Testing
 
     /// Trustees and the broker carry what opens the vault, and never have it.
     @Test(
+        .longForm,
         .timeLimit(.minutes(10)), .enabled(if: getuid() == 0, "reading the memory of other processes needs root"),
         .enabled(if: ProcessMemory.isSearchable, "a sanitizer's memory is too large to search"))
     func neitherTrusteesNorTheBrokerHaveTheKey() async throws {

@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Every view of a snapshot against a restore of it, and restores to awkward places. Tests/Views/stories.py has the steps.
@@ -11,19 +12,24 @@ import Testing
     @Test(.timeLimit(.minutes(10)), .enabled(if: access("/usr/bin/bsdtar", X_OK) == 0, "needs libarchive-tools"))
     func archivesAgreeWithARestore() async throws { try await play("archives") }
 
-    @Test(.timeLimit(.minutes(10))) func listingsAgreeWithARestore() async throws { try await play("listings") }
+    @Test(.longForm, .timeLimit(.minutes(10))) func listingsAgreeWithARestore() async throws {
+        try await play("listings")
+    }
 
-    @Test(.timeLimit(.minutes(10)), .enabled(if: canMount, "needs FUSE"))
+    @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: canMount, "needs FUSE"))
     func aMountAgreesWithARestore() async throws { try await play("mount") }
 
-    @Test(.timeLimit(.minutes(10)), .enabled(if: canMount, "needs FUSE"))
+    @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: canMount, "needs FUSE"))
     func anOpenFileNeverSwitchesToAnotherSnapshot() async throws { try await play("names") }
 
     @Test(
+        .longForm,
         .timeLimit(.minutes(10)), .enabled(if: canMount && access("/usr/bin/rclone", X_OK) == 0, "needs FUSE, rclone"))
     func aRestoreReachesAnRcloneMount() async throws { try await play("rclone") }
 
-    @Test(.timeLimit(.minutes(10))) func aRestoreGivesAdviceThatWorks() async throws { try await play("obstacles") }
+    @Test(.longForm, .timeLimit(.minutes(10))) func aRestoreGivesAdviceThatWorks() async throws {
+        try await play("obstacles")
+    }
 
     private func play(_ story: String) async throws {
         let script = Checkout.path("Tests/Views/stories.py")

@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// The volume with a holder's blobs goes and comes back.
@@ -53,7 +54,9 @@ import Testing
             try description(of: target + documents.path) == description(of: documents.path), "it came back otherwise")
     }
 
-    @Test(.timeLimit(.minutes(10))) func aHolderWhoseVolumeIsNotThereDoesNotStartAndLosesNothing() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aHolderWhoseVolumeIsNotThereDoesNotStartAndLosesNothing()
+        async throws
+    {
         try await afterBackup { fleet, holder, documents, blobs in
             await holder.stop()
             try move(blobs, holder.folder + "/volume")
@@ -72,7 +75,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func aVolumeThatIsMovedUnderARunningHolderGoesOn() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aVolumeThatIsMovedUnderARunningHolderGoesOn() async throws {
         try await afterBackup { fleet, holder, documents, blobs in
             try move(blobs, holder.folder + "/volume")
             mkdir(blobs, 0o700)
@@ -90,7 +93,7 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10)), .enabled(if: SmallDisk.isPossible, "this user may not mount"))
+    @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: SmallDisk.isPossible, "this user may not mount"))
     func aMountThatComesAndGoes() async throws {
         try await afterBackup { fleet, holder, documents, blobs in
             await holder.stop()
@@ -139,7 +142,7 @@ import Testing
     }
 
     /// The index comes back from the blobs, and only from the right ones.
-    @Test(.timeLimit(.minutes(10))) func aLostIndexDoesNotMakeAnyStoreTheRightOne() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func aLostIndexDoesNotMakeAnyStoreTheRightOne() async throws {
         try await afterBackup { fleet, holder, documents, blobs in
             await holder.stop()
             for suffix in ["", "-wal", "-shm"] { unlink(holder.data + "/index.sqlite" + suffix) }

@@ -277,8 +277,8 @@ def takeover(internet):
     yield the_former_host_recovers_as_a_member
 
 
-SHORT_FORM = {
+STORIES = {
     "cluster-debian": partial(faults, is_current=False), "cluster-current": partial(faults, is_current=True),
     "cluster-changes": changes, "takeover": takeover,
+    "cluster-obstacles": obstacles, "cluster-servers": servers, "cluster-previous": previous_member,
 }
-LONG_FORM = {"cluster-obstacles": obstacles, "cluster-servers": servers, "cluster-previous": previous_member}

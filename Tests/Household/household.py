@@ -4,7 +4,7 @@
 Usage: QULOUD=PATH-OF-QULOUD household.py [-v | --list] [--all | STORY...]
 
 Stories run side by side. Each has network, mount and process namespaces of its own, which have no way out and end with
-it. -v shows every command with its output. --all adds the stories of the long form, whose programs scripts/households
+it. -v shows every command with its output. --all adds the variants and long stories, whose programs scripts/households
 provides. Exit status: 0 passed, 1 failed, 77 skipped.
 """
 
@@ -45,18 +45,22 @@ from story import PATIENCE, Skipped, transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
-SHORT_FORM = clusters.SHORT_FORM | {
-    "tour": tour.story, "jobs": jobs.story, "job-faults": job_faults.story, "rooms": rooms.story,
-    "tables": tables.story, "web-ui": web_ui.story, "delegate": delegate.story, "cuts": outages.cuts,
-    "host-off": outages.host_off, "service": service.story, "programs": programs.story, "questions": questions.story,
-    "getting-started": getting_started.story, **disasters.STORIES, "lan": links.lan, "nat": links.nat,
-    "ipv6": links.ipv6, "links-off": versions.links_off, "mount": mounts.story,
+STORIES = {
+    "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
+    "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
+    "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
+    "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
+    "links-off": versions.links_off, "getting-started": getting_started.story, "ipv6": links.ipv6,
+    "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
+    "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
+    "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
+    "previous-holder": delegate.previous_holder,
 }
-STORIES = SHORT_FORM | clusters.LONG_FORM | {
-    "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping, "lan-discovery": discovery.lan_discovery,
-    "previous-host": versions.previous_host, "previous-member": versions.previous_member,
-    "previous-trustee": jobs.previous_trustee, "previous-holder": delegate.previous_holder,
-}
+# One story for each feature.
+SHORT_FORM = [
+    "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
+    "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
+]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
 SECONDS_MAX = 8 * PATIENCE

@@ -309,15 +309,12 @@ def main():
     return 1 if counts["failed"] else 0
 
 
-STORIES = [
-    restic_history, borg_history, borg_is_left_as_it_was,
-    restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies, each_error_has_its_own_message,
-    an_interrupted_password_prompt_restores_the_terminal,
-    the_first_release_is_recognised_and_left_alone,
-]
-# It needs a build of the first release.
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
-STORIES += [the_first_release_arrives_whole] * IS_LONG_FORM
+STORIES = [restic_history, borg_history, the_first_release_is_recognised_and_left_alone] + IS_LONG_FORM * [
+    borg_is_left_as_it_was, restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies,
+    each_error_has_its_own_message, an_interrupted_password_prompt_restores_the_terminal,
+    the_first_release_arrives_whole,
+]
 
 if __name__ == "__main__":
     PROGRAM = fabric.binary()

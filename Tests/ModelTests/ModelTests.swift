@@ -1,6 +1,7 @@
 import Foundation
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Searches the models of the protocol (Tests/Model) within small bounds; `scripts/model` searches them within larger ones.
@@ -15,7 +16,8 @@ import Testing
         "head: extends", "head: no silent fork", "head without HEADS_EXTEND", "head without REFUSAL_STOPS",
     ]
 
-    @Test(.timeLimit(.minutes(10)), arguments: searches) func comesOutAsItMust(_ search: String) async throws {
+    @Test(.longForm, .timeLimit(.minutes(10)), arguments: searches) func comesOutAsItMust(_ search: String) async throws
+    {
         let (exit, output) = try await model("--small", "--exactly", search)
         #expect(exit == .code(0), "\(output)")
         // Nothing searched proves nothing.

@@ -8,6 +8,7 @@ import QuloudOwner
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudDaemon
@@ -178,7 +179,9 @@ import Testing
         }
     }
 
-    @Test(.timeLimit(.minutes(10))) func noPlaintextNameOrKeyCrossesTheWireOrLiesOnHoldersDisks() async throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func noPlaintextNameOrKeyCrossesTheWireOrLiesOnHoldersDisks()
+        async throws
+    {
         try await Fleet.with(holders: 3) { fleet, owner, _ in
             guard case .urls(let urls) = owner.fabric.broker else {
                 Issue.record("the owner has no broker address to listen in on")

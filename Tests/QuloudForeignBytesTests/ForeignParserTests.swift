@@ -1,4 +1,5 @@
 import QuloudForeignBytes
+import QuloudTestTraits
 import Testing
 
 extension ForeignParser: CustomTestStringConvertible {
@@ -16,7 +17,7 @@ extension ForeignParser: CustomTestStringConvertible {
     func noMutationBreaksAPromise(_ parser: ForeignParser) throws {
         let mutator = Mutator(seed: 1)
         var inputs = try parser.samples()
-        for _ in 0..<2000 {
+        for _ in 0..<(isLongForm ? 2000 : 100) {
             let bytes = mutator.mutated(mutator.pick(inputs), with: mutator.pick(inputs))
             let verdict = parser.take(bytes)
             if case .broken(let promise) = verdict {

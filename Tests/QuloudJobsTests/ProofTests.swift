@@ -1,12 +1,13 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudJobs
 @testable import QuloudSharing
 
 @Suite(.timeLimit(.minutes(10))) struct ProofTests {
-    @Test func noByteOfAProofCanChangeUnnoticed() async throws {
+    @Test(.longForm) func noByteOfAProofCanChangeUnnoticed() async throws {
         let proof = try await Office.with { try await $0.ask() }
         let lines = proof.text.split(separator: "\n").map(String.init)
         for (index, line) in lines.enumerated().dropFirst() {

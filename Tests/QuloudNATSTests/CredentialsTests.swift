@@ -1,5 +1,6 @@
 import QuloudNATS
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite(.timeLimit(.minutes(10)))
@@ -40,7 +41,7 @@ struct CredentialsTests {
     private static let key = "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCNF4"
 
     /// The library loses one signature in 256.
-    @Test(arguments: NATSServers.all)
+    @Test(.longForm, arguments: NATSServers.all)
     func everyNkeyLoginWorks(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(
             binary, extra: "authorization { users: [ { nkey: \(Self.key) } ] }")
@@ -50,7 +51,7 @@ struct CredentialsTests {
         await server.stop()
     }
 
-    @Test(arguments: NATSServers.all)
+    @Test(.longForm, arguments: NATSServers.all)
     func aLostSignatureDoesNotLeadToTheNextAddress(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(
             binary, extra: "authorization { users: [ { nkey: \(Self.key) } ] }")

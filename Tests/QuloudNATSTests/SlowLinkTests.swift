@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudNATS
@@ -46,7 +47,7 @@ struct SlowLinkTests {
     }
 
     /// Everything that goes through takes longer than the broker is given, and all of it arrives, once.
-    @Test(arguments: NATSServers.all)
+    @Test(.longForm, arguments: NATSServers.all)
     func chunksOverASlowLinkArriveOnce(_ binary: String) async throws {
         try await Self.over(LinkProxy.Line(up: 300_000, down: 300_000, delay: .milliseconds(150)), binary, Self.hasty) {
             proxy, owner, holder in
@@ -64,7 +65,7 @@ struct SlowLinkTests {
     }
 
     /// Small questions get through while chunks are on their way.
-    @Test func whatIsUnderWayDoesNotHoldUpTheRest() async throws {
+    @Test(.longForm) func whatIsUnderWayDoesNotHoldUpTheRest() async throws {
         let binary = try #require(NATSServers.all.first)
         try await Self.over(LinkProxy.Line(up: 300_000, delay: .milliseconds(20)), binary) { proxy, owner, _ in
             let chunks = (0..<6).map { _ in Self.chunk() }
@@ -83,7 +84,7 @@ struct SlowLinkTests {
 
     /// A pull waits behind what is being sent for longer than the server is given to answer it. Were it given up, what it
     /// brings would come again only after the consumer's ack wait.
-    @Test(arguments: NATSServers.all)
+    @Test(.longForm, arguments: NATSServers.all)
     func aPullBehindAChunkIsNotLost(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(binary)
         let proxy = try LinkProxy(to: await server.port)

@@ -3,8 +3,8 @@ import QuloudCore
 import QuloudCrypto
 import QuloudS3
 import QuloudSystem
-import Synchronization
 import QuloudTestKit
+import Synchronization
 import Testing
 
 /// An S3 server on loopback, which lives as long as a test.

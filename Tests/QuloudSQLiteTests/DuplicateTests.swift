@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudSQLite
@@ -59,7 +60,7 @@ import Testing
     }
 
     /// The log begins anew all the time, and is written into the database as soon as SQLite lets it.
-    @Test(.timeLimit(.minutes(10))) func whileALogTurnsOver() throws {
+    @Test(.longForm, .timeLimit(.minutes(10))) func whileALogTurnsOver() throws {
         let ready = folder.path + "/ready"
         try python(
             """

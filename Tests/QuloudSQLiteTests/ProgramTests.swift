@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudSQLite
@@ -19,7 +20,7 @@ import Testing
         return target
     }
 
-    @Test(.timeLimit(.minutes(10)), arguments: ["browser", "packages", "mail", "home", "notes"])
+    @Test(.longForm, .timeLimit(.minutes(10)), arguments: ["browser", "packages", "mail", "home", "notes"])
     func everyCopyIsWhatTheProgramReliesOn(program: String) throws {
         let (path, output) = (folder.path + "/state.db", folder.path + "/output")
         try Shell.run(

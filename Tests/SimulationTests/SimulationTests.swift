@@ -1,6 +1,7 @@
 import Foundation
 import QuloudSimulation
 import QuloudSystem
+import QuloudTestTraits
 import Testing
 
 /// The built `quloud-simulate`. Seeds that once found something stay in the list.
@@ -16,7 +17,7 @@ import Testing
 
     #if DEBUG
         /// Each takes much longer than in the release build, which runs the same ones and more.
-        private static let usual = "50"
+        private static let usual = isLongForm ? "50" : "10"
     #else
         private static let usual = "200"
     #endif
@@ -70,18 +71,18 @@ import Testing
     }
 
     /// 1 Mbit/s and 300 ms there and back take two hours and a half for each of them.
-    @Test func gigabytesGoOverASlowLineThatIsBrokenOff() async throws {
+    @Test(.longForm) func gigabytesGoOverASlowLineThatIsBrokenOff() async throws {
         let run = try await simulate("--haul", "2")
         #expect(run.exit == .code(0) && run.output.contains("everything arrived"), "\(run.output)")
     }
 
-    @Test func aRestoreDoesNotWaitForTheSlowestFriend() async throws {
+    @Test(.longForm) func aRestoreDoesNotWaitForTheSlowestFriend() async throws {
         let run = try await simulate("--long-tail")
         #expect(run.exit == .code(0) && run.output.contains("nobody waits"), "\(run.output)")
     }
 
     /// With two friends lost and the household's machine, too. Over a whole year: `scripts/simulate --year`.
-    @Test func twoMonthsOfAHouseholdGoAsPromised() async throws {
+    @Test(.longForm) func twoMonthsOfAHouseholdGoAsPromised() async throws {
         let run = try await simulate("--year", "60")
         #expect(run.exit == .code(0) && run.output.contains("every promise held"), "\(run.output)")
     }
@@ -105,7 +106,7 @@ import Testing
     }
 
     /// On disks of files, too, and whatever the process ran before.
-    @Test(arguments: [2, 4])
+    @Test(.longForm, arguments: [2, 4])
     func aSeedOnRealAdaptersReplaysAfterOthers(seed: Int) async throws {
         let alone = try await simulate("--seed", "\(seed)")
         #expect(alone.output.contains("world on real adapters"))
@@ -122,7 +123,7 @@ import Testing
         #expect(Simulation.hasLinks(UInt64(seed)) == [3, 4, 26].contains(seed))
     }
 
-    @Test(arguments: [3, 26, 84])
+    @Test(.longForm, arguments: [3, 26, 84])
     func aSeedReplaysExactly(seed: Int) async throws {
         let first = try await simulate("--seed", "\(seed)")
         let second = try await simulate("--seed", "\(seed)")

@@ -27,7 +27,7 @@ COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 # With the indented lines that give the reason.
 FAILURE = re.compile(r"^FAILED.*(?:\n +.*)*", re.MULTILINE)
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
-NEWEST_RECORDS = "700d8c3.tar.gz", "700d8c3.txt"
+SHORT_RECORDS = "700d8c3.tar.gz", "700d8c3-extended.tar.gz", "700d8c3.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
     "BuildCacheTests": "Scripts/build_cache_tests.py",
@@ -55,7 +55,7 @@ def python_stories() -> Iterator[Story]:
             yield Story(f"{suite}/{name}", [*command, name])
     for script, folder in ("check-data", "fixtures"), ("check-surface", "surfaces"):
         for record in sorted((TESTS / "Compatibility" / folder).iterdir()):
-            if IS_LONG_FORM or record.name in NEWEST_RECORDS:
+            if IS_LONG_FORM or record.name in SHORT_RECORDS:
                 command = [*PYTHON, str(TESTS / "Compatibility" / script), str(record)]
                 yield Story(f"CompatibilityTests/{folder}/{record.name}", command)
     for name, script in OTHER_SUITES.items():

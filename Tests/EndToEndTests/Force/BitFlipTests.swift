@@ -4,6 +4,7 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnData {
@@ -18,7 +19,7 @@ extension ForceOnData {
     /// | `node.toml` | refused by name, or it works as it says |
     /// | files of the broker | costs time, at worst until somebody deletes the store: what is forgotten is sent again |
     @Suite struct BitFlipTests {
-        @Test(.timeLimit(.minutes(10))) func everyBlobOfAHolder() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func everyBlobOfAHolder() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 3, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder)
@@ -42,6 +43,7 @@ extension ForceOnData {
         }
 
         @Test(
+            .longForm,
             .timeLimit(.minutes(10)),
             arguments: Trial.some(["index.sqlite", "blobs/format", "index.sqlite-wal", "node.key"]))
         func aFileOfAHolder(_ file: String) async throws {
@@ -82,6 +84,7 @@ extension ForceOnData {
         }
 
         @Test(
+            .longForm,
             .timeLimit(.minutes(10)),
             arguments: Trial.some([
                 "data/catalog.sqlite-wal", "data/owner.key", "data/catalog.sqlite", "data/node.key", "node.toml",
@@ -124,7 +127,7 @@ extension ForceOnData {
             }
         }
 
-        @Test(.timeLimit(.minutes(10))) func filesOfTheBroker() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func filesOfTheBroker() async throws {
             // If the server misreads its store, the backup waits this long for its holders to return.
             let owner = ["QULOUD_FABRIC_PATIENCE": "90s"]
             try await Trial.run { trial in

@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnProcesses {
@@ -24,7 +25,7 @@ extension ForceOnProcesses {
         }
 
         /// A backup waits for it, and then goes on.
-        @Test(.timeLimit(.minutes(10))) func theBrokerStandsStill() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func theBrokerStandsStill() async throws {
             let pause = ProcessInfo.processInfo.environment["QULOUD_FORCE_PAUSE"].flatMap { Int($0) }
             try await duringBackups { fleet in
                 let server = try fleet.hub.brokerID()
@@ -35,7 +36,9 @@ extension ForceOnProcesses {
         }
 
         /// From each version to the next, over the same store.
-        @Test(.timeLimit(.minutes(10)), .enabled(if: NATSServers.all.count > 1, "only one nats-server is here"))
+        @Test(
+            .longForm, .timeLimit(.minutes(10)), .enabled(if: NATSServers.all.count > 1, "only one nats-server is here")
+        )
         func theBrokerIsReplacedByAnotherVersion() async throws {
             try await Trial.run { trial in
                 let versions = NATSServers.all.map { ["QULOUD_BROKER_SERVER": $0] }

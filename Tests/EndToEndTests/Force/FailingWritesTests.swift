@@ -3,11 +3,12 @@ import Glibc
 import QuloudDaemon
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnData {
     /// Writes, syncs and renames that fail under a running process: what was acknowledged is there all the same.
-    @Suite struct FailingWritesTests {
+    @Suite(.longForm) struct FailingWritesTests {
         /// The first two strike whoever stores a few chunks.
         private static let faults = [
             "sync:eio:after=12", "sync:eio:every=3:after=10", "write:enospc:every=5:after=30",

@@ -2,6 +2,7 @@ import Foundation
 import QuloudDaemon
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnData {
@@ -34,7 +35,7 @@ extension ForceOnData {
             }
         }
 
-        @Test(.timeLimit(.minutes(10))) func theOwnersDiskIsFull() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func theOwnersDiskIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 1)
@@ -64,7 +65,7 @@ extension ForceOnData {
         }
 
         /// What was taken is there, and what was not can be sent again.
-        @Test(.timeLimit(.minutes(10))) func theDiskOfALogIsFull() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func theDiskOfALogIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 1, quorum: 1) { fleet in
                     let owner = fleet.owner
@@ -98,7 +99,7 @@ extension ForceOnData {
             }
         }
 
-        @Test(.timeLimit(.minutes(10))) func theDiskToRestoreToIsFull() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func theDiskToRestoreToIsFull() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 1, quorum: 1) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder, megabytes: 6)

@@ -5,6 +5,7 @@ import QuloudNATS
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnProcesses {
@@ -21,12 +22,12 @@ extension ForceOnProcesses {
             }
         }
 
-        @Test(.timeLimit(.minutes(10))) func aClientFloods() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func aClientFloods() async throws {
             try await beside { client, nodes in try await client.flood(nodes) }
         }
 
         /// Hears everything and reads nothing, and takes the queues' messages without ever settling one.
-        @Test(.timeLimit(.minutes(10))) func aClientStalls() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func aClientStalls() async throws {
             try await beside { client, _ in try await client.stall() }
         }
 

@@ -1,6 +1,7 @@
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnProcesses {
@@ -43,7 +44,7 @@ extension ForceOnProcesses {
             }
         }
 
-        @Test(.timeLimit(.minutes(10))) func theOwnersCommandsAreKilled() async throws {
+        @Test(.longForm, .timeLimit(.minutes(10))) func theOwnersCommandsAreKilled() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2) { fleet in
                     let ledger = try Ledger(trial, in: fleet.folder)
@@ -71,7 +72,7 @@ extension ForceOnProcesses {
         }
 
         /// The server alone, which its node starts again, and the node with it.
-        @Test(.timeLimit(.minutes(10)), arguments: Broker.Login.allCases)
+        @Test(.longForm, .timeLimit(.minutes(10)), arguments: Broker.Login.allCases)
         func theBrokerIsKilledUnderLoad(login: Broker.Login) async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2, login: login) { fleet in

@@ -3,11 +3,12 @@ import Glibc
 import QuloudEventLogs
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnProcesses {
     /// kill -9, at random moments of appends of batches that go to holders, and of trimming.
-    @Suite struct LogKillTests {
+    @Suite(.longForm) struct LogKillTests {
         @Test(.timeLimit(.minutes(10))) func everyEventThatWasTakenIsThereOnce() async throws {
             try await Trial.run { trial in
                 try await Fleet.with(holders: 2, quorum: 2, owner: ["QULOUD_LOG_BATCH_EVENTS": "300"]) { fleet in

@@ -2,11 +2,12 @@ import QuloudDaemon
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 extension ForceOnProcesses {
     /// A data directory belongs to one process.
-    @Suite struct TwoDaemonsTests {
+    @Suite(.longForm) struct TwoDaemonsTests {
         /// The second is refused while the first works, which it does not notice; commands beside it are done by it.
         @Test(.timeLimit(.minutes(10))) func theSecondIsRefusedAndCommandsUseTheFirst() async throws {
             try await Trial.run { trial in

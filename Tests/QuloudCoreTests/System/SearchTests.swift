@@ -1,5 +1,6 @@
 import QuloudOwner
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudCore
@@ -7,7 +8,7 @@ import Testing
 extension SystemTests {
     @Suite struct SearchTests {
         /// Long names make a manifest of several parts, of which the snapshots share some.
-        @Test func versionsAreMergedAcrossPartsAndComeInOrder() async throws {
+        @Test(.longForm) func versionsAreMergedAcrossPartsAndComeInOrder() async throws {
             try await World.with(holders: 3) { world, _ in
                 let owner = try world.owner()
                 let folder = "/home" + String(repeating: "/" + String(repeating: "x", count: 250), count: 12)

@@ -3,8 +3,8 @@ import QuloudCore
 import QuloudCrypto
 import QuloudSharing
 import QuloudSystem
-import Synchronization
 import QuloudTestKit
+import Synchronization
 import Testing
 
 @testable import QuloudRooms
