@@ -6,10 +6,11 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 import time
 
 import wire
-from contender import Contender
+from contender import Contender, verify
 from machine import Daemon, Failure, free_port, read, wait_until
 from modules import report
 
@@ -25,6 +26,12 @@ class Quloud(Contender):
         "A": ["backup", "restore", "audit"], "B": ["backup", "again", "restore"], "C": ["backup", "again", "restore"],
         "D": ["backup", "one"], "small-sparse": ["backup"], "sparse": ["backup"],
     }
+
+    def __init__(self, sandbox, options):
+        super().__init__(sandbox, options)
+        if options.against and os.path.exists("/dev/fuse"):
+            # No peer is measured with these.
+            self.stories = self.stories | {name: [*self.stories[name], "dump", "mount"] for name in "AB"}
 
     @property
     def program(self):
@@ -147,6 +154,29 @@ class Quloud(Contender):
 
     def one(self, corpus, target):
         return self.owner("restore", "latest", os.path.join(corpus.folder, "one"), "--to", target)
+
+    def dump(self, corpus):
+        return self.archive([*self.quloud("dump", "owner"), "latest", corpus.folder], corpus, self.daemons)
+
+    def mount(self, corpus):
+        """Reads every file through a new mount."""
+        folder = self.sandbox.path("mounted")
+        os.mkdir(folder)
+        child = self.sandbox.daemon("mount", [*self.quloud("mount", "owner"), folder], self.environment)
+        wait_until(lambda: os.path.ismount(folder), 60, "the snapshots are not mounted")
+        try:
+            return self.archive(["tar", "-c", "-C", f"{folder}/other/latest{corpus.folder}", "."], corpus,
+                                [*self.daemons, child])
+        finally:
+            child.stop()
+
+    def archive(self, command, corpus, daemons):
+        """Measures a command that prints a tar archive of the corpus, and checks the archive."""
+        file, target = self.sandbox.path("archive"), tempfile.mkdtemp(dir=self.sandbox.folder)
+        done = self.sandbox.step(["sh", "-c", 'exec "$@" >"$0"', file, *command], daemons, None, self.environment)
+        subprocess.run(["tar", "-xf", file, "-C", target], check=True)
+        verify(target, corpus.contents)
+        return done
 
     def audit(self, corpus):
         done = self.owner("audit")

@@ -62,7 +62,7 @@ def run_one(contender, corpus, number, options, retired):
             one.begin()
             if isinstance(one, Quloud):
                 result.idle = one.idle()
-            for step in contender.stories[corpus.name]:
+            for step in one.stories[corpus.name]:
                 result.steps[step] = done = one.run(step, own)
                 say(f"  {corpus.name} round {number}: {contender.name:11} {step:7} {done.seconds:8.2f} s")
     except Failure as failure:
