@@ -15,6 +15,11 @@ extension SystemTests {
             #expect(try await owner.restore(result.snapshot) == expected)
         }
 
+        /// Bad luck can take all of a chunk's usual attempts, so this owner waits for the faults to end.
+        private func patientOwner(in world: World) throws -> TestOwner {
+            try world.owner { $0.placement.giveUpAfter = .seconds(2000) }
+        }
+
         /// Random faults have to end. Losses make a holder look slow, so that a chunk gets only a few attempts before
         /// it is left to repair.
         private func untilTheOpenCall(in world: World, _ fate: @escaping @Sendable (Crossing) -> Fate) {
@@ -75,7 +80,7 @@ extension SystemTests {
         @Test(arguments: UInt64(1)...4)
         func messagesAreLostDoubledAndLate(seed: UInt64) async throws {
             try await World.with(holders: 5) { world, _ in
-                let owner = try world.owner()
+                let owner = try patientOwner(in: world)
                 owner.tree.fillHome(seed: seed)
                 let entropy = SeededEntropy(seed: seed)
                 untilTheOpenCall(in: world) { crossing in
@@ -113,7 +118,7 @@ extension SystemTests {
 
         @Test func damagedRequestsAndReceiptsAreSentAgain() async throws {
             try await World.with(holders: 4) { world, _ in
-                let owner = try world.owner()
+                let owner = try patientOwner(in: world)
                 owner.tree.fillHome()
                 let entropy = SeededEntropy(seed: 3)
                 untilTheOpenCall(in: world) { crossing in
