@@ -8,7 +8,7 @@ import Testing
 extension ForceOnProcesses {
     /// The broker may forget, stall and be replaced, in the middle of a backup: that costs time.
     @Suite struct BrokerTests {
-        @Test(.timeLimit(.minutes(10)), .enabled(if: Trial.isLong, "the short form kills it instead"))
+        @Test(.longForm, .timeLimit(.minutes(10)), .enabled(if: Trial.isLong, "the short form kills it instead"))
         func theBrokerIsRestarted() async throws {
             try await duringBackups { fleet in
                 await fleet.hub.stop()
