@@ -169,7 +169,7 @@ class Node:
             "SWIFT_BACKTRACE": "enable=no", "LD_LIBRARY_PATH": os.environ.get("LD_LIBRARY_PATH", ""),
             "QULOUD_NODE_LABEL": name, "QULOUD_LINKS_LAN_DISCOVERY": "false",
             "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "64 MiB",
-            "QULOUD_AUDIT_RETRY_AFTER": "10s", "QULOUD_AUDIT_GRACE": "30m", "QULOUD_AUDIT_COVER_WITHIN": "1h",
+            "QULOUD_AUDIT_RETRY_AFTER": "10s", "QULOUD_AUDIT_GRACE": "30min", "QULOUD_AUDIT_COVER_WITHIN": "1h",
             "QULOUD_LOG_FORMAT": "text", **settings,
         }
         self.log = os.path.join(self.folder, "log")
@@ -192,7 +192,8 @@ class Node:
         return last_object(text)
 
     def linked(self):
-        """The names of the peers to which it has a direct link."""
+        """The names of the peers to which it has a direct link, once `friends` has dialled them."""
+        self.run("friends")
         links = last_object(self.run("status", "--json")[1]).get("machine", {}).get("links", {})
         return {peer.get("name") for peer in links.get("peers", []) if peer["path"] == "direct"}
 
