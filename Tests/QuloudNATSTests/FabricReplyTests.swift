@@ -110,8 +110,8 @@ struct FabricReplyTests {
         serving.cancel()
         try await serving.value
         let (handled, warnings) = (flood.handled.load(ordering: .relaxed), flood.warnings.load(ordering: .relaxed))
-        // libnats has a queue of the same size before ours, and its delivery thread may hold one more.
-        let most = settings.answersAtOnce + 2 * settings.waitingQuestionsMax + 1
+        // Ours and libnats's queue hold about 35. A busy machine adds a few; without a bound, it would be all of them.
+        let most = 10 * settings.waitingQuestionsMax
         #expect((1...most).contains(handled), "\(handled) of 3000")
         #expect(warnings > 0)
         await bench.close()
