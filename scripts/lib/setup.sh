@@ -35,7 +35,7 @@ quloud_package_packages=(python3 python3-pip git debhelper dpkg-dev lintian debo
 quloud_swift_major=6 quloud_swift_minor=3
 
 # The one limit on tests that run at the same time. Most of them wait for processes, so it is above the number of cores.
-export QULOUD_TEST_JOBS=${QULOUD_TEST_JOBS:-$((4 * $(nproc)))}
+export QULOUD_TEST_JOBS=${QULOUD_TEST_JOBS:-$((3 * $(nproc)))}
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=$QULOUD_TEST_JOBS
 
 say() { printf '%s\n' "$*"; }

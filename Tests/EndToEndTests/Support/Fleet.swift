@@ -72,7 +72,7 @@ final class Fleet: Sendable {
     private func awaitLinks() async throws {
         guard broker.login == .invitation else { return }
         try await eventually("the owner has a direct link to every holder") {
-            // It dials at once, whereas the daemon would only after some seconds.
+            // It dials at once, whereas the daemon waits until it needs a peer.
             _ = try await owner.run("friends")
             let peers = try await owner.run("status", "--json").object(StatusReport.self).machine.links?.peers ?? []
             return holders.allSatisfy { holder in peers.contains { $0.name == holder.name && $0.path == .direct } }
