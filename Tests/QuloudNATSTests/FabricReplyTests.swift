@@ -110,8 +110,8 @@ struct FabricReplyTests {
         serving.cancel()
         try await serving.value
         let (handled, warnings) = (flood.handled.load(ordering: .relaxed), flood.warnings.load(ordering: .relaxed))
-        // Ours and libnats's queue hold about 35. A busy machine adds a few; without a bound, it would be all of them.
-        let most = 10 * settings.waitingQuestionsMax
+        // A message is being answered, in our queue, on libnats's delivery thread, or in its queue of 64.
+        let most = settings.answersAtOnce + settings.waitingQuestionsMax + 1 + 64
         #expect((1...most).contains(handled), "\(handled) of 3000")
         #expect(warnings > 0)
         await bench.close()
