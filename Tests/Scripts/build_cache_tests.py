@@ -13,11 +13,15 @@ FILES = {
     "Package.swift": """// swift-tools-version: 6.0
 import PackageDescription
 let package = Package(name: "tiny", targets: [
-    .systemLibrary(name: "CNumber"), .executableTarget(name: "tiny", dependencies: ["CNumber"])])
+    .systemLibrary(name: "CNumber"), .target(name: "CAsset", cSettings: [.unsafeFlags(["-std=gnu23"])]),
+    .executableTarget(name: "tiny", dependencies: ["CNumber", "CAsset"])])
 """,
     "Sources/CNumber/module.modulemap": 'module CNumber [system] { header "number.h" }\n',
     "Sources/CNumber/number.h": "#define NUMBER 1\n",
-    "Sources/tiny/main.swift": "import CNumber\nprint(NUMBER, word)\n",
+    "Sources/asset.txt": "a",
+    "Sources/CAsset/include/asset.h": "int asset(void);\n",
+    "Sources/CAsset/asset.c": 'int asset(void) { return\n#embed "../asset.txt"\n; }\n',
+    "Sources/tiny/main.swift": "import CAsset\nimport CNumber\nprint(NUMBER, word, asset())\n",
     "Sources/tiny/Word.swift": 'let word = "one"\n',
 }
 
@@ -60,16 +64,16 @@ def edit_unseen(path, old, new):
 
 
 def a_second_clone_compiles_nothing(bench):
-    assert bench.result(bench.first) == "1 one"
+    assert bench.result(bench.first) == "1 one 97"
     before = bench.compiled_at()
-    assert bench.result(bench.second) == "1 one"
+    assert bench.result(bench.second) == "1 one 97"
     assert bench.compiled_at() == before
 
 
 def an_edit_counts_by_its_content_and_only_for_its_clone(bench):
     edit_unseen(bench.second / "Sources/tiny/Word.swift", "one", "two")
-    assert bench.result(bench.second) == "1 two"
-    assert bench.says(bench.first) == "1 one"
+    assert bench.result(bench.second) == "1 two 97"
+    assert bench.says(bench.first) == "1 one 97"
 
 
 def a_removed_file_is_missed_and_the_error_names_the_clone(bench):
@@ -78,14 +82,20 @@ def a_removed_file_is_missed_and_the_error_names_the_clone(bench):
     assert done.returncode == 1 and f"{bench.second}/Sources/tiny/main.swift" in done.stderr, done.stderr
 
 
+def a_changed_asset_is_embedded(bench):
+    assert bench.result(bench.first) == "1 one 97"
+    edit_unseen(bench.first / "Sources/asset.txt", "a", "b")
+    assert bench.result(bench.first) == "1 one 98"
+
+
 def a_changed_header_is_compiled(bench):
     edit_unseen(bench.first / "Sources/CNumber/number.h", "1", "2")
-    assert bench.result(bench.first) == "2 one"
+    assert bench.result(bench.first) == "2 one 98"
 
 
 def another_toolchain_compiles_everything(bench):
     before = bench.compiled_at()
-    assert bench.result(bench.first, "another compiler") == "2 one"
+    assert bench.result(bench.first, "another compiler") == "2 one 98"
     assert bench.compiled_at() != before
 
 
@@ -99,7 +109,7 @@ def a_tool_is_installed_once_for_each_key_and_never_used_half_done(bench):
 # Each goes on from the state that the one before left.
 TESTS = [
     a_second_clone_compiles_nothing, an_edit_counts_by_its_content_and_only_for_its_clone,
-    a_removed_file_is_missed_and_the_error_names_the_clone, a_changed_header_is_compiled,
+    a_removed_file_is_missed_and_the_error_names_the_clone, a_changed_asset_is_embedded, a_changed_header_is_compiled,
     another_toolchain_compiles_everything, a_tool_is_installed_once_for_each_key_and_never_used_half_done,
 ]
 
