@@ -6,6 +6,8 @@ package final class ProgressMeter<Value: Sendable>: Sendable {
     private struct State {
         var value: Value
         var toldAt: Duration?
+        /// A second report could overtake the one under way, and progress would seem to go back.
+        var isTelling = false
     }
     private let state: Mutex<State>
     private let time: any TimeSource
@@ -26,11 +28,14 @@ package final class ProgressMeter<Value: Sendable>: Sendable {
         let now = time.uptime
         let due = state.withLock { state -> Value? in
             change(&state.value)
+            if state.isTelling { return nil }
             if let toldAt = state.toldAt, now - toldAt < interval { return nil }
-            state.toldAt = now
+            (state.toldAt, state.isTelling) = (now, true)
             return state.value
         }
-        if let due { tell(due) }
+        guard let due else { return }
+        tell(due)
+        state.withLock { $0.isTelling = false }
     }
 
     package var value: Value { state.withLock { $0.value } }
