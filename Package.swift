@@ -342,11 +342,11 @@ if Context.environment["QULOUD_TEST_TARGETS"] == "shipped" {
 /// The optimizer takes two thirds of a build, so only the data path gets it: docs/internals/toolchain.md.
 func optimization(of target: Target) -> [String] {
     let offTheDataPath = [
-        "quloud", "QuloudDaemon", "QuloudPage", "QuloudSharing", "QuloudJobs", "QuloudWorker", "QuloudRooms",
-        "QuloudBFV",
+        "quloud", "QuloudDaemon", "QuloudPage", "QuloudPresentation", "QuloudSharing", "QuloudJobs", "QuloudWorker",
+        "QuloudRooms", "QuloudBFV", "QuloudNetwork", "QuloudDiscovery", "QuloudHTTP",
     ]
     // They mostly wait for other code, and size is quicker to optimize for.
-    let orchestrating = ["QuloudOwner", "QuloudServices", "QuloudPresentation"]
+    let orchestrating = ["QuloudOwner", "QuloudServices"]
     if target.name == "CompilerTests" { return ["-O"] }
     if Context.environment["QULOUD_UNOPTIMIZED"] != nil { return ["-Onone", "-DDEBUG"] }
     if target.type == .test || offTheDataPath.contains(target.name) { return ["-Onone"] }
