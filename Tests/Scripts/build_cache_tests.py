@@ -34,10 +34,11 @@ class Bench:
             (self.first / name).write_text(text)
         shutil.copytree(self.first, self.second, copy_function=shutil.copy)
 
-    def build(self, clone, setting=""):
+    def build(self, clone, setting="", cache="cache", **variables):
         return subprocess.run(
-            [sys.executable, "-B", LIBRARY / "build_cache.py", clone, self.folder / "cache", clone / "out",
-             "--program", "tiny", "--setting", setting], capture_output=True, text=True, check=False)
+            [sys.executable, "-B", LIBRARY / "build_cache.py", clone, self.folder / cache, clone / "out",
+             "--program", "tiny", "--setting", setting],
+            env=os.environ | variables, capture_output=True, text=True, check=False)
 
     def says(self, clone):
         return subprocess.run([clone / "out/tiny"], capture_output=True, text=True, check=True).stdout.strip()
@@ -49,6 +50,15 @@ class Bench:
 
     def compiled_at(self):
         return next(self.folder.glob("cache/build/*/debug/tiny.build/Word.swift.o")).stat().st_mtime_ns
+
+    def starts_anew(self, **variables):
+        """Whether a build of the second clone finds no objects. A stand-in for Swift tells, and compiles nothing."""
+        swift = self.folder / "bin/swift"
+        swift.parent.mkdir(exist_ok=True)
+        swift.write_text('#!/bin/sh\n[ -d "$5" ] || echo anew\nmkdir -p "$5"\nexit 1\n')
+        swift.chmod(0o755)
+        done = self.build(self.second, cache="stand-in", PATH=f"{swift.parent}:{os.environ['PATH']}", **variables)
+        return "anew" in done.stderr
 
     def tool(self, key, command):
         script = f'. {LIBRARY}/setup.sh; fill() {{ {command}; }}; folder=$(cached tool {key} fill) && cat "$folder"/*'
@@ -99,6 +109,33 @@ def another_toolchain_compiles_everything(bench):
     assert bench.compiled_at() != before
 
 
+def a_removed_target_cannot_be_imported(bench):
+    manifest = bench.first / "Package.swift"
+    manifest.write_text(FILES["Package.swift"].replace('"CAsset"])', '"CAsset", "Old"]), .target(name: "Old")'))
+    (bench.first / "Sources/Old").mkdir()
+    (bench.first / "Sources/Old/Old.swift").touch()
+    (bench.first / "Sources/tiny/Leftover.swift").write_text("import Old\n")
+    assert bench.result(bench.first, "another compiler") == "2 one 98"
+    manifest.write_text(FILES["Package.swift"])
+    shutil.rmtree(bench.first / "Sources/Old")
+    done = bench.build(bench.first, "another compiler")
+    assert done.returncode == 1 and "no such module 'Old'" in done.stderr, done.stderr
+
+
+def a_new_header_compiles_everything(bench):
+    assert bench.starts_anew()
+    assert not bench.starts_anew()
+    (bench.second / "Sources/CAsset/include/limits.h").touch()
+    assert bench.starts_anew()
+
+
+def another_search_path_compiles_everything(bench):
+    for name in "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "PKG_CONFIG_LIBDIR":
+        assert bench.starts_anew(**{name: "/one"}), name
+        assert not bench.starts_anew(**{name: "/one"}), name
+        assert bench.starts_anew(**{name: "/two"}), name
+
+
 def a_tool_is_installed_once_for_each_key_and_never_used_half_done(bench):
     assert bench.tool("1", 'echo half >"$1/a"; false').returncode != 0
     assert bench.tool("1", 'echo whole >"$1/b"').stdout == "whole\n"
@@ -110,7 +147,9 @@ def a_tool_is_installed_once_for_each_key_and_never_used_half_done(bench):
 TESTS = [
     a_second_clone_compiles_nothing, an_edit_counts_by_its_content_and_only_for_its_clone,
     a_removed_file_is_missed_and_the_error_names_the_clone, a_changed_asset_is_embedded, a_changed_header_is_compiled,
-    another_toolchain_compiles_everything, a_tool_is_installed_once_for_each_key_and_never_used_half_done,
+    another_toolchain_compiles_everything, a_removed_target_cannot_be_imported, a_new_header_compiles_everything,
+    another_search_path_compiles_everything,
+    a_tool_is_installed_once_for_each_key_and_never_used_half_done,
 ]
 
 

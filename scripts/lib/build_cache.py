@@ -11,6 +11,7 @@ import argparse
 import fcntl
 import filecmp
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -22,6 +23,8 @@ from build_progress import Progress
 
 INPUTS = "Package.swift", "Sources", "Tests"
 TOOL_VARIABLES = "CC", "CXX", "CPATH", "LIBRARY_PATH", "PKG_CONFIG_PATH", "SDKROOT", "SWIFT_EXEC"
+# These enter the key only when they are set, so that a longer list empties nobody's cache.
+RARE_TOOL_VARIABLES = "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "PKG_CONFIG_LIBDIR", "PKG_CONFIG_SYSROOT_DIR"
 TEST_BUNDLE = ".xctest"
 
 
@@ -33,16 +36,25 @@ def source_files(package: Path) -> Iterator[Path]:
                 yield path.relative_to(package)
 
 
-def has_changed_header(package: Path, copy: Path) -> bool:
-    """Swift code is rebuilt when a C target's objects change, but a header need not have any."""
-    headers = (name for name in source_files(copy) if name.suffix in (".h", ".modulemap"))
-    return any(not (package / name).exists() or (package / name).read_bytes() != (copy / name).read_bytes()
-               for name in headers)
+def headers(package: Path) -> dict[Path, bytes]:
+    """SwiftPM misses an edited header that has no objects, and a new one that hides another."""
+    return {name: (package / name).read_bytes() for name in source_files(package) if name.suffix in (".h", ".modulemap")}
+
+
+def target_names(package: Path) -> set[str]:
+    """SwiftPM keeps the module of a removed target, where an import still finds it."""
+    manifest = package / "Package.swift"
+    # A full disk may have cut the copy within a character.
+    text = manifest.read_text(errors="replace") if manifest.exists() else ""
+    return set(re.findall(r'[tT]arget\(\s*name: "([^"]+)"', text))
 
 
 def reset_if_stale(package: Path, folder: Path, setting: str) -> None:
-    stamp, key = folder / "setting", repr([setting, *map(os.environ.get, TOOL_VARIABLES)])
-    if stamp.exists() and stamp.read_text() == key and not has_changed_header(package, folder / "tree"):
+    rare = [(name, os.environ[name]) for name in RARE_TOOL_VARIABLES if name in os.environ]
+    stamp, key = folder / "setting", repr([setting, *map(os.environ.get, TOOL_VARIABLES), *rare])
+    copy = folder / "tree"
+    if (stamp.exists() and stamp.read_text() == key and headers(copy) == headers(package)
+            and target_names(copy) <= target_names(package)):
         return
     stamp.unlink(missing_ok=True)
     if folder.exists():
