@@ -136,6 +136,12 @@ def another_search_path_compiles_everything(bench):
         assert bench.starts_anew(**{name: "/two"}), name
 
 
+def a_cache_that_cannot_be_written_is_explained(bench):
+    (bench.folder / "file").touch()
+    done = bench.build(bench.first, cache="file/cache")
+    assert done.returncode == 1 and "QULOUD_CACHE" in done.stderr and "Traceback" not in done.stderr, done.stderr
+
+
 def a_tool_is_installed_once_for_each_key_and_never_used_half_done(bench):
     assert bench.tool("1", 'echo half >"$1/a"; false').returncode != 0
     assert bench.tool("1", 'echo whole >"$1/b"').stdout == "whole\n"
@@ -148,7 +154,7 @@ TESTS = [
     a_second_clone_compiles_nothing, an_edit_counts_by_its_content_and_only_for_its_clone,
     a_removed_file_is_missed_and_the_error_names_the_clone, a_changed_asset_is_embedded, a_changed_header_is_compiled,
     another_toolchain_compiles_everything, a_removed_target_cannot_be_imported, a_new_header_compiles_everything,
-    another_search_path_compiles_everything,
+    another_search_path_compiles_everything, a_cache_that_cannot_be_written_is_explained,
     a_tool_is_installed_once_for_each_key_and_never_used_half_done,
 ]
 

@@ -143,3 +143,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except KeyboardInterrupt:
         sys.exit(130)
+    except OSError as error:
+        sys.exit(f"error: {error}\nhint: if the cache is full or not yours, set QULOUD_CACHE to another folder")
