@@ -85,7 +85,7 @@ class Run:
         return f"{path[0].removesuffix('.' + known['name'])}/{known['name']}" if known else path[0]
 
     def matched_nothing(self, status):
-        return status in (0, NO_TESTS_FOUND) and not self.functions and not self.failed
+        return status == NO_TESTS_FOUND and not self.functions and not self.failed
 
     def tally(self, status):
         skipped = (self.skipped & self.functions.keys()) - self.failed

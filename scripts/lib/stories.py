@@ -30,7 +30,7 @@ IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
 SHORT_RECORDS = "700d8c3.tar.gz", "700d8c3-extended.tar.gz", "700d8c3.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
-    "BuildCacheTests": "Scripts/build_cache_tests.py",
+    "BuildCacheTests": "Scripts/build_cache_tests.py", "RunnerTests": "Scripts/runner_tests.py",
 }
 # No Swift test runs clusters or delegates in real processes. For the rest, the end-to-end suites cover the same code.
 SANITIZED = re.compile(r"HouseholdTests/(cluster-|takeover|delegate)")
@@ -98,7 +98,7 @@ def judge(name: str, status: int, output: str) -> Tally:
         return Tally(skipped=1, notes=[f"- skipped {name}: {' '.join(reasons)}"])
     count = COUNT.fullmatch(lines[-1])
     tally = Tally(int(count[1]), int(count[2]), int(count[3] or 0)) if count else Tally(passed=int(status == 0))
-    if status != 0 or tally.failed:
+    if status != 0 or tally.failed or not (tally.passed or tally.skipped):
         tally.failed = max(tally.failed, 1)
         tally.failures += [" ".join(failure.split()) for failure in FAILURE.findall(output)] or [name]
         tally.notes.append("\n".join([f"✘ {name} exited with status {status}", *lines[-40:]]))
