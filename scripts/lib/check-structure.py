@@ -139,7 +139,7 @@ def check_ports():
 
 def warn_of_length(path, code):
     if len(code) > LONG_FILE:
-        warnings.append(f"{path}:1: warning: {len(code)} lines; more than {LONG_FILE} are hard to overlook")
+        warnings.append(f"{path}:1: warning: {len(code)} lines; more than {LONG_FILE} are hard to follow")
     start = indent = None
     for number, line in enumerate(code, 1):
         opening = re.match(r"(\s*)(?:[\w@()]+ )*(?:func\b|init\b.*\{$)", line)

@@ -46,6 +46,13 @@ fail() {
     exit 1
 }
 
+# refuse MESSAGE: for a wrong command line.
+refuse() {
+    complain "error: $1"
+    complain "hint: see scripts/${0##*/} --help"
+    exit 2
+}
+
 # package_is_installed NAME
 package_is_installed() {
     [ "$(dpkg-query --show --showformat='${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
