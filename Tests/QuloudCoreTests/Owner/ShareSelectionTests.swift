@@ -31,6 +31,21 @@ import Testing
         #expect(ShareSelection([file]).shown(file) == file)
     }
 
+    /// The names sort differently by bytes and in walk order.
+    @Test func everySelectionShowsItsPathsAndTheFoldersAboveThem() throws {
+        let all = try ["a", "a/b", "a/b/c", "a/b c", "a/b c/d", "a b", "a b/c", "a.b", "b/a"].map(path)
+        for choice in 1..<1 << all.count {
+            let chosen = all.indices.filter { choice >> $0 & 1 == 1 }.map { all[$0] }
+            let selection = ShareSelection(chosen)
+            for path in all {
+                let isInside = chosen.contains { $0.contains(path) }
+                let isAbove = chosen.contains(where: path.contains) && !path.contains(selection.top)
+                #expect(selection.contains(path) == isInside)
+                #expect(selection.shows(.directory(path, attributes)) == (isInside || isAbove))
+            }
+        }
+    }
+
     /// Whatever is asked for in whatever order: whole means every byte.
     @Test func aChunkIsWholeWhenEveryByteIsCovered() {
         var random = SplitMix(seed: 7)

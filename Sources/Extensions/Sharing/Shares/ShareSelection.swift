@@ -22,14 +22,24 @@ struct ShareSelection: Sendable {
     /// What was selected, as others see it.
     var roots: [TreePath] { paths.contains(.base) ? [.base] : paths.compactMap(shown) }
 
-    func contains(_ path: TreePath) -> Bool { paths.contains { $0.contains(path) } }
+    func contains(_ path: TreePath) -> Bool { neighbours(of: path).before?.contains(path) ?? false }
+
+    /// In walk order, only the last path up to this one can contain it, and only the next can be the first inside it.
+    private func neighbours(of path: TreePath) -> (before: TreePath?, after: TreePath?) {
+        var (low, high) = (0, paths.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if path < paths[middle] { high = middle } else { low = middle + 1 }
+        }
+        return (low > 0 ? paths[low - 1] : nil, low < paths.count ? paths[low] : nil)
+    }
 
     /// Folders on the way are shown, too, as what they are and not with what else is in them.
     func shows(_ record: ManifestRecord) -> Bool {
         guard let path = record.path else { return false }
         if contains(path) { return true }
         guard case .directory = record, path != top, top.contains(path) else { return false }
-        return paths.contains { path.contains($0) }
+        return neighbours(of: path).after.map(path.contains) ?? false
     }
 
     /// `nil` for what lies elsewhere.
