@@ -56,7 +56,8 @@ def python_stories() -> Iterator[Story]:
     for script, folder in ("check-data", "fixtures"), ("check-surface", "surfaces"):
         for record in sorted((TESTS / "Compatibility" / folder).iterdir()):
             if IS_LONG_FORM or record.name in SHORT_RECORDS:
-                command = [*PYTHON, str(TESTS / "Compatibility" / script), str(record)]
+                # QULOUD_OLD is release 0.2, for the households. It cannot run the nodes of a later fixture.
+                command = ["env", "-u", "QULOUD_OLD", *PYTHON, str(TESTS / "Compatibility" / script), str(record)]
                 yield Story(f"CompatibilityTests/{folder}/{record.name}", command)
     for name, script in OTHER_SUITES.items():
         yield Story(name, [*PYTHON, str(TESTS / script)])
