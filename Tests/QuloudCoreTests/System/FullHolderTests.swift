@@ -35,6 +35,21 @@ extension SystemTests {
             }
         }
 
+        @Test func aLostGreetingDoesNotKeepAHolderFromRefusing() async throws {
+            try await World.with(holders: 0) { world, _ in
+                let holder = try await world.join(1) { $0.grantBytes = 4 << 20 }
+                let owner = try world.owner { $0.quorum = 1 }
+                try await world.time.sleep(for: .seconds(60))
+                holder.cheat.withLock {
+                    $0 = { question, honest in question.kind == .hello ? nil : await honest(question) }
+                }
+                _ = try await RollCall(owner.context).run()
+                holder.cheat.withLock { $0 = nil }
+                owner.tree.write("/home/large", SeededEntropy(seed: 1).bytes(7 << 20))
+                await #expect(throws: HoldersFull.self) { try await owner.backup() }
+            }
+        }
+
         @Test func aRefusedChunkGoesToAnotherHolder() async throws {
             try await World.with(holders: 0) { world, _ in
                 for number: UInt8 in 1...2 { _ = try await world.join(number) { $0.grantBytes = 4 << 20 } }

@@ -62,11 +62,13 @@ final class GreetingLog: Sendable {
     private struct Entry {
         let version: String
         let at: Duration
-        let isAnswered: Bool
+        /// Greetings in a row that got no answer.
+        let misses: Int
     }
     private let entries = Mutex<[NodeID: Entry]>([:])
-    /// No answer may mean a slow line, so the question is repeated, but not at every backup.
-    private static let retryAfter: Duration = .seconds(3600)
+    /// A holder that missed the greeting does not say when it is full, so it is repeated soon. The pause doubles, or a
+    /// slow line would hold up every backup.
+    private static let (firstPause, longestPause) = (Duration.seconds(10), Duration.seconds(3600))
     /// An announcement spends some time on the way, and counts whole seconds.
     private static let slack: Duration = .seconds(5)
 
@@ -74,12 +76,15 @@ final class GreetingLog: Sendable {
         guard let last = entries.withLock({ $0[holder.node] }), last.version == holder.version else { return true }
         // In doubt it has: a second greeting costs one request.
         let hasRestarted = holder.uptime < now - last.at + Self.slack
-        return last.isAnswered ? hasRestarted : now - last.at > Self.retryAfter
+        guard last.misses > 0, !hasRestarted else { return hasRestarted }
+        return now - last.at > min(Self.firstPause * (1 << min(last.misses - 1, 10)), Self.longestPause)
     }
 
     func note(_ holder: Announcement, isAnswered: Bool, at now: Duration) {
-        let entry = Entry(version: holder.version, at: now, isAnswered: isAnswered)
-        entries.withLock { $0[holder.node] = entry }
+        entries.withLock { entries in
+            let misses = isAnswered ? 0 : (entries[holder.node]?.misses ?? 0) + 1
+            entries[holder.node] = Entry(version: holder.version, at: now, misses: misses)
+        }
     }
 
     func forget(_ nodes: Set<NodeID>) { entries.withLock { $0 = $0.filter { !nodes.contains($0.key) } } }
