@@ -14,10 +14,17 @@ static inline uint64_t number(const unsigned char *bytes, size_t left) {
     return value;
 }
 
-#ifdef __x86_64__
+#if defined(__x86_64__) || defined(__aarch64__)
 // Four numbers at a time. A processor multiplies numbers of 32 bits four at a time, so each number and each factor is taken as two: the
 // low 30 bits, and what is above. Products of the same weight are added up seven times before they could leave their 64 bits.
-#define WITH_AVX2 __attribute__((target("avx2")))
+#ifdef __x86_64__
+#define WITH_VECTORS __attribute__((target("avx2")))
+static int has_vectors(void) { return __builtin_cpu_supports("avx2"); }
+#else
+// Every arm64 processor has NEON.
+#define WITH_VECTORS
+static int has_vectors(void) { return 1; }
+#endif
 typedef uint64_t four __attribute__((vector_size(32)));
 typedef unsigned char half_vector __attribute__((vector_size(16)));
 enum { together = 7, at_once = 4, low_bits = 30 };
@@ -25,7 +32,7 @@ static const uint64_t low_mask = (UINT64_C(1) << low_bits) - 1, in_32_bits = UIN
 
 typedef struct { four low, middle, high; } products;
 
-WITH_AVX2 static inline __attribute__((always_inline)) four four_numbers(const unsigned char *bytes) {
+WITH_VECTORS static inline __attribute__((always_inline)) four four_numbers(const unsigned char *bytes) {
     half_vector first, second;
     memcpy(&first, bytes, sizeof first);
     memcpy(&second, bytes + 2 * number_size, sizeof second);
@@ -34,7 +41,7 @@ WITH_AVX2 static inline __attribute__((always_inline)) four four_numbers(const u
            ((UINT64_C(1) << 56) - 1);
 }
 
-WITH_AVX2 static inline __attribute__((always_inline)) void add(products *sum, four numbers, four low, four high) {
+WITH_VECTORS static inline __attribute__((always_inline)) void add(products *sum, four numbers, four low, four high) {
     four number_low = numbers & low_mask, number_high = numbers >> low_bits;
     // Said again for the compiler, which then multiplies 32 bits.
     low &= in_32_bits, high &= in_32_bits;
@@ -47,7 +54,7 @@ static inline __attribute__((always_inline)) wide joined(const products *sum, in
     return sum->low[lane] + ((wide)sum->middle[lane] << low_bits) + ((wide)sum->high[lane] << 2 * low_bits);
 }
 
-WITH_AVX2 static wide weigh_four(const uint64_t *factors, const unsigned char *block, size_t groups) {
+WITH_VECTORS static wide weigh_four(const uint64_t *factors, const unsigned char *block, size_t groups) {
     wide total = 0;
     while (groups > 0) {
         products sum = {{0}, {0}, {0}};
@@ -64,7 +71,7 @@ WITH_AVX2 static wide weigh_four(const uint64_t *factors, const unsigned char *b
 }
 
 // Up to `together` whole blocks.
-WITH_AVX2 static void gather_four(wide *sums, const uint64_t *weights, const unsigned char *bytes, size_t blocks) {
+WITH_VECTORS static void gather_four(wide *sums, const uint64_t *weights, const unsigned char *bytes, size_t blocks) {
     four low[together], high[together];
     for (size_t block = 0; block < blocks; block++) {
         low[block] = (four){0} + (weights[block] & low_mask);
@@ -77,11 +84,9 @@ WITH_AVX2 static void gather_four(wide *sums, const uint64_t *weights, const uns
         for (int lane = 0; lane < at_once; lane++) sums[place + lane] += joined(&sum, lane);
     }
 }
-
-static int has_avx2(void) { return __builtin_cpu_supports("avx2"); }
 #else
 enum { together = 1, at_once = 1 };
-static int has_avx2(void) { return 0; }
+static int has_vectors(void) { return 0; }
 static wide weigh_four(const uint64_t *factors, const unsigned char *block, size_t groups) { return 0; }
 static void gather_four(wide *sums, const uint64_t *weights, const unsigned char *bytes, size_t blocks) {}
 #endif
@@ -89,7 +94,7 @@ static void gather_four(wide *sums, const uint64_t *weights, const unsigned char
 uint64_t quloud_weigh(const uint64_t *factors, const unsigned char *block, size_t count) {
     wide sum = 0;
     size_t done = 0;
-    if (has_avx2() && count >= 64) {
+    if (has_vectors() && count >= 64) {
         // Four numbers are read as 30 bytes.
         size_t groups = (count - 2) / (at_once * number_size);
         sum = weigh_four(factors, block, groups);
@@ -109,7 +114,7 @@ static void gather_rest(wide *sums, uint64_t weight, const unsigned char *block,
 // Adds the next block or blocks. Returns how many.
 static size_t gather_some(wide *sums, const uint64_t *weights, const unsigned char *bytes, size_t count) {
     size_t blocks = count / block_size < together ? count / block_size : together;
-    if (blocks == 0 || !has_avx2()) {
+    if (blocks == 0 || !has_vectors()) {
         gather_rest(sums, *weights, bytes, count < block_size ? count : block_size, 0);
         return 1;
     }
