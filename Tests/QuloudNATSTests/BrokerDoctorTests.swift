@@ -12,7 +12,7 @@ struct BrokerDoctorTests {
         func level(_ subject: BrokerDoctor.Subject) -> BrokerDoctor.Level? {
             findings.first { $0.subject == subject }?.level
         }
-        let old = try await ServerBinary.find(configured: binary).version < ServerVersion(2, 14, 0)
+        let old = try await ServerBinary.find(configured: binary).version < ServerVersion(2, 14, 3)
         #expect(level(.version) == (old ? .warning : .good))
         #expect(level(.payload) == .problem)
         #expect(level(.jetStream) == .good)

@@ -91,9 +91,11 @@ struct EmbeddedBrokerTests {
     @Test(arguments: NATSServers.all)
     func aServerThatCannotUseItsStoreBeginsWithAnEmptyOne(_ binary: String) async throws {
         let folder = try TestFolder()
-        for name in ["/broker", "/broker/store"] { #expect(mkdir(folder.path + name, 0o700) == 0) }
-        try folder.write("broker/store/jetstream", "damaged")
         let broker = EmbeddedBroker(Self.config(binary, folder))
+        try await broker.start()
+        await broker.stop()
+        try FileManager.default.removeItem(atPath: folder.path + "/broker/server/store/jetstream")
+        try folder.write("broker/server/store/jetstream", "damaged")
         try await broker.start()
         #expect(try await broker.health().streams == 0)
         await broker.stop()
@@ -158,10 +160,10 @@ struct EmbeddedBrokerTests {
         let folder = try TestFolder()
         let broker = EmbeddedBroker(Self.config(binary, folder))
         try await broker.start()
-        try folder.write("broker/store/damaged", "")
+        try folder.write("broker/server/store/damaged", "")
         var survived: [Bool] = []
         for await case .running(let id) in await broker.states() {
-            survived.append(access(folder.path + "/broker/store/damaged", F_OK) == 0)
+            survived.append(access(folder.path + "/broker/server/store/damaged", F_OK) == 0)
             if survived.count == 4 { break }
             // Go's runtime then exits as it does after a fatal error.
             kill(id, SIGQUIT)

@@ -39,6 +39,7 @@ package final class ChildProcess: Sendable {
         let deniesSockets: Bool
         let memoryMax: Int
         let fileMax: Int
+        var sandbox: Sandbox?
     }
 
     private struct State {
@@ -127,12 +128,14 @@ package final class ChildProcess: Sendable {
         argv.append(nil)
         envp.append(nil)
         guard let confinement else { return quloud_spawn(program, argv, envp, input, output, nil) }
-        return confinement.descriptors.withUnsafeBufferPointer { descriptors in
-            var plain = quloud_confinement(
-                descriptors: descriptors.baseAddress, descriptor_count: Int32(clamping: descriptors.count),
-                error_fd: confinement.errors, denies_sockets: confinement.deniesSockets ? 1 : 0,
-                memory_max: Int64(confinement.memoryMax), file_max: Int64(confinement.fileMax))
-            return quloud_spawn(program, argv, envp, input, output, &plain)
+        return Sandbox.withPlain(confinement.sandbox) { sandbox in
+            confinement.descriptors.withUnsafeBufferPointer { descriptors in
+                var plain = quloud_confinement(
+                    descriptors: descriptors.baseAddress, descriptor_count: Int32(clamping: descriptors.count),
+                    error_fd: confinement.errors, denies_sockets: confinement.deniesSockets ? 1 : 0,
+                    memory_max: Int64(confinement.memoryMax), file_max: Int64(confinement.fileMax), sandbox: sandbox)
+                return quloud_spawn(program, argv, envp, input, output, &plain)
+            }
         }
     }
 }

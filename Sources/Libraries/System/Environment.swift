@@ -3,6 +3,9 @@
 
 /// The variables that this process was started with.
 package enum Environment {
+    /// Where the certificate authorities are, if not in Debian's place. OpenSSL heeds the variable; libcurl does not.
+    package static let authoritiesFile = all()["SSL_CERT_FILE"].flatMap { $0.isEmpty ? nil : $0 }
+
     /// All variables; of a name that comes twice, the first. Bytes that are not UTF-8 are replaced.
     package static func all() -> [String: String] {
         var result: [String: String] = [:]

@@ -18,7 +18,12 @@ package enum ProcessUser {
     /// the system refuses.
     package static func begin(as user: UInt32) throws(Errno) {
         guard let entry = getpwuid(user) else { return }
-        let arguments = UnsafePointer(CommandLine.unsafeArgv)
-        throw Errno(quloud_begin_anew_as(user, entry.pointee.pw_gid, entry.pointee.pw_name, arguments), "setuid")
+        let (program, leading) = OwnProgram.command
+        let own = ProcessArguments.all()
+        let words = own.prefix(1) + leading.map { Array($0.utf8) } + own.dropFirst()
+        let code = withCStrings(Array(words)) {
+            quloud_begin_anew_as(user, entry.pointee.pw_gid, entry.pointee.pw_name, program, $0)
+        }
+        throw Errno(code, "setuid")
     }
 }

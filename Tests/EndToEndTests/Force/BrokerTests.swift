@@ -19,7 +19,7 @@ extension ForceOnProcesses {
         @Test(.timeLimit(.minutes(10))) func theBrokersStoreIsDeleted() async throws {
             try await duringBackups { fleet in
                 await fleet.hub.stop(SIGKILL)
-                try FileManager.default.removeItem(atPath: fleet.hub.data + "/broker/store")
+                try FileManager.default.removeItem(atPath: fleet.hub.data + "/broker/server/store")
                 try await fleet.hub.start()
             }
         }

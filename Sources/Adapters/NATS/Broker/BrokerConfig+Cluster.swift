@@ -39,9 +39,9 @@ extension BrokerConfig {
             // Members take addresses only from the signed roster.
             "  no_advertise: true",
             "  tls {",
-            "    cert_file: \(Self.quoted(cluster.tls.certificateFile))",
-            "    key_file: \(Self.quoted(cluster.tls.keyFile))",
-            "    ca_file: \(Self.quoted(cluster.tls.authorityFile ?? ""))",
+            "    cert_file: \(Self.quoted(.routeCertificate))",
+            "    key_file: \(Self.quoted(.routeKey))",
+            "    ca_file: \(Self.quoted(.routeAuthority))",
             "    timeout: 5",
             "  }",
         ]

@@ -44,6 +44,8 @@ package struct BrokerConfig: Sendable, Equatable {
     package var directory: String
     /// The binary; nil searches `PATH` and the usual places.
     package var serverPath: String?
+    /// If this socket belongs to the node's group, the keeper behind it runs the server.
+    package var keeperSocket = BrokerKeeper.socketPath
     /// Numeric address, or `localhost`.
     package var listenHost = "127.0.0.1"
     /// nil: chosen once, then kept.
@@ -115,7 +117,6 @@ package struct BrokerConfig: Sendable, Equatable {
             "server_name: \(Self.quoted(name))",
             "host: \(Self.quoted(innerPort == nil ? listenHost : Self.innerHost))",
             "port: \(innerPort ?? port)",
-            "pid_file: \(Self.quoted(directory + "/broker.pid"))",
             // A client that is slow to take in a chunk is not dead: ten seconds are too few below 1 Mbit/s.
             "write_deadline: \"120s\"",
             "lame_duck_duration: \"30s\"",
@@ -129,17 +130,17 @@ package struct BrokerConfig: Sendable, Equatable {
             "  ]",
             "}",
             "jetstream {",
-            "  store_dir: \(Self.quoted(directory + "/store"))",
+            "  store_dir: \"store\"",
             "  max_memory_store: \(memoryStoreMax)",
             "  max_file_store: \(fileStoreMax)",
-            "}",
         ]
+        // Each holder is a consumer, and these versions allow a stream 1,000 by default.
+        if version >= ServerVersion(2, 15, 0) { lines.append("  limits { default_max_consumers: 1000000 }") }
+        lines.append("}")
         // Cannot be changed while the server runs; what the user may do can.
         if members != nil { lines.append("no_auth_user: \(Self.door)") }
-        if let tls {
-            lines.append(
-                "tls { cert_file: \(Self.quoted(tls.certificateFile)), key_file: \(Self.quoted(tls.keyFile)), timeout: 5 }"
-            )
+        if tls != nil {
+            lines.append("tls { cert_file: \(Self.quoted(.certificate)), key_file: \(Self.quoted(.key)), timeout: 5 }")
         }
         return (lines + clusterLines).joined(separator: "\n") + "\n"
     }
@@ -214,6 +215,8 @@ package struct BrokerConfig: Sendable, Equatable {
     }
 
     private static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
+
+    static func quoted(_ file: ServerFile) -> String { quoted(file.rawValue) }
 
     /// A string literal, the same in the server's configuration language and in TOML.
     static func quoted(_ text: String) -> String {

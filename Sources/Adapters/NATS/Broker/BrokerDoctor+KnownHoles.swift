@@ -26,9 +26,15 @@ extension BrokerDoctor {
         Hole(
             name: "CVE-2026-33218", effect: "unauthenticated crash through the leaf node port",
             fixedIn: [ServerVersion(2, 11, 15), ServerVersion(2, 12, 6)]),
+        Hole(
+            name: "CVE-2026-58211", effect: "connection restrictions do not bind the user without a login",
+            fixedIn: [ServerVersion(2, 12, 12), ServerVersion(2, 14, 3)]),
+        Hole(
+            name: "CVE-2026-58253", effect: "authentication bypass on the route port",
+            fixedIn: [ServerVersion(2, 11, 16), ServerVersion(2, 12, 7), ServerVersion(2, 14, 0)]),
     ]
 
-    private static let recommended = ServerVersion(2, 14, 0)
+    private static let recommended = ServerVersion(2, 14, 3)
 
     /// That a server version has holes, in one line without their effects; nil when none are known.
     package static func knownHoles(of text: String) -> String? {
@@ -51,7 +57,8 @@ extension BrokerDoctor {
         let known = open.isEmpty ? "is older than \(recommended)" : "has known vulnerabilities: \(list)"
         return Finding(
             subject: .version, level: .warning, text: "nats-server \(version) \(known)",
-            hint: "upgrade to nats-server 2.14 or later, especially if untrusted machines can connect; for an embedded "
-                + "broker, install a quloud package that bundles it and leave [broker] server empty on its host")
+            hint:
+                "upgrade to nats-server \(recommended) or later, especially if untrusted machines can connect; for an "
+                + "embedded broker, install a release of Quloud and leave [broker] server empty on its host")
     }
 }

@@ -1,13 +1,14 @@
 import Glibc
 import QuloudSystem
 
-/// The broker's directory: configuration, password, port, pid, log and store. All of it 0700/0600.
+/// The broker's directory: password, port, pid, log, and what is known of the server's store. All of it 0700/0600.
 struct BrokerFiles: Sendable {
     let directory: String
 
-    var configuration: String { directory + "/broker.conf" }
     var log: String { directory + "/broker.log" }
-    var store: String { directory + "/store" }
+    /// The server's own folder, unless a keeper runs it.
+    var place: String { directory + "/server" }
+    private var confinement: String { directory + "/confinement" }
     private var password: String { directory + "/broker.password" }
     private var port: String { directory + "/broker.port" }
     private var storeVersion: String { directory + "/store.version" }
@@ -17,6 +18,9 @@ struct BrokerFiles: Sendable {
     func prepare() throws(BrokerError) {
         guard mkdir(directory, 0o700) == 0 || errno == EEXIST else { throw Self.failure("create", directory) }
         guard chmod(directory, 0o700) == 0 else { throw Self.failure("set the permissions of", directory) }
+        // Releases up to 0.3 ran the server in this folder.
+        unlink(directory + "/broker.conf")
+        try remove("store")
     }
 
     /// The password of the loopback broker: made once, so that other local users cannot use it.
@@ -42,29 +46,32 @@ struct BrokerFiles: Sendable {
         try write("\(number)\n", to: port)
     }
 
-    /// Deletes what a newer server has stored: an older one reads it, but wrongly, and then delivers nothing. Nothing rests
-    /// on the store; what is in it is sent again.
-    func claimStore(for version: ServerVersion) throws(BrokerError) {
-        let last = Self.read(storeVersion).flatMap { ServerVersion(in: $0) }
-        if let last, (version.major, version.minor) < (last.major, last.minor) { try removeStore() }
-        try write("\(version)\n", to: storeVersion)
-    }
-
-    /// A store is of use only in the cluster that wrote it.
+    /// Whether the server can go on with what is stored. An older server misreads what a newer one wrote, a store is of
+    /// use only in its cluster, and another confinement may mean another place or user.
     /// - Parameter cluster: nil for a single server.
-    func claimStore(in cluster: String?) throws(BrokerError) {
-        guard Self.read(storeCluster) ?? "" != cluster ?? "" else { return }
-        try removeStore()
-        try write(cluster ?? "", to: storeCluster)
+    func storeFits(_ version: ServerVersion, cluster: String?, _ confinement: ServerConfinement) -> Bool {
+        guard let last = Self.read(storeVersion).flatMap({ ServerVersion(in: $0) }) else { return false }
+        guard (version.major, version.minor) >= (last.major, last.minor) else { return false }
+        let lastCluster = Self.read(storeCluster) ?? ""
+        return lastCluster == cluster ?? "" && savedConfinement() == confinement
     }
 
-    var hasStore: Bool { access(store, F_OK) == 0 }
+    func claimStore(_ version: ServerVersion, cluster: String?, _ confinement: ServerConfinement) throws(BrokerError) {
+        let wanted = [
+            (storeCluster, cluster ?? ""), (self.confinement, confinement.text + "\n"), (storeVersion, "\(version)\n"),
+        ]
+        for (path, text) in wanted where Self.read(path) ?? "" != text { try write(text, to: path) }
+    }
 
-    func removeStore() throws(BrokerError) {
+    func savedConfinement() -> ServerConfinement? { Self.read(confinement).map { ServerConfinement(text: $0) } }
+
+    private func remove(_ name: String) throws(BrokerError) {
         do {
-            try FileDescriptor.open(Array(directory.utf8), O_RDONLY | O_DIRECTORY).removeTree(Array("store".utf8))
+            try FileDescriptor.open(Array(directory.utf8), O_RDONLY | O_DIRECTORY).removeTree(Array(name.utf8))
         } catch {
-            guard error.code == ENOENT else { throw BrokerError(.files, "cannot delete \(store): \(error)") }
+            guard error.code == ENOENT else {
+                throw BrokerError(.files, "cannot delete \(directory)/\(name): \(error)")
+            }
         }
     }
 
@@ -77,12 +84,12 @@ struct BrokerFiles: Sendable {
     }
 
     /// Opens the log for appending; one that grew large is set aside first.
-    func openLog() throws(BrokerError) -> Int32 {
+    func openLog() throws(BrokerError) -> FileDescriptor {
         var facts = stat()
         if stat(log, &facts) == 0, facts.st_size > 8 << 20 { rename(log, log + ".1") }
         let descriptor = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure("open", log) }
-        return descriptor
+        return FileDescriptor(descriptor)
     }
 
     /// What one process has logged lately. After a reboot, an earlier one may have had the same id.
@@ -100,27 +107,9 @@ struct BrokerFiles: Sendable {
         truncate(log, 0)
     }
 
-    /// The server that an earlier life of ours left behind, if it still runs and really is ours.
-    func leftover() -> pid_t? {
-        guard let text = Self.read(pid), let id = pid_t(text.prefix { $0.isNumber }), id > 1 else { return nil }
-        return isOurs(id) ? id : nil
-    }
-
-    /// True when process `id` runs with our configuration file: a reused number must never be signalled.
-    func isOurs(_ id: pid_t) -> Bool {
-        guard let line = Self.read("/proc/\(id)/cmdline") else { return false }
-        return line.split(separator: "\0").contains { $0 == configuration }
-    }
-
-    /// Ends the server of an earlier life, should it have survived; never a process that is not ours.
-    func endLeftover(within patience: Duration) async {
-        guard let id = leftover() else { return removePID() }
-        kill(id, SIGTERM)
-        let deadline = ContinuousClock.now + patience
-        while isOurs(id), ContinuousClock.now < deadline { try? await Task.sleep(for: .milliseconds(20)) }
-        if isOurs(id) { kill(id, SIGKILL) }
-        while isOurs(id) { try? await Task.sleep(for: .milliseconds(20)) }
-        removePID()
+    /// For administrators; the node itself never reads it.
+    func save(pid id: pid_t) {
+        try? write("\(id)\n", to: pid)
     }
 
     func removePID() {

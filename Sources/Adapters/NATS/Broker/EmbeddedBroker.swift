@@ -22,6 +22,7 @@ package actor EmbeddedBroker {
 
     private var config: BrokerConfig
     private let files: BrokerFiles
+    private let place: any ServerPlace
     private let log: FabricLog
     private let front: Front?
     private var closeFront: CloseFront?
@@ -30,11 +31,11 @@ package actor EmbeddedBroker {
     private var port: UInt16 = 0
     /// New at every start, so that another server on the port is not taken for ours.
     private var name = ""
-    private var child: ChildProcess?
+    private var child: (any ServerProcess)?
     private var watcher: Task<Void, Never>?
     private var stopping = false
     /// The configuration and certificates of the last reload that the server confirmed.
-    private var loaded: [String?] = []
+    private var loaded: [ServerFile: [UInt8]] = [:]
     private var checkup = ServerCheckup()
     private var checkedAt = ContinuousClock.now
     private var listeners: [AsyncStream<State>.Continuation] = []
@@ -53,6 +54,9 @@ package actor EmbeddedBroker {
         clusterName = Latest(config.cluster?.name)
         self.log = log
         files = BrokerFiles(directory: config.directory)
+        place =
+            KeptPlace.isInstalled(at: config.keeperSocket)
+            ? KeptPlace(socket: config.keeperSocket, directory: config.directory) : LocalPlace(path: files.place)
     }
 
     deinit {
@@ -85,15 +89,13 @@ package actor EmbeddedBroker {
     /// - Parameter isDoorOpen: whether strangers are heard.
     package func admit(_ members: [BrokerConfig.Member], isDoorOpen: Bool) async throws(BrokerError) {
         (config.members, config.isDoorOpen) = (members, isDoorOpen)
-        guard port != 0 else { return }
-        let text = config.serverConfiguration(port: port, login: login, name: name)
-        let certificates = [config.tls, config.cluster?.tls].compactMap { $0?.certificateFile }
-        let inputs: [String?] = [text] + certificates.map { BrokerFiles.read($0) }
+        // A server that starts reads the newest files by itself.
+        guard case .running = state, let child else { return }
+        let inputs = try serverFiles()
         // A reload checks the login of every client again.
         guard inputs != loaded else { return }
-        loaded = []
-        try files.write(text, to: files.configuration)
-        guard case .running = state, let child else { return }
+        loaded = [:]
+        try await put(inputs)
         switch await ServerReload.run(child, log: files.log) {
         case .done: loaded = inputs
         case .rejected:
@@ -102,6 +104,19 @@ package actor EmbeddedBroker {
             guard !Task.isCancelled else { return }
             log(Note(.rosterFailed, "the broker has not confirmed the new member list; see \(files.log)"))
         }
+    }
+
+    private func serverFiles() throws(BrokerError) -> [ServerFile: [UInt8]] {
+        try config.serverFiles(port: port, login: login, name: name)
+    }
+
+    private func put(_ contents: [ServerFile: [UInt8]]) async throws(BrokerError) {
+        for (file, content) in contents { try await place.put(file, content) }
+    }
+
+    /// What confined the server when it last started; nil if it never has.
+    package static func savedConfinement(directory: String) -> ServerConfinement? {
+        BrokerFiles(directory: directory).savedConfinement()
     }
 
     /// How another process of the same user reaches a broker that runs as `config` says; nil when there is none.
@@ -123,13 +138,14 @@ package actor EmbeddedBroker {
             watcher = Task { [weak self] in await self?.watch(child) }
         } catch {
             closeFront?()
+            await place.close()
             state = .stopped
             throw error
         }
     }
 
     /// Another process may take a freely chosen port before the server does: then another port is chosen.
-    private func prepareAndLaunch() async throws(BrokerError) -> ChildProcess {
+    private func prepareAndLaunch() async throws(BrokerError) -> any ServerProcess {
         var attempt = 1
         while true {
             try await prepare()
@@ -149,10 +165,13 @@ package actor EmbeddedBroker {
         let binary = try await ServerBinary.find(configured: config.serverPath)
         self.binary = binary
         try files.prepare()
-        await files.endLeftover(within: Self.stopMax)
+        let confinement = try await place.open()
         config.version = binary.version
-        try files.claimStore(for: binary.version)
-        try files.claimStore(in: config.cluster?.name)
+        // Nothing rests on the store; what is in it is sent again.
+        if !files.storeFits(binary.version, cluster: config.cluster?.name, confinement) {
+            try await place.removeStore()
+        }
+        try files.claimStore(binary.version, cluster: config.cluster?.name, confinement)
         login = if let configured = config.login { configured } else { try files.loginOrNew() }
         closeFront?()
         port = try choosePort()
@@ -162,17 +181,6 @@ package actor EmbeddedBroker {
         if let cluster = config.cluster {
             name = cluster.serverName
             config.idleRoutePort = try ListeningPort.free(on: BrokerConfig.innerHost, besides: port)
-        }
-        try files.write(config.serverConfiguration(port: port, login: login, name: name), to: files.configuration)
-        let check: (exit: ChildProcess.Exit, output: String)
-        do throws(ChildProcess.SpawnError) {
-            check = try await CapturedRun.run(binary.path, ["-t", "-c", files.configuration])
-        } catch {
-            throw BrokerError(.cannotStart, error.description)
-        }
-        guard check.exit == .code(0) else {
-            throw BrokerError(
-                .badConfiguration, "nats-server \(binary.version) rejects the configuration: \(check.output)")
         }
     }
 
@@ -197,16 +205,9 @@ package actor EmbeddedBroker {
         }
     }
 
-    /// For Go's collector: chunks come and go, and to give memory back and take it anew costs more than to collect. So it
-    /// waits for 40 MiB at least, and then until the process has a third, or 64 MiB, more than what its streams may take.
-    private var memory: [String] {
-        let streams = config.memoryStoreMax
-        return ["GOGC=1000", "GOMEMLIMIT=\(streams + max(streams / 3, 64 << 20))"]
-    }
-
     /// Nothing rests on the store: a server that cannot work with what it finds there begins with an empty one.
-    private func launch() async throws(BrokerError) -> ChildProcess {
-        let hadStore = files.hasStore
+    private func launch() async throws(BrokerError) -> any ServerProcess {
+        let hadStore = await place.hasStore()
         do throws(BrokerError) {
             return try await launchOnce()
         } catch {
@@ -216,38 +217,44 @@ package actor EmbeddedBroker {
                 Note(
                     .brokerEmptied,
                     "the broker failed to start; retrying with an empty store: \(error.detail)"))
-            try files.removeStore()
+            try await place.removeStore()
             return try await launchOnce()
         }
     }
 
-    private func launchOnce() async throws(BrokerError) -> ChildProcess {
+    private func launchOnce() async throws(BrokerError) -> any ServerProcess {
         guard let binary, !stopping else { throw BrokerError(.stopped, "stopped") }
-        let launched = config
-        let log = try files.openLog()
-        defer { close(log) }
-        let child: ChildProcess
-        do throws(ChildProcess.SpawnError) {
-            child = try await ChildProcess.spawn(
-                binary.path, ["-c", files.configuration], environment: ["PATH=/usr/bin:/bin"] + memory, output: log)
-        } catch {
-            throw BrokerError(.cannotStart, error.description)
+        var launched = config
+        try await put(serverFiles())
+        loaded = [:]
+        let program: FileDescriptor
+        do { program = try .open(Array(binary.path.utf8), O_RDONLY) } catch {
+            throw BrokerError(.cannotStart, "cannot read \(binary.path): \(error.message)")
         }
+        let child = try await place.start(
+            ServerLaunch(
+                path: binary.path, program: program, environment: config.serverEnvironment,
+                output: try files.openLog(), bindsLowPorts: port < 1024))
+        files.save(pid: child.id)
         self.child = child
         do throws(BrokerError) {
             try await waitUntilReady(child)
+            // Members may have changed while it started.
+            while config != launched {
+                launched = config
+                try await put(serverFiles())
+                child.signal(SIGHUP)
+            }
         } catch {
             await Self.end(child)
             throw error
         }
         state = .running(pid: child.id)
         (checkup, checkedAt) = (ServerCheckup(), .now)
-        // Members may have changed while it started.
-        if config != launched { child.signal(SIGHUP) }
         return child
     }
 
-    private func waitUntilReady(_ child: ChildProcess) async throws(BrokerError) {
+    private func waitUntilReady(_ child: any ServerProcess) async throws(BrokerError) {
         let deadline = ContinuousClock.now + Self.readyMax
         var last = "no response"
         while ContinuousClock.now < deadline, !stopping {
@@ -293,7 +300,7 @@ package actor EmbeddedBroker {
         }
     }
 
-    private func watch(_ first: ChildProcess) async {
+    private func watch(_ first: any ServerProcess) async {
         var child = first
         var attempt = 0
         while true {
@@ -304,7 +311,7 @@ package actor EmbeddedBroker {
             attempt = ContinuousClock.now - began > .seconds(60) ? 1 : attempt + 1
             var why = "nats-server \(exit.summary)"
             // A damaged store can let the server start, and crash it as soon as a client returns.
-            if attempt >= Self.crashesMax, case .code = exit, (try? files.removeStore()) != nil {
+            if attempt >= Self.crashesMax, case .code = exit, (try? await place.removeStore()) != nil {
                 log(Note(.brokerEmptied, "the broker keeps crashing; restarting it with an empty store: \(why)"))
             }
             while true {
@@ -334,7 +341,7 @@ package actor EmbeddedBroker {
     /// Starts the server again without what it had stored.
     package func startWithEmptyStore() async throws(BrokerError) {
         await stop()
-        try files.removeStore()
+        try await place.removeStore()
         try await start()
     }
 
@@ -354,14 +361,15 @@ package actor EmbeddedBroker {
         guard case .running(let pid) = state, .now - checkedAt >= ServerCheckup.interval else { return }
         checkedAt = .now
         let greeting = try? await InfoProbe.greeting(at: settings.urls.first ?? "", timeout: .seconds(5))
+        let hasStore = await place.hasStore()
         let fault = checkup.fault(
-            in: .init(hasJetStream: greeting?.jetStream, hasStore: files.hasStore, log: files.lastLines(of: pid)))
+            in: .init(hasJetStream: greeting?.jetStream, hasStore: hasStore, log: files.lastLines(of: pid)))
         files.trimLog()
         guard let fault, state == .running(pid: pid) else { return }
         log(Note(.brokerEmptied, "restarting this node's server with an empty store: it \(fault)"))
         await stop()
         // If this fails, so does the next start or checkup.
-        try? files.removeStore()
+        try? await place.removeStore()
     }
 
     /// Stops the server and waits for its end: asked first, after six seconds forced.
@@ -376,10 +384,11 @@ package actor EmbeddedBroker {
         watcher = nil
         child = nil
         files.removePID()
+        await place.close()
         state = .stopped
     }
 
-    private static func end(_ child: ChildProcess) async {
+    private static func end(_ child: any ServerProcess) async {
         child.signal(SIGTERM)
         let force = Task {
             try await Task.sleep(for: stopMax)

@@ -6,8 +6,15 @@ package struct ServerBinary: Sendable, Equatable {
     package let path: String
     package let version: ServerVersion
 
-    /// Where the Debian package installs its own server.
-    package static let bundledPath = "/usr/lib/quloud/nats-server"
+    /// The server that comes with the archive or the Debian package.
+    package static let bundledPath = (OwnProgram.bundle ?? "/usr/lib/quloud") + "/nats-server"
+
+    /// The archive's folder, if the server at `path` is started through the loader there. The official server is
+    /// linked statically, and then has no such marker.
+    static func bundle(of path: String) -> String? {
+        guard path == bundledPath, access(path + ".dynamic", F_OK) == 0 else { return nil }
+        return OwnProgram.bundle
+    }
 
     /// Takes the configured path. Without one, prefers the bundled server to `PATH` and the usual folders, where
     /// Debian's old one may be.
@@ -26,7 +33,8 @@ package struct ServerBinary: Sendable, Equatable {
         }
         let output: String
         do throws(ChildProcess.SpawnError) {
-            output = try await CapturedRun.run(path, ["--version"]).output
+            let command = bundle(of: path).map { [OwnProgram.loader(in: $0), "--library-path", $0, path] } ?? [path]
+            output = try await CapturedRun.run(command[0], command.dropFirst() + ["--version"]).output
         } catch {
             throw BrokerError(.cannotStart, error.description)
         }

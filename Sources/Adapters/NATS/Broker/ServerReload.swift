@@ -10,7 +10,7 @@ enum ServerReload: Equatable {
     /// A joining node waits for 20 seconds, and its reload may queue behind another.
     private static let patience: Duration = .seconds(8)
 
-    static func run(_ server: ChildProcess, log: String) async -> ServerReload {
+    static func run(_ server: any ServerProcess, log: String) async -> ServerReload {
         let descriptor = open(log, O_RDONLY | O_CLOEXEC)
         defer { if descriptor >= 0 { close(descriptor) } }
         let isReadable = descriptor >= 0 && lseek(descriptor, 0, Int32(SEEK_END)) >= 0

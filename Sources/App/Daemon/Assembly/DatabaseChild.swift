@@ -16,7 +16,6 @@ package final class DatabaseChild: DatabaseCopier {
     private let exhausting = Mutex<[Job: ContinuousClock.Instant]>([:])
     /// Set by `run()`. Any other program that links this code would do its own work when started as the child.
     private static let isAvailable = Atomic(false)
-    private static let program = "/proc/self/exe"
     /// Not by arguments, which everybody on the machine can read. Without a target the source is checked.
     private static let (source, target) = ("QULOUD_COPY_DATABASE", "QULOUD_COPY_TO")
     private static let patience: Duration = .seconds(30)
@@ -90,7 +89,8 @@ package final class DatabaseChild: DatabaseCopier {
         let variables = more.merging([Self.source: Hex.encode(path)]) { $1 }.map { "\($0.key)=\($0.value)" }
         do {
             let (exit, output, _) = try await CapturedRun.run(
-                Self.program, [], environment: variables, timeout: .seconds(6 * 3600))
+                OwnProgram.command.program, OwnProgram.command.arguments, environment: variables,
+                timeout: .seconds(6 * 3600))
             try Task.checkCancellation()
             if exit == .signal(SIGXCPU) {
                 exhausting.withLock { $0[job] = .now + .seconds(86_400) }

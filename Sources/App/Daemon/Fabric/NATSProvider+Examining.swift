@@ -17,23 +17,47 @@ extension NATSProvider {
                     settings.inbox = FabricPermissions.inbox(of: keys.id)
                 }
                 let findings = await examine(settings)
-                guard findings.worst > .note else { return findings }
-                return findings + privateAddress(in: settings.routes?.urls(after: urls) ?? urls)
+                let isCoHost = (try? directory.currentOffer())?.ownURL != nil
+                let own = isCoHost ? confinement(in: directory.coHost, isShared: true) : []
+                guard findings.worst > .note else { return findings + own }
+                return findings + privateAddress(in: settings.routes?.urls(after: urls) ?? urls) + own
             case .embedded:
                 let server = try await ServerBinary.find(
                     configured: configuration.broker.server.isEmpty ? nil : configuration.broker.server)
                 let found = Finding(.good, "broker", "embedded: \(server.path), version \(server.version)")
+                let confinement = confinement(in: directory.broker, isShared: configuration.broker.isShared)
                 guard
                     let settings = EmbeddedBroker.savedSettings(try brokerConfig(configuration, directory: directory)),
                     isRunning
                 else {
-                    return [found, Finding(.good, "broker", "not running; it starts with `quloud node`")]
+                    return [found] + confinement + [
+                        Finding(.good, "broker", "not running; it starts with `quloud node`")
+                    ]
                 }
-                return [found] + (await examine(settings))
+                return [found] + confinement + (await examine(settings))
             }
         } catch {
             return [Finding("broker", Failure(explaining: error))]
         }
+    }
+
+    private static func confinement(in directory: String, isShared: Bool) -> [Finding] {
+        EmbeddedBroker.savedConfinement(directory: directory).map { [finding($0, isShared: isShared)] } ?? []
+    }
+
+    static func finding(_ confinement: ServerConfinement, isShared: Bool) -> Finding {
+        if confinement.hidesFiles {
+            return Finding(.good, "broker", "confined: it can read neither the node's keys nor your files")
+        }
+        if confinement.protectsKeys {
+            return Finding(
+                .good, "broker", "runs as a user of its own, and can read only files that every user can read")
+        }
+        return Finding(
+            isShared ? .attention : .note, "broker",
+            "not confined: it runs as the node's user, and this kernel lacks Landlock or seccomp, so a break-in "
+                + "would expose the node's keys",
+            hint: "install Quloud as a service, start it as root, or use Linux 5.19 or later with Landlock enabled")
     }
 
     /// A likely cause if the broker cannot be reached: this machine has left the broker's network.

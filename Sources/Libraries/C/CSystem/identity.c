@@ -22,7 +22,8 @@ void quloud_leave_rights_of_root(void) {
     syscall(SYS_capset, &header, sets);
 }
 
-int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name, char *const argv[]) {
+int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name, const char *path,
+                         char *const argv[]) {
     // A program keeps only those capabilities over a change of user and an exec that it may pass on.
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct sets[2];
@@ -34,7 +35,7 @@ int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name
     for (unsigned int index = 0; index < sizeof kept / sizeof *kept; index++)
         prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, kept[index], 0, 0);
     if (prctl(PR_SET_SECUREBITS, 0) != 0) return errno;
-    execv("/proc/self/exe", argv);
+    execv(path, argv);
     return errno;
 }
 

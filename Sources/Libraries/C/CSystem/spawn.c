@@ -22,9 +22,7 @@ static _Noreturn void become(const char *path, char *const argv[], char *const e
     sigprocmask(SIG_SETMASK, &none, NULL);
     setpgid(0, 0);
     quloud_leave_rights_of_root();
-    // The parent may have died before this took effect: then nobody would ever send the signal.
-    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0) goto failed;
-    if (getppid() != parent) _exit(127);
+    const struct quloud_sandbox *sandbox = confinement != NULL ? confinement->sandbox : NULL;
     int input = input_fd >= 0 ? input_fd : open("/dev/null", O_RDONLY);
     if (input < 0 || dup2(input, 0) < 0 || dup2(output_fd, 1) < 0 || dup2(output_fd, 2) < 0) goto failed;
     if (confinement != NULL && quloud_confine(confinement, &report_fd) != 0) goto failed;
@@ -33,7 +31,14 @@ static _Noreturn void become(const char *path, char *const argv[], char *const e
     if (syscall(SYS_close_range, first, ~0U, 4U /* CLOSE_RANGE_CLOEXEC */) != 0) {
         for (int descriptor = first; descriptor < 4096; descriptor++) fcntl(descriptor, F_SETFD, FD_CLOEXEC);
     }
+    if (sandbox != NULL && quloud_enter_sandbox(sandbox) != 0) goto failed;
+    // The parent may have died before this took effect: then nobody would ever send the signal.
+    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0) goto failed;
+    if (getppid() != parent) _exit(127);
+    if (sandbox != NULL && sandbox->uses_seccomp && quloud_allow_server_calls() != 0) goto failed;
     execve(path, argv, envp);
+    // Its user may be unable to reach the path. The path comes first because it names the process.
+    if (sandbox != NULL) syscall(SYS_execveat, 3, "", argv, envp, AT_EMPTY_PATH);
 failed:;
     int code = errno;
     ssize_t ignored = write(report_fd, &code, sizeof code);

@@ -2,6 +2,25 @@
 #pragma once
 #include "CSystemFiles.h"
 
+/// All that a network server may reach. Its program is its descriptor 3.
+struct quloud_sandbox {
+    /// Its working directory, which it may read.
+    const char *folder;
+    /// It may change what is below this folder.
+    const char *writable;
+    /// Files and folders that it may read and run, if they exist; NULL after the last.
+    const char *const *readable;
+    /// Its user and group; 0 leaves them as they are.
+    unsigned int user;
+    /// It keeps CAP_NET_BIND_SERVICE, if its parent has that.
+    int binds_low_ports;
+    int uses_landlock, uses_seccomp;
+};
+
+/// 1 if the kernel has a version of Landlock that lets a server move its files between folders.
+int quloud_has_landlock(void);
+int quloud_has_seccomp(void);
+
 /// What a child gets and loses, besides its ambient capabilities and the means to gain privileges.
 struct quloud_confinement {
     /// They become its descriptors 3, 4 and so on.
@@ -11,6 +30,8 @@ struct quloud_confinement {
     int denies_sockets;
     /// Its address space and the size of the files that it writes, in bytes; 0 for no limit.
     long long memory_max, file_max;
+    /// May be NULL.
+    const struct quloud_sandbox *sandbox;
 };
 
 /// Starts `path` as a child that dies with its parent.
@@ -34,9 +55,19 @@ int quloud_memory_file(void);
 /// Makes such a file unchangeable. Returns 0, or -1 with errno.
 int quloud_seal(int descriptor);
 
-/// Starts this program again in this process, as the user `name`, with root's rights to read and restore everybody's files.
+/// The words that this process was started with; NULL after the last.
+char *const *quloud_arguments(void);
+
+enum { quloud_packet_descriptors = 4 };
+/// Sends one packet over a Unix socket, with descriptors. Returns as sendmsg(2) does.
+long quloud_send_packet(int socket, const void *bytes, size_t size, const int *descriptors, int count);
+/// `descriptors` has room for `quloud_packet_descriptors`. Returns the packet's full size, or as recvmsg(2) does.
+long quloud_receive_packet(int socket, void *bytes, size_t size, int *descriptors, int *count);
+
+/// Starts the program `path` in this process, as the user `name`, with root's rights to read and restore everybody's files.
 /// Returns only when it fails: an errno, and the process is to end then.
-int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name, char *const argv[]);
+int quloud_begin_anew_as(unsigned int user, unsigned int group, const char *name, const char *path,
+                         char *const argv[]);
 /// 1 in a process that the above began.
 int quloud_has_rights_of_root(void);
 /// In a child, before it starts a program of others: that program may read everything, as the node's commands always can, and no more.
