@@ -29,6 +29,7 @@ package final class WebClient: Sendable {
         defer { curl_slist_free_all(headers) }
         quloud_curl_text(handle, CURLOPT_URL, request.address)
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+        if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         if request.isDirect { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
         quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))

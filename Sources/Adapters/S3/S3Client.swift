@@ -63,16 +63,22 @@ package final class S3Client: Sendable {
         var query = ["list-type": "2", "max-keys": String(min(limit, 1000))]
         if !(prefix + folder).isEmpty { query["prefix"] = prefix + folder }
         query["start-after"] = start.map { prefix + $0 }
-        var (items, tokens) = ([Item](), Set<String>())
+        var (items, seen) = ([Item](), Set<[String]>())
         while items.count < limit {
             let request = S3Request(method: "GET", key: nil, query: query)
             let page = try await send(request, to: "list") { $0.status == 200 ? S3Listing($0.body) : nil }
             items += page.keys.filter { $0.hasPrefix(prefix) }.compactMap { parse(String($0.dropFirst(prefix.count))) }
             guard let token = page.next else { break }
-            guard tokens.insert(token).inserted, tokens.count < 10_000 else {
+            guard seen.insert([token, page.keys.last ?? ""]).inserted, seen.count < 10_000 else {
                 throw BlobStoreError(.absent, "cannot list \(settings.address): the service's listing does not end")
             }
-            (query["continuation-token"], query["start-after"], query["max-keys"]) = (token, nil, "1000")
+            // libcurl 8.14 signs some of the characters in tokens wrongly, so a token is the last resort.
+            let isOrdered = zip(page.keys, page.keys.dropFirst()).allSatisfy {
+                $0.utf8.lexicographicallyPrecedes($1.utf8)
+            }
+            let last = isOrdered ? page.keys.last : nil
+            (query["continuation-token"], query["start-after"]) = (last == nil ? token : nil, last)
+            query["max-keys"] = "1000"
         }
         return Array(items.prefix(max(0, limit)))
     }

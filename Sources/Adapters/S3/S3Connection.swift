@@ -1,5 +1,6 @@
 import CCurl
 import QuloudCrypto
+import QuloudSystem
 import Synchronization
 
 /// A libcurl handle, which keeps its connection open between requests.
@@ -47,6 +48,7 @@ final class S3Connection: Sendable {
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
         quloud_curl_text(handle, CURLOPT_PROXY, "")
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
+        if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         let numbers: [(CURLoption, Int)] = [
             (CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0), (CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
             (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds), (CURLOPT_LOW_SPEED_TIME, settings.stallSeconds),

@@ -25,12 +25,25 @@ extension [UInt8] {
     mutating func appendWritten(
         _ count: Int, by body: (UnsafeMutableRawBufferPointer) throws(CryptoError) -> Void
     ) throws(CryptoError) {
-        try append(addingCapacity: count) { (span: inout OutputSpan<UInt8>) throws(CryptoError) in
-            try span.withUnsafeMutableBufferPointer { (buffer, initialised) throws(CryptoError) in
-                try body(UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count))
-                initialised = count
+        #if compiler(>=6.3)
+            try append(addingCapacity: count) { (span: inout OutputSpan<UInt8>) throws(CryptoError) in
+                try span.withUnsafeMutableBufferPointer { (buffer, initialised) throws(CryptoError) in
+                    try body(UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count))
+                    initialised = count
+                }
             }
-        }
+        #else
+            let start = self.count
+            append(contentsOf: repeatElement(0, count: count))
+            do throws(CryptoError) {
+                try withUnsafeMutableBufferPointer { (buffer) throws(CryptoError) in
+                    try body(UnsafeMutableRawBufferPointer(UnsafeMutableBufferPointer(rebasing: buffer[start...])))
+                }
+            } catch {
+                removeLast(count)
+                throw error
+            }
+        #endif
     }
 
     /// Writes `count` bytes of a new array in place.

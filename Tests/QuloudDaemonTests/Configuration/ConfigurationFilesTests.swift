@@ -1,4 +1,5 @@
 import Glibc
+import QuloudSystem
 import Testing
 
 @testable import QuloudDaemon
@@ -115,6 +116,21 @@ private final class Folder: Sendable {
         let digits = "0" + String(mode, radix: 8)
         #expect(error?.description == "refusing to use \(path): other users can access it (mode \(digits))")
         #expect(error?.hint == "chmod 600 \(path)")
+    }
+
+    /// As systemd hands over a credential: the mode then reads 0440.
+    @Test(arguments: [(0, 0, true), (1, 0, false), (0, 4, false)] as [(UInt32, UInt8, Bool)])
+    func anACLMayAdmitThisUserAlone(otherUser: UInt32, group: UInt8, isRead: Bool) throws {
+        let path = try folder.write("s3cret", to: "secret", mode: 0o400)
+        let nobody: [UInt8] = [255, 255, 255, 255]
+        let user = withUnsafeBytes(of: (geteuid() + otherUser).littleEndian) { Array($0) }
+        let entries: [[UInt8]] = [
+            [2, 0, 0, 0], [1, 0, 4, 0], nobody, [2, 0, 4, 0], user, [4, 0, group, 0], nobody, [16, 0, 4, 0], nobody,
+            [32, 0, 0, 0], nobody,
+        ]
+        try FileDescriptor.open(Array(path.utf8), O_RDONLY)
+            .setXattr(Array("system.posix_acl_access".utf8), entries.flatMap(\.self))
+        #expect(((try? SmallFile.readSecret(path)) != nil) == isRead)
     }
 
     @Test func anEmptySecretIsRefused() throws {

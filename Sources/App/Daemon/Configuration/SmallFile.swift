@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudServices
+import QuloudSystem
 
 /// Why a file could not be read. Never says what is in it.
 package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -76,7 +77,7 @@ package enum SmallFile {
 
     /// The file of a secret: it belongs to this user or to root, and nobody else has access.
     package static func readSecret(_ path: String, sizeMax: Int = 64 << 10) throws(FileReadError) -> [UInt8] {
-        let bytes = try read(path, sizeMax: sizeMax, check: complaint)
+        let bytes = try read(path, sizeMax: sizeMax, check: { complaint(about: $0, at: path) })
         if bytes.isEmpty { throw FileReadError(path: path, reason: .empty) }
         return bytes
     }
@@ -85,7 +86,7 @@ package enum SmallFile {
     package static func checkSecret(_ path: String) throws(FileReadError) {
         var status = stat()
         guard stat(path, &status) == 0 else { throw FileReadError(path: path, reason: .system(errno)) }
-        if let reason = complaint(about: status) { throw FileReadError(path: path, reason: reason) }
+        if let reason = complaint(about: status, at: path) { throw FileReadError(path: path, reason: reason) }
     }
 
     /// Whether something is at `path`; throws when that cannot be told.
@@ -111,10 +112,26 @@ package enum SmallFile {
         status.st_uid == 0 && status.st_mode & 0o002 == 0 && (status.st_mode & 0o020 == 0 || status.st_gid == 0)
     }
 
-    private static func complaint(about status: stat) -> FileReadError.Reason? {
+    private static func complaint(about status: stat, at path: String) -> FileReadError.Reason? {
         if status.st_mode & S_IFMT != S_IFREG { return .notRegular }
         if status.st_uid != geteuid(), status.st_uid != 0 { return .foreignOwner }
-        return status.st_mode & 0o077 == 0 ? nil : .openToOthers(mode: status.st_mode & 0o7777)
+        let isPrivate = status.st_mode & 0o077 == 0 || status.st_mode & 0o007 == 0 && admitsOnlyThisUser(path)
+        return isPrivate ? nil : .openToOthers(mode: status.st_mode & 0o7777)
+    }
+
+    /// systemd hands a credential to its service through an ACL, whose mask shows as the group's permissions.
+    private static func admitsOnlyThisUser(_ path: String) -> Bool {
+        guard let file = try? FileDescriptor.open(Array(path.utf8), O_RDONLY | O_NONBLOCK),
+            let list = try? file.xattr(Array("system.posix_acl_access".utf8), sizeMax: 4096)
+        else { return false }
+        // After a version of four bytes, each entry has a tag and permissions of two bytes each, and an id of four.
+        let (owner, user, mask): (UInt8, UInt8, UInt8) = (0x01, 0x02, 0x10)
+        let own = withUnsafeBytes(of: geteuid().littleEndian) { Array($0) }
+        return stride(from: 4, through: list.count - 8, by: 8).allSatisfy { start in
+            let (tag, permissions) = (list[start], list[start + 2])
+            let isOwn = tag == user && list[(start + 4)...].starts(with: own)
+            return tag == owner || tag == mask || isOwn || permissions == 0
+        }
     }
 
     private static func read(

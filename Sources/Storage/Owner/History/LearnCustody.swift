@@ -50,7 +50,9 @@ struct LearnCustody: Sendable {
     }
 
     private static func entry(_ bytes: [UInt8]) throws -> CustodyEntry {
-        do { return try CustodyEntry(encoded: bytes) } catch WireError.newerVersion {
+        do { return try CustodyEntry(encoded: bytes) } catch {
+            // Swift 6.2 crashes on a pattern after `catch`.
+            guard case WireError.newerVersion = error else { throw error }
             throw Failure.needsNewerVersion("the custody log")
         }
     }
