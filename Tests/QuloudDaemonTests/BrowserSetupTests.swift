@@ -22,6 +22,16 @@ import Testing
             open == ["broker.listen": "127.0.0.1:1", "page.listen": "0.0.0.0:7856", "page.own_certificate": "true"])
     }
 
+    @Test func theNameAndTheBrowsersAddressAreKept() throws {
+        let fields = #""allowsLAN":true,"name":"attic nas","address":"nas.example:14222","pageHost":"nas.example""#
+        let host = try plan(#""action":"create","# + fields)
+        #expect(host["node.name"] == "attic nas" && host["page.hosts"] == "nas.example")
+        #expect(host["broker.public_host"] == "nas.example:14222" && host["links.public_host"] == "nas.example")
+        let member = try plan(#""action":"join","invitation":"hub.example 7-river-ladder","# + fields)
+        #expect(member["broker.public_host"] == nil && member["links.public_host"] == "nas.example")
+        #expect(try plan(#""action":"create","allowsLAN":true,"pageHost":"192.0.2.1""#)["page.hosts"] == nil)
+    }
+
     @Test(arguments: [
         "hub.example:4222 7-river-ladder", "  hub.example\u{A0}7 River Ladder\n",
         "sudo quloud join hub.example:4222 7-river-ladder --quorum 1",

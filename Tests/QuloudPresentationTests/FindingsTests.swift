@@ -143,6 +143,7 @@ import Testing
         #expect(findings { ($0.freeBytes, $0.totalBytes) = (1 << 29, 1 << 40) }.worst == .attention)
         #expect(findings { $0.isBrokerAway = true }.worst == .attention)
         #expect(findings { $0.isBrokerAway = false }.isEmpty)
+        #expect(findings { $0.foldersOutsideVolumes = ["/var/lib/quloud"] }.map(\.name) == [.volumeMissing])
         #expect(findings { $0.brokerHoles = "nats-server 2.9.10 has known holes: CVE" }.worst == .note)
     }
 }

@@ -243,7 +243,8 @@ import Testing
     private static let elsewhere: Set<Finding.Name> = [
         .snapshotsUnlearnt, .historyForked, .holderClockOff,
         .holderAvoided,
-        .clockOff, .brokerAway, .brokerRefuses, .brokerStuck, .brokerOutdated, .brokerTwice, .brokerTakeover,
+        .clockOff, .volumeMissing, .brokerAway, .brokerRefuses, .brokerStuck, .brokerOutdated, .brokerTwice,
+        .brokerTakeover,
         .clusterDegraded, .certificateEnds, .diskFull, .nodeStopped, .nodeWaits, .nodeLeaving, .storeTroubled,
         .storeFull,
         .storeDamaged, .bucketCapped, .friendMissed, .messagesStuck, .keyAsked, .redundancyWeak,

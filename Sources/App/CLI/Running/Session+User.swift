@@ -32,8 +32,8 @@ extension Session {
     func startCommand(for file: String) -> String {
         if file == ConfigurationPaths.workerFile { return "systemctl start quloud-worker" }
         if file == ConfigurationPaths.bucketFile { return "systemctl start quloud-bucket" }
-        let isService =
-            file == ConfigurationPaths.machineFile && access("/lib/systemd/system/quloud.service", F_OK) == 0
+        let isInstalled = ["/lib", "/etc"].contains { access($0 + "/systemd/system/quloud.service", F_OK) == 0 }
+        let isService = file == ConfigurationPaths.machineFile && isInstalled
         return isService ? "systemctl start quloud" : "quloud node" + flag(for: file)
     }
 }

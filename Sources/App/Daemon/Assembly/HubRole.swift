@@ -37,7 +37,7 @@ struct HubRole: Sendable {
             configuration: configuration, directory: directory, port: await provider.port, reachability: reachability,
             logger: logger)
         let host = FabricHost(
-            node: node, name: QuloudNode.hostName, signing: identity.keys.signing,
+            node: node, name: configuration.node.shownName, signing: identity.keys.signing,
             address: addresses.current[0], channel: try identity.channel)
         let beacons = InvitationBeacons(port: await provider.port)
         let (changes, changed) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))

@@ -116,7 +116,7 @@ final class NodeAssembly: Sendable {
                 answering = try AnsweringRole(
                     extensions.list, for: owner?.service, as: keys.id, network: network, hasHolder: holder != nil)
             }
-            let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id)
+            let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id, name: configuration.node.shownName)
             try extensions.list.required(RepairExtension.self).use(friends)
             if let fabric = holder?.fabric {
                 links?.start(following: friends, over: fabric)
@@ -202,7 +202,7 @@ final class NodeAssembly: Sendable {
         }
         (services.journal, services.hooks) = (hold.journal, hold.hooks)
         services.notifying = configuration.notifies.map(Hook.init)
-        (services.host, services.now) = (QuloudNode.hostName, { SystemTime().now })
+        (services.host, services.now) = (configuration.node.shownName, { SystemTime().now })
         services.holder = holder?.service
         (services.hub, services.hosting) = (hub?.service, hosting)
         services.friends = friends
@@ -254,7 +254,7 @@ extension NodeAssembly.Purpose {
 
 extension FriendBook {
     /// As far as the data directory tells.
-    convenience init(_ directory: DataDirectory, node: NodeID) {
+    convenience init(_ directory: DataDirectory, node: NodeID, name: String) {
         self.init()
         if let roster = try? RosterFile(directory).read()?.roster {
             learn(roster)
@@ -262,7 +262,7 @@ extension FriendBook {
             learn(
                 Roster(
                     number: book.list.number, issued: SystemTime().now, host: node,
-                    hostName: book.hostName ?? QuloudNode.hostName,
+                    hostName: book.hostName ?? name,
                     addresses: [], members: book.list.members))
         }
     }

@@ -51,7 +51,7 @@ struct OwnerRole: Sendable {
             }
             folders.excludes = configuration.owner.excludes
             folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
-            folders.host = QuloudNode.hostName
+            folders.host = configuration.node.shownName
             folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
             let all = configuration.backups.map(BackupSet.init)
             let sets = BackupSets(

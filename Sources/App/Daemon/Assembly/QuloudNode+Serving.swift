@@ -89,7 +89,7 @@ extension QuloudNode {
         let path = DataDirectory(path: configuration.node.dataDirectory).controlSocket
         let control = try ControlServer(path: path, service: stage, logger: logger)
         defer { control.close() }
-        page.serve(stage)
+        page.serve(stage, as: configuration.node.shownName)
         // It may wait for its broker for long yet, and answers meanwhile.
         ServiceManager.tellReady()
         let wait = BrokerWait(stage: stage, logger: logger, isRequired: requiresBroker)

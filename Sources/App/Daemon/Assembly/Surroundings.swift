@@ -22,6 +22,7 @@ struct Surroundings: Sendable {
         let problems = Self.problems(of: configuration.notifies.map(\.secretFile).filter { !$0.isEmpty })
         status.notifierProblems = problems.isEmpty ? nil : problems.map(\.message)
         status.brokerHoles = broker?.holes
+        status.foldersOutsideVolumes = Container.foldersOutsideVolumes(configuration)
         status.certificates = certificateFiles.compactMap { file in
             (try? end(of: file)).map { MachineStatus.Certificate(file: file.path, endsAt: $0.milliseconds) }
         }

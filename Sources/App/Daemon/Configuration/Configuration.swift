@@ -56,8 +56,12 @@ package struct Configuration: Sendable, Equatable {
     /// Settings for the node as a whole.
     package struct Node: Sendable, Equatable {
         package var dataDirectory = "~/.local/share/quloud"
+        package var name = ""
         package var label = ""
         package var region = ""
+
+        /// What friends, snapshots and notifications call this machine.
+        package var shownName: String { name.isEmpty ? QuloudNode.hostName : name }
     }
 
     /// How the node reaches the others.

@@ -46,6 +46,13 @@ extension ConfigurationKey {
             """
         ),
         .text(
+            "node", "name", \.node.name,
+            """
+            What snapshots and notifications call this machine, and what members call it if it hosts the broker. \
+            Empty means its host name.
+            """,
+            check: ConfigurationCheck.hookName),
+        .text(
             "node", "label", \.node.label,
             """
             The node's failure domain, such as a site or a power circuit. Owners spread the copies of a chunk over \

@@ -85,7 +85,7 @@ package struct Succession: Sendable {
         let own = [("broker.listen", listen)] + (publicHost.map { [("broker.public_host", $0)] } ?? [])
         try await reconfigure(Joining.none + own.map { .init(key: $0.0, value: $0.1, flag: "takeover") })
         return SuccessionReport(
-            formerHost: roster.hostName, host: book.hostName ?? QuloudNode.hostName,
+            formerHost: roster.hostName, host: book.hostName ?? configuration.node.shownName,
             members: others.map(\.name).sorted())
     }
 

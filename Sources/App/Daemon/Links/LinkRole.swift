@@ -52,7 +52,7 @@ struct LinkRole: Sendable {
             let isAny = own.ip.bytes.allSatisfy { $0 == 0 }
             links.noteOwnEndpoint(isAny ? Endpoint(IPAddress(bytes: [127, 0, 0, 1]) ?? own.ip, port: own.port) : own)
         }
-        role.learn(FriendBook(directory, node: keys.id).roster)
+        role.learn(FriendBook(directory, node: keys.id, name: configuration.node.shownName).roster)
         return role
     }
 

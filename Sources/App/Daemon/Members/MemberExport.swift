@@ -30,7 +30,8 @@ extension QuloudNode {
             if configuration.owner.enabled { roles.insert(.own) }
             if configuration.holder.enabled { roles.insert(.hold) }
             let own = Member(
-                name: hostName, node: keys.id, login: try Ed25519.KeyPair(seed: keys.login).publicKey,
+                name: configuration.node.shownName, node: keys.id,
+                login: try Ed25519.KeyPair(seed: keys.login).publicKey,
                 joined: Timestamp(milliseconds: 0), roles: roles)
             let all = [own] + (try MemberFile(directory).read().list.members)
             let entries = all.map { member in

@@ -12,10 +12,10 @@ struct Telling: Sendable {
     /// The node is asked over its socket, as anybody would: one that does not answer is not well.
     init(_ configuration: Configuration, in directory: DataDirectory, _ hold: DirectoryHold, logger: Logger) {
         let (file, node) = (ToldFile(directory), RunningNode(socket: directory.controlSocket))
-        let hooks = configuration.notifies.map(Hook.init)
+        let (hooks, host) = (configuration.notifies.map(Hook.init), configuration.node.shownName)
         task = Task {
             let notifier = Notifier(
-                hooks, host: QuloudNode.hostName, time: SystemTime(), entropy: SystemEntropy(), journal: hold.journal,
+                hooks, host: host, time: SystemTime(), entropy: SystemEntropy(), journal: hold.journal,
                 logger: logger, board: hold.hooks, memories: await file.read()
             ) {
                 let report = try await node.perform(StatusRequest()) { _ in }.examined(.current)

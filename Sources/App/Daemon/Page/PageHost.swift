@@ -73,19 +73,21 @@ final class PageHost: Sendable {
             var invitation = PageInvitation(
                 address: place?.address, socket: socket?.path, code: access.newCode(goodFor: span), goodFor: span)
             invitation.fingerprint = fingerprint.withLock { $0 }
+            invitation.isInContainer = Container.isHere ? true : nil
             return invitation
         }
     }
 
     /// Begins to answer, with what the node says.
+    /// - Parameter host: what the page calls this machine.
     /// - Returns: whether it does.
     @discardableResult
-    func serve(_ node: any OperationRunner, firstRun: (any FirstRun)? = nil) -> Bool {
+    func serve(_ node: any OperationRunner, as host: String, firstRun: (any FirstRun)? = nil) -> Bool {
         guard place != nil || socket != nil else { return false }
         do {
             let server = PageServer(
                 PageService(
-                    node, access: access, time: SystemTime(), version: QuloudVersion.text, host: QuloudNode.hostName,
+                    node, access: access, time: SystemTime(), version: QuloudVersion.text, host: host,
                     administration: administration, firstRun: firstRun, token: try token(),
                     tokens: { [tokens] in try tokens.read() }))
             self.server.withLock { $0 = server }
@@ -94,7 +96,8 @@ final class PageHost: Sendable {
             }
             if let place {
                 let hosts = configuration.hosts + (configuration.hasOwnCertificate ? OwnCertificate.names : [])
-                let rule = RequestRule(hosts: hosts, allowsNumbers: configuration.isOpenToOthers)
+                var rule = RequestRule(hosts: hosts, allowsNumbers: configuration.isOpenToOthers)
+                rule.allowsAnyName = firstRun != nil && configuration.usesTLS
                 try server.listen(
                     on: place.listening, at: PageService.Door(rule, isClosed: configuration.isOpenToOthers),
                     certificate: try certificate())
@@ -198,5 +201,5 @@ final class PageHost: Sendable {
 }
 
 extension HostAndPort {
-    fileprivate var bracketedHost: String { host.contains(":") ? "[\(host)]" : host }
+    var bracketedHost: String { host.contains(":") ? "[\(host)]" : host }
 }

@@ -41,6 +41,6 @@ extension PhraseReport {
         let instructions = RecoveryInstructions(
             QuloudNode.recoveryRoute(configuration), needsRoot: file == ConfigurationPaths.machineFile,
             isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent)
-        self.init(words: words, host: QuloudNode.hostName, instructions: instructions)
+        self.init(words: words, host: configuration.node.shownName, instructions: instructions)
     }
 }

@@ -35,6 +35,11 @@ final class BrowserSetup: FirstRun {
     func state() -> SetupReport {
         var report = progress.withLock { $0.report }
         report.hasJoined = mode.awaitsRecovery
+        report.isInContainer = Container.isHere
+        report.name = Container.isGenerated(name: mode.defaults.node.shownName) ? "" : mode.defaults.node.shownName
+        var machine = MachineStatus()
+        machine.foldersOutsideVolumes = Container.foldersOutsideVolumes(mode.defaults)
+        report.warning = machine.volumes.map { .init(Failure(.failed, $0.text, hint: $0.hint)) }
         return report
     }
 

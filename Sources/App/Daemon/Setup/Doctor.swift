@@ -21,7 +21,7 @@ struct Doctor: Sendable {
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
         let parts: [[Finding]] = [
             [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
-            broker, network, clock, await examineModels(), await examineEngine(),
+            broker, network, clock, volumes, distribution, await examineModels(), await examineEngine(),
         ]
         return parts.flatMap { $0 }
     }
@@ -194,6 +194,30 @@ struct Doctor: Sendable {
                 .note, "user",
                 "the node belongs to user \(name); checking it as root can miss permission problems",
                 hint: "sudo -u \(name) quloud doctor")
+        ]
+    }
+
+    /// A running node reports this in its status.
+    private var volumes: [Finding] {
+        var machine = MachineStatus()
+        machine.foldersOutsideVolumes = isRunning ? nil : Container.foldersOutsideVolumes(configuration)
+        return machine.volumes.map { [$0] } ?? []
+    }
+
+    /// After an upgrade of the system, the package keeps running on libraries that get no more fixes.
+    private var distribution: [Finding] {
+        func major(_ path: String) -> Int? {
+            let text = (try? SmallFile.read(path, sizeMax: 256)).map { String(decoding: $0, as: UTF8.self) }
+            return text.flatMap { Int($0.prefix(while: \.isNumber)) }
+        }
+        guard OwnProgram.bundle == nil, let built = major("/usr/lib/quloud/debian-version"),
+            let running = major("/etc/debian_version"), built < running
+        else { return [] }
+        return [
+            Finding(
+                .note, "package",
+                "this package is for Debian \(built), and its libraries get no updates on Debian \(running)",
+                hint: "install the package for Debian \(running) over it")
         ]
     }
 

@@ -20,7 +20,7 @@ package struct SetupMode: Sendable {
     let environment: [String: String]
     private let paths: ConfigurationPaths
     private let directory: DataDirectory
-    private let defaults: Configuration
+    let defaults: Configuration
 
     /// Long enough to install in the evening and go on in the morning.
     private static let linkGoodFor = Duration.seconds(86_400)
@@ -91,7 +91,9 @@ package struct SetupMode: Sendable {
         let access = LoginFile(directory).access(logger)
         let page = await PageHost(defaults.page, in: directory, access: access, hasSocket: false, logger: logger)
         let wizard = BrowserSetup(self, page: defaults.page, login: access.login, logger: logger)
-        guard let invite = page.invite(goodFor: Self.linkGoodFor), page.serve(SetupStage(), firstRun: wizard) else {
+        guard let invite = page.invite(goodFor: Self.linkGoodFor),
+            page.serve(SetupStage(), as: defaults.node.shownName, firstRun: wizard)
+        else {
             throw Failure(
                 .notFound, "there is no configuration at \(file), and the setup page cannot be served",
                 hint: "set QULOUD_PAGE_LISTEN to a free address, or run `quloud init`")

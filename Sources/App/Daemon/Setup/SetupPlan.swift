@@ -41,13 +41,22 @@ struct SetupPlan: Sendable {
             if let complaint = BrowserKeys.complaint(about: request.publicHost ?? "", as: "broker.public_host") {
                 throw Failure(.usage, complaint)
             }
-            add("broker.public_host", request.publicHost)
+            add("broker.public_host", request.publicHost ?? request.address)
         }
+        // A machine that keeps its host name follows it when that changes. A container's may change by itself.
+        add("node.name", request.name == QuloudNode.hostName && !Container.isHere ? nil : request.name)
+        if let complaint = BrowserKeys.complaint(about: request.address ?? "", as: "broker.public_host") {
+            throw Failure(.usage, complaint)
+        }
+        // A port in it is the broker's.
+        add("links.public_host", request.address.flatMap { HostAndPort($0.stripped, defaultPort: 1)?.bracketedHost })
         add("holder.capacity", request.capacity)
         add("links.map_ports", request.mapsPorts == true ? "true" : nil)
         if request.allowsLAN {
             add("page.listen", page.listen)
             add("page.own_certificate", page.hasOwnCertificate ? "true" : nil)
+            let known = RequestRule(hosts: page.hosts + OwnCertificate.names, allowsNumbers: true)
+            add("page.hosts", request.pageHost.flatMap { known.allows($0) ? nil : $0 })
         }
     }
 

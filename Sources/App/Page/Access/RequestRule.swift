@@ -10,6 +10,9 @@ package struct RequestRule: Sendable {
     package var hosts: Set<String>
     /// Addresses that are numbers cannot be pointed elsewhere by anybody; a server for other machines has several.
     package var allowsNumbers: Bool
+    /// For the setup, when nobody has said yet what this machine is called. Only with TLS, where a browser refuses a
+    /// name that was pointed here.
+    package var allowsAnyName = false
 
     package static let loopback: Set<String> = ["localhost", "127.0.0.1", "[::1]"]
 
@@ -37,9 +40,9 @@ package struct RequestRule: Sendable {
         .usage, "cross-site requests are not allowed",
         hint: "open the web UI directly, at the address that `quloud page` prints")
 
-    private func allows(_ host: String) -> Bool {
+    package func allows(_ host: String) -> Bool {
         let name = Self.name(of: host.lowercased())
-        return hosts.contains(name) || allowsNumbers && Self.isNumber(name)
+        return allowsAnyName || hosts.contains(name) || allowsNumbers && Self.isNumber(name)
     }
 
     /// Without its port: whoever forwards one chooses it.

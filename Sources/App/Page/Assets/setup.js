@@ -9,6 +9,8 @@ import { phraseCheck, phraseView, printButton } from "./phrase.js";
 import { access, loadAccess } from "./state.js";
 
 const root = h("div");
+/** @type {Pick<Setup, "name" | "isInContainer" | "warning">} */
+let machine = { name: "", isInContainer: false };
 
 // The browser's Back button does what the one in the form does, unless the setup is running.
 addEventListener("popstate", () => root.querySelector("progress") || /** @type {HTMLElement?} */ (root.querySelector(".back"))?.click());
@@ -29,6 +31,7 @@ function enterStep(next) {
 export async function setupWizard() {
   /** @type {Setup} */
   const setup = await get("setup");
+  machine = setup;
   if (!access.hasPassword) passwordStep();
   else if (setup.phase === "working" || setup.phase === "done") resume();
   else if (setup.hasJoined) recoverStep(true);
@@ -50,10 +53,21 @@ function chooseStep() {
   /** @type {(name: "add" | "friends" | "restore", title: string, text: string, next: () => void) => HTMLElement} */
   const way = (name, title, text, next) =>
     h("button.way", { onclick: () => enterStep(next) }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
-  step("Set up this machine",
+  step("Set up this machine", machine.warning && problemBox(machine.warning),
     way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
     way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
     way("restore", "Recover a lost machine", "You have its recovery phrase of 24 words.", () => recoverStep(false)));
+}
+
+/** @type {() => Child} */
+function machineFields() {
+  const isLocal = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+  return [
+    input("Name of this machine", "name", { value: machine.name, required: true, placeholder: "nas" }, "Shown in snapshots and notifications."),
+    // A container knows only its own address, which no other machine can reach.
+    machine.isInContainer && input("Address of this machine", "address", { value: isLocal ? "" : location.hostname, required: true },
+      "Where the other machines reach it. For friends outside your home network, use a public name."),
+  ];
 }
 
 /** @type {() => Child} */
@@ -75,7 +89,7 @@ function lanField() {
 /** @type {(isHost: boolean) => Child} */
 function routerFields(isHost) {
   return more("Friends outside your home network",
-    isHost && input("Public name or address", "publicHost", { placeholder: "hub.example" }, "What invitations will name. Forward port 4222 to this machine."),
+    isHost && !machine.isInContainer && input("Public name or address", "publicHost", { placeholder: "hub.example" }, "What invitations will name. Forward port 4222 to this machine."),
     option("Ask the router to forward the ports (UPnP)", "mapsPorts", {}, "This opens them to the internet."));
 }
 
@@ -88,14 +102,14 @@ function invitationField(help) {
 function createStep() {
   setupForm("Start a new network", "create", "Start", [
     quiet("The other machines find each other through this one, so it should be on most of the time."),
-    storageFields(), lanField(), routerFields(true)]);
+    machineFields(), storageFields(), lanField(), routerFields(true)]);
 }
 
 /** @type {() => void} */
 function joinStep() {
   setupForm("Join a friend", "join", "Join", [
     invitationField("The address and the code. Your friend gets them under Friends, with Invite."),
-    storageFields(), lanField(), routerFields(false)]);
+    machineFields(), storageFields(), lanField(), routerFields(false)]);
 }
 
 /** @type {(hasJoined: boolean) => void} */
@@ -109,7 +123,7 @@ function recoverStep(hasJoined) {
   ];
   setupForm("Recover a lost machine", "recover", "Recover", [
     hasJoined ? notice("note", "This machine has joined the network. Only the recovery itself is left.") : role,
-    textArea("Recovery phrase", "phrase", "", { required: true, rows: 4 }, "All 24 words, in order."), lanField()]);
+    textArea("Recovery phrase", "phrase", "", { required: true, rows: 4 }, "All 24 words, in order."), machineFields(), lanField()]);
 }
 
 /** @type {(title: string, action: string, label: string, fields: Child) => void} */
@@ -121,6 +135,7 @@ function setupForm(title, action, label, fields) {
     await post("setup", {
       action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
       publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
+      name: text("name"), address: text("address"), pageHost: location.hostname,
     });
     await follow(progress);
   }, button("Back", chooseStep, { class: "back" })));

@@ -85,6 +85,7 @@ interface Phrase { words: string[]; host: string; steps: string[]; commands: str
 interface Setup {
   phase: "waiting" | "working" | "done" | "failed"; notes: string[]; problem?: Problem; phrase?: Phrase;
   summary?: string; commands: string[]; hasJoined: boolean; nextAddress?: string;
+  name: string; isInContainer: boolean; warning?: Problem;
 }
 
 interface Members {

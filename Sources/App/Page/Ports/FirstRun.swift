@@ -24,6 +24,12 @@ package struct SetupRequest: Decodable, Sendable {
     /// The name or address at which others reach a new broker.
     package var publicHost: String?
     package var mapsPorts: Bool?
+    /// What this machine is to be called.
+    package var name: String?
+    /// The name or address at which other machines reach the host of this container.
+    package var address: String?
+    /// The name in the browser's address bar.
+    package var pageHost: String?
     /// `ADDRESS CODE`, or the whole command that the broker host shows.
     package var invitation: String?
     package var phrase: String?
@@ -54,6 +60,11 @@ package struct SetupReport: Encodable, Sendable {
     package var hasJoined = false
     /// Where the web UI will be, if that changes.
     package var nextAddress: String?
+    /// A proposal for the machine's name; empty if there is no good one.
+    package var name = ""
+    package var isInContainer = false
+    /// What should be put right before the setup.
+    package var warning: Problem?
 
     package init() {}
 }

@@ -4,7 +4,7 @@ import QuloudServices
 extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
-        let single = [owner, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
+        let single = [owner, volumes, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
         let network: [Finding] = links?.findings ?? []
         let hosting: [Finding] = hub?.findings ?? []
         return certificates.compactMap { finding(of: $0, time) } + hosting + single
@@ -17,6 +17,17 @@ extension MachineStatus {
             .attention, .ownerMissing,
             "nothing is being backed up: the owner key is missing, or a recovery did not finish",
             hint: "stop the node and run `quloud recover`; to only store data for peers, set [owner] enabled = false")
+    }
+
+    package var volumes: Finding? {
+        guard let folders = foldersOutsideVolumes?.map({ SafeText.line($0) }) else { return nil }
+        let (verb, them) = folders.count == 1 ? ("is", "it") : ("are", "them")
+        return Finding(
+            .attention, .volumeMissing,
+            "\(folders.joined(separator: " and ")) \(verb) not on a volume: replacing the container would delete \(them)",
+            hint:
+                "stop the container, copy \(them) out with `docker cp`, and start a new one with the copy mounted there"
+        )
     }
 
     private var notifiers: [Finding] {

@@ -27,6 +27,7 @@ extension Finding {
         case brokerAway = "broker_away"
         case brokerRefuses = "broker_refuses"
         case brokerStuck = "broker_stuck"
+        case volumeMissing = "volume_missing"
         case brokerOutdated = "broker_outdated"
         case brokerTwice = "broker_twice"
         case brokerTakeover = "broker_takeover"
@@ -116,6 +117,7 @@ extension Finding.Name {
             ("holders", "A holder has lost too much data or been offline too often, so new data goes to others first.")
         case .clockOff: ("clock", "This machine's clock is wrong.")
         case .paused: ("pause", "Background work is paused.")
+        case .volumeMissing: ("disk", "The node runs in a container, and one of its folders is not on a volume.")
         case .brokerAway: ("broker", "The broker is unreachable.")
         case .brokerRefuses: ("broker", "The broker rejects this node's login.")
         case .brokerStuck: ("broker", "The broker is reachable, but not working.")

@@ -25,6 +25,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var rival: Rival?
     /// The owner role is enabled, but its key is missing or its recovery is unfinished.
     package var isOwnerMissing: Bool?
+    /// In a container: the node's folders that would be lost with it.
+    package var foldersOutsideVolumes: [String]?
     /// Problems with the secret files of `[[notify]]` channels.
     package var notifierProblems: [String]?
     /// What a recovery would not bring back, or has left to do; nil unless the node makes backups.

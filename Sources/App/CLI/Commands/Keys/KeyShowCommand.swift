@@ -52,8 +52,8 @@ extension KeyShowCommand {
 
     /// Whose words they are, on paper.
     static func host(_ configuration: Configuration) -> String {
-        let label = configuration.node.label
-        return label.isEmpty ? QuloudNode.hostName : "\(label) (\(QuloudNode.hostName))"
+        let (label, name) = (configuration.node.label, configuration.node.shownName)
+        return label.isEmpty ? name : "\(label) (\(name))"
     }
 
     static func confirm(_ ask: (String) throws -> String) throws {

@@ -6,7 +6,11 @@ extension PageInvitation {
 
     package var text: String {
         let span = HumanText.duration(Duration(reported: goodForSeconds))
-        let limit = "This link signs in one browser and expires in \(span)."
+        var limit = "This link signs in one browser and expires in \(span)."
+        if isInContainer == true {
+            limit +=
+                "\nIt has the container's address. Replace that with your NAS's name or address, and the published port."
+        }
         // An installation ends with this text, and so with the link.
         if let fingerprint {
             return """

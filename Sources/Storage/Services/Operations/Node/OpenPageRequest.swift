@@ -28,6 +28,8 @@ package struct PageInvitation: Codable, Sendable, Equatable {
     package var socket: String?
     /// The SHA-256 of the certificate, if the node made it itself.
     package var fingerprint: String?
+    /// The node runs in a container, so other machines need its host's address instead of the one in `address`.
+    package var isInContainer: Bool?
     /// A one-time login code.
     package var code: String
     package var goodForSeconds: Double
