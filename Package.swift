@@ -340,6 +340,18 @@ if Context.environment["QULOUD_TEST_TARGETS"] == "shipped" {
     package.targets.first { $0.name == "QuloudTestKit" }?.exclude = ["Conformance"]
 }
 
+// For another processor or compiler: the vectors and the compiler tests, with no more than they need.
+if Context.environment["QULOUD_TEST_TARGETS"] == "vectors" {
+    var kept: Set = ["QuloudCryptoTests", "QuloudCoreTests", "CompilerTests"]
+    for _ in package.targets {
+        for target in package.targets where kept.contains(target.name) {
+            for case .byNameItem(let name, _) in target.dependencies { kept.insert(name) }
+        }
+    }
+    package.targets.removeAll { !kept.contains($0.name) }
+    package.products = []
+}
+
 /// The optimizer takes two thirds of a build, so only the data path gets it: docs/internals/toolchain.md.
 func optimization(of target: Target) -> [String] {
     let offTheDataPath = [

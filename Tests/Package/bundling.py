@@ -95,7 +95,7 @@ class Bundling(unittest.TestCase):
     def falls_back(self, reason, *options):
         done = self.fetch(*options)
         self.assertEqual((done.returncode, os.listdir(self.out)), (0, []), done.stderr)
-        self.assertRegex(done.stderr, f"not bundled: .*{reason}.*\n.*depend on Debian's nats-server")
+        self.assertRegex(done.stderr, f"not available: .*{reason}")
 
     def debian_files(self):
         """The fields that name other packages, and the files that are installed, as deb.sh prepares them."""
@@ -191,9 +191,6 @@ class Bundling(unittest.TestCase):
         self.falls_back("SHA256SUMS.*404", "--url", f"{self.url}/elsewhere")
         (self.site / NAME).unlink()
         self.falls_back("tar.gz.*404")
-        control, install, notices = self.debian_files()
-        self.assertRegex(control, r"\nDepends: .*, nats-server\n")
-        self.assertNotIn("nats-server", install + notices)
 
     def test_the_pinned_release_is_the_one_that_the_broker_tests_run(self):
         script = '. "$0" && printf %s "$quloud_nats_version"'

@@ -49,8 +49,8 @@ compile_sanitizer_support() {
     swift_clang -O2 -fPIC -c -DQULOUD_SYMBOLIZER="\"$symbolizer\"" -o "$2/support.o" "$1"
 }
 
-# build NAME PROGRAM...: NAME is shipped, quick, debug, release or fuzz; "quick-thread" and the like add a sanitizer.
-# A PROGRAM is a product or $quloud_bundle.
+# build NAME PROGRAM...: NAME is shipped, quick, debug, release, vectors or fuzz; "quick-thread" and the like add a sanitizer.
+# A PROGRAM is a product or $quloud_bundle. $quloud_destination may name SwiftPM's description of another processor.
 build() {
     local name=$1 setting support source variables=() arguments=(-debug-info-format none)
     setting=$(toolchain)
@@ -66,6 +66,9 @@ build() {
         # Whole modules at once, which takes half the processor time of a debug build.
         quick)
             variables=(QULOUD_UNOPTIMIZED=1)
+            arguments+=(--configuration release -Xswiftc -enable-testing) ;;
+        vectors)
+            variables=(QULOUD_TEST_TARGETS=vectors)
             arguments+=(--configuration release -Xswiftc -enable-testing) ;;
         release) arguments+=(--configuration release -Xswiftc -enable-testing) ;;
         # The gold linker gives up on instrumented code.
@@ -84,6 +87,7 @@ build() {
         arguments+=(--sanitize "${name#*-}" -Xlinker "$support/support.o"
             -Xswiftc -gline-tables-only -Xcc -gline-tables-only)
     fi
+    [ -z "${quloud_destination:-}" ] || arguments+=(--destination "$quloud_destination")
     shift
     env -u QULOUD_TEST_TARGETS -u QULOUD_UNOPTIMIZED "${variables[@]}" "QULOUD_COMMIT=${QULOUD_COMMIT-$(source_commit)}" \
         python3 -B "$root/scripts/lib/build_cache.py" "$root" "$(build_folder "$name")" "$(built "$name")" \

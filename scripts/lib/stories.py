@@ -30,6 +30,7 @@ IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
 SHORT_RECORDS = "700d8c3.tar.gz", "700d8c3-extended.tar.gz", "700d8c3.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
+    "ArchiveTests": "Package/archive.py", "ImageTests": "Package/image.py",
     "BuildCacheTests": "Scripts/build_cache_tests.py", "RunnerTests": "Scripts/runner_tests.py",
 }
 # No Swift test runs clusters or delegates in real processes. For the rest, the end-to-end suites cover the same code.

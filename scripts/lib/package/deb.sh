@@ -17,17 +17,13 @@ package_version() {
     printf '%s-1\n' "$version"
 }
 
-# add_nats_server TREE NATS: bundles what nats_server.py left in the folder NATS. If that is empty, depends on Debian's.
+# add_nats_server TREE NATS: bundles the server in the folder NATS.
 add_nats_server() {
     local debian=$1/debian
-    if [ ! -e "$2/nats-server" ]; then
-        sed -i 's/@NATS_SERVER@/, nats-server/' "$debian/control"
-        return
-    fi
-    sed -i 's/@NATS_SERVER@//' "$debian/control"
     cp "$2/nats-server" "$1/program/"
     echo 'program/nats-server usr/lib/quloud' >>"$debian/quloud.install"
     cat "$(dirname "${BASH_SOURCE[0]}")/nats-server.copyright" >>"$debian/copyright"
+    [ ! -e "$2/nats-server.control" ] || return 0
     cat >>"$debian/quloud.lintian-overrides" <<'TEXT'
 # The NATS project's own build, byte for byte.
 quloud: statically-linked-binary [usr/lib/quloud/nats-server]
@@ -35,16 +31,25 @@ quloud: unstripped-binary-or-object [usr/lib/quloud/nats-server]
 TEXT
 }
 
-# make_deb ROOT VERSION OUTPUT NATS: puts the package together and prints its path.
-make_deb() {
-    local root=$1 version=$2 output=$3 nats=$4 here=$1/scripts/lib/package work log
-    work=$(mktemp -d) log=$(mktemp)
-    local tree=$work/quloud
-    mkdir -p "$tree"/{program,man,docs,completions/{bash,zsh,fish}}
+# strip_program PROGRAM COPY
+strip_program() {
     # Two notes of the compiler depend on the folder in which it worked. Nobody reads them later. Swift's own objcopy takes them out, since
     # that of binutils also loses the protection of addresses (RELRO).
     "$(dirname "$(readlink -f "$(command -v swift)")")/llvm-objcopy" --strip-all --remove-section=.swift_modhash --remove-section=.note.gnu.build-id \
-        "$(built shipped)/quloud" "$tree/program/quloud"
+        "$1" "$2"
+}
+
+# make_deb ROOT VERSION OUTPUT NATS PROGRAM: puts the package together and prints its path.
+make_deb() {
+    local root=$1 output=$3 nats=$4 here=$1/scripts/lib/package work log VERSION_ID VERSION_CODENAME
+    eval "$(grep -E '^VERSION_(ID|CODENAME)=' /etc/os-release)"
+    # After an upgrade of the system, the package for the new Debian is the newer one.
+    local version=$2+deb$VERSION_ID
+    work=$(mktemp -d) log=$(mktemp)
+    local tree=$work/quloud
+    mkdir -p "$tree"/{program,man,docs,completions/{bash,zsh,fish}}
+    cp "$5" "$tree/program/quloud"
+    echo "$VERSION_ID" >"$tree/program/debian-version"
     cp "$root/Sources/Extensions/BFV/Assets/quloud_bfv.py" "$tree/program/"
     cp -r "$here/debian" "$tree/debian"
     add_nats_server "$tree" "$nats"
@@ -58,11 +63,13 @@ make_deb() {
     "$program" completions zsh >"$tree/completions/zsh/_quloud"
     "$program" completions fish >"$tree/completions/fish/quloud.fish"
     python3 "$here/sbom.py" "$program" "${version%-*}" "$nats" >"$tree/sbom.cdx.json"
+    cp "$tree/sbom.cdx.json" "$output/quloud_${version}_$(dpkg --print-architecture).deb.cdx.json"
 
-    local packager="${DEBFULLNAME:-Quloud packagers} <${DEBEMAIL:-packagers@quloud.org}>"
+    # dpkg requires an address. The domain .invalid never exists.
+    local packager="${DEBFULLNAME:-Quloud} <${DEBEMAIL:-nobody@quloud.invalid}>"
     sed -i "s/@MAINTAINER@/$packager/" "$tree/debian/control"
     cat >"$tree/debian/changelog" <<TEXT
-quloud ($version) bookworm; urgency=medium
+quloud ($version) $VERSION_CODENAME; urgency=medium
 
   * What has changed is in changelog.gz.
 

@@ -56,14 +56,18 @@ def run(*command, given=None, status=0, seconds=600):
 
 
 def debian(cache, packages, files):
-    """A root folder with a plain Debian 12, and what the named packages and package files depend on, downloaded."""
-    root = cache / "debian-12"
+    """A root folder with the plain Debian that the first file is for, and what the named packages and files depend on, downloaded."""
+    version, suite = (13, "trixie") if not files or "+deb13" in Path(files[0]).name else (12, "bookworm")
+    root = cache / f"debian-{version}"
     if not root.exists():
-        print("making a Debian 12 without anything in it …", flush=True)
+        print(f"making a Debian {version} without anything in it …", flush=True)
         new = cache / "new"
         shutil.rmtree(new, ignore_errors=True)
-        run("debootstrap", "--variant=minbase", "--include=systemd,systemd-sysv,dbus", "bookworm", new)
+        run("debootstrap", "--variant=minbase", "--include=systemd,systemd-sysv,dbus", suite, new)
         new.rename(root)
+    # How this machine reaches its mirror.
+    names = [f"Acquire::{name}" for name in ("Retries", "http", "https", "Check-Date", "Check-Valid-Until")]
+    (root / "etc/apt/apt.conf.d/99host").write_text(run("apt-config", "dump", "--no-empty", *names))
     shutil.copy("/etc/resolv.conf", root / "etc/resolv.conf")
     for file in files:
         shutil.copy(file, root / "root")

@@ -18,7 +18,7 @@ from pathlib import Path
 RELEASES = "https://github.com/nats-io/nats-server/releases/download"
 ARCHIVE = re.compile(r"nats-server-v(\d+\.\d+\.\d+)-linux-(\w+)\.tar\.gz")
 # `quloud doctor` warns about anything older.
-OLDEST = (2, 14, 0)
+OLDEST = (2, 14, 3)
 ELF_MACHINES = {"amd64": 62, "arm64": 183}
 SIZE_MAX = 128 << 20
 
@@ -133,7 +133,7 @@ def main() -> int:
     options = parser.parse_args()
     try:
         options.folder.mkdir(parents=True, exist_ok=True)
-        for name in "nats-server", "version":
+        for name in "nats-server", "version", "copyright", "nats-server.control":
             (options.folder / name).unlink(missing_ok=True)
         pins = dict(checksums(options.pins.read_bytes()))
         if options.archive:
@@ -143,13 +143,7 @@ def main() -> int:
             version, archive = pinned_archive(url, options.cache, options.architecture, pins)
         unpack(archive, version, options.architecture, options.folder)
     except Unavailable as reason:
-        print(
-            f"warning: nats-server is not bundled: {reason}",
-            "warning: the package will depend on Debian's nats-server, which has known vulnerabilities",
-            "hint: to bundle a release that you downloaded yourself, pass --nats-archive FILE",
-            sep="\n",
-            file=sys.stderr,
-        )
+        print(f"The official nats-server is not available: {reason}", file=sys.stderr)
         return 0
     except (Rejected, OSError) as reason:
         print(f"error: cannot bundle nats-server: {reason}", file=sys.stderr)

@@ -2,6 +2,8 @@
 a loss, removal and purge.
 
 Usage: rehearse.py PACKAGE OLDER-PACKAGE
+
+Where this Debian has no older package, name the same one twice.
 """
 
 import re
@@ -14,7 +16,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "Tests/Interop"))
+sys.path.insert(0, str(ROOT / "Tests/Package"))
 sys.path.insert(0, str(Path(__file__).parent))
+import confinement  # noqa: E402
 from fleet import check, make_files, same  # noqa: E402
 from fleet import Failed as NotSo  # noqa: E402
 from machine import Failed, Machine, debian, private_network, why_not  # noqa: E402
@@ -96,7 +100,7 @@ def is_upgraded(machine, package, documents):
     """)
     machine.does_at_last("quloud holdings")
     before = machine.does("systemctl show --property MainPID quloud; sha256sum /etc/quloud/node.toml").split()
-    machine.does(f"{INSTALL} /root/{package.name}")
+    machine.does(f"{INSTALL} --reinstall /root/{package.name}")
     machine.does_at_last("quloud holdings")
     after = machine.does("systemctl show --property MainPID quloud; sha256sum /etc/quloud/node.toml").split()
     check(before[0] != after[0] and before[1] == after[1], "an upgrade restarts the node, and leaves its configuration alone")
@@ -106,11 +110,12 @@ def is_upgraded(machine, package, documents):
 
 
 def runs_its_broker(hub):
-    """The bundled server if the package has one, although Debian's may be installed, too."""
+    """The bundled server, although Debian's may be installed, too."""
     bundled = "/usr/lib/quloud/nats-server"
-    expected = bundled if (hub.root / bundled[1:]).exists() else "/usr/sbin/nats-server"
-    running = hub.does("readlink /proc/[0-9]*/exe", status=None).split()
-    check(expected in running, f"the service runs {expected}")
+    running = hub.does(f"cat /proc/$(cat {DATA}/broker/broker.pid)/cmdline /proc/$(cat {DATA}/broker/broker.pid)/cgroup")
+    check(bundled in running and "quloud-broker@" in running, f"a service of its own runs {bundled}")
+    confinement.check(hub.does, hub.root, bundled)
+    hub.does_at_last("quloud audit")
 
 
 def hook_runs(machine):
@@ -173,7 +178,11 @@ def play(start, package, older):
     """`start` makes a machine with a name."""
     hub, garden = machines = start("hub"), start("garden")
     for machine in machines:
-        is_installed(machine, older)
+        if older != package:
+            is_installed(machine, older)
+        else:
+            machine.uses_any_page_port()
+            machine.does(f"{INSTALL} /root/{package.name}")
     words = begins(hub, garden)
     documents = "home/ada/Documents"
     for machine in machines:

@@ -126,7 +126,9 @@ def main(package: Path, older: Path) -> int:
         print(f"not played: {reason}")
         return 77
     template = debian(ROOT / ".build/package", ["nats-server"], [package, older])
-    outcomes = [play(story, template, package, older) for story in STORIES]
+    # The same package twice means that this Debian has no older one.
+    stories = [story for story in STORIES if older != package or not story.__name__.startswith("upgraded")]
+    outcomes = [play(story, template, package, older) for story in stories]
     return 0 if all(outcomes) else 1
 
 

@@ -1,4 +1,4 @@
-"""The requests that a browser makes, sent to loopback inside a rehearsal's private network."""
+"""The requests that a browser makes, sent to an address inside a rehearsal's private network."""
 
 import json
 import re
@@ -13,11 +13,10 @@ PASSWORD = "seven green ladders"
 # Runs in the network's namespace. The node makes its own certificate, so there is nothing to verify it against.
 SEND = """
 import http.client as client, json, ssl, sys
-scheme, method, path, key, body = json.load(sys.stdin)
-place = "127.0.0.1:7856"
+scheme, place, host, method, path, key, body = json.load(sys.stdin)
 connection = (client.HTTPSConnection(place, timeout=30, context=ssl._create_unverified_context())
               if scheme == "https" else client.HTTPConnection(place, timeout=30))
-headers = {"Origin": f"{scheme}://{place}", "Content-Type": "application/json"}
+headers = {"Host": host, "Origin": f"{scheme}://{host}", "Content-Type": "application/json"}
 connection.request(method, path, body, headers | ({"Authorization": f"Bearer {key}"} if key else {}))
 answer = connection.getresponse()
 print(json.dumps([answer.status, answer.read().decode()]))
@@ -49,8 +48,12 @@ def link_in(text: str) -> re.Match[str] | None:
 
 
 class Browser:
-    def __init__(self, network: int, shown: str) -> None:
-        """Opens the link in `shown`, and sets the password. `network` is a process in the node's network."""
+    def __init__(self, network: int, shown: str, place: str = "127.0.0.1:7856", host: str = "127.0.0.1:7856") -> None:
+        """Opens the link in `shown`, and sets the password.
+
+        `network` is a process in the node's network, and `host` is what the address bar has for `place`.
+        """
+        self.place, self.host = place, host
         if not (link := link_in(shown)):
             raise Failed(f"there is no link in:\n{shown}")
         self.network, self.scheme, self.key = network, link["scheme"], ""
@@ -60,7 +63,7 @@ class Browser:
     def ask(self, route: str, body: dict[str, Any] | None = None) -> Any:
         """GET, or POST if there is a body."""
         method, data = ("GET", None) if body is None else ("POST", json.dumps(body))
-        request = json.dumps([self.scheme, method, f"/api/v1/{route}", self.key, data])
+        request = json.dumps([self.scheme, self.place, self.host, method, f"/api/v1/{route}", self.key, data])
         inside = "nsenter", "--target", self.network, "--net"
         status, text = json.loads(run(*inside, sys.executable, "-c", SEND, given=request, seconds=60))
         if not 200 <= status < 300:
@@ -71,17 +74,23 @@ class Browser:
         access = self.ask("access")
         return bool(access["isSetUp"] and access["hasPassword"] and access["isSignedIn"])
 
-    def creates_a_node(self) -> None:
+    def sets_up(self, **answers: object) -> Any:
         def outcome() -> Any:
             report = self.ask("setup")
             return report if report["phase"] in ("done", "failed") else None
 
-        self.ask("setup", {"action": "create", "allowsLAN": True, "copies": 1})
-        report = eventually("the setup ends", outcome)
-        expect(report["phase"] == "done" and len(report["phrase"]["words"]) == 24,
-               "the browser creates a node, and gets its 24 words", report.get("problem"))
+        self.ask("setup", {"allowsLAN": True, **answers})
+        report = eventually("the setup ends", outcome, 300)
+        expect(report["phase"] == "done", f"the browser's setup ({answers['action']}) succeeds", report.get("problem"))
         self.ask("setup/finish", {})
         eventually("the node answers the same session", self.is_signed_in_to_a_node)
+        return report
+
+    def creates_a_node(self, **answers: object) -> str:
+        """Returns its recovery phrase."""
+        words = self.sets_up(action="create", copies=1, **answers)["phrase"]["words"]
+        expect(len(words) == 24, "the browser gets 24 words")
+        return " ".join(words)
 
     def adds_a_set(self, name: str, path: str) -> None:
         def is_applied() -> bool:

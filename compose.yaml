@@ -1,0 +1,43 @@
+# A Quloud node that backs up what is mounted at /files.
+#   docker compose up --detach
+#   docker compose logs node      shows the setup link; replace the address in it with this machine's
+services:
+  node:
+    build:
+      context: .
+      args:
+        BUILD_IMAGE: ${BUILD_IMAGE:-swift:6.3-bookworm}
+    image: quloud
+    hostname: ${QULOUD_HOSTNAME:-quloud}
+    environment:
+      # Schedules and retention go by local time.
+      TZ: ${TZ:-UTC}
+    restart: unless-stopped
+    init: true
+    ports:
+      - "4222:4222"   # the broker, on its host and on co-hosts
+      - "4223:4223"   # direct links from peers
+      - "4224:4224"   # between the broker's hosts
+      # The web UI. Docker publishes past the machine's firewall, so IPv6 would open it to the internet.
+      - "0.0.0.0:7856:7856"
+    volumes:
+      - configuration:/etc/quloud
+      # Your keys, and your friends' chunks. To use a data disk, put its folder in place of "data".
+      - data:/var/lib/quloud
+      - restored:/srv/quloud-restored
+      - ./files:/files:ro
+    cap_drop: [ALL]
+    # To read every mounted file, to restore with the original owners, and to run the broker as another user.
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, MKNOD, SETFCAP, SETGID, SETPCAP, SETUID]
+    security_opt: ["no-new-privileges:true"]
+    stop_grace_period: 60s
+    # Podman ignores the check in an OCI image.
+    healthcheck:
+      test: quloud status --json | grep -q '"isRunning":true' || test -S /etc/quloud/node.toml.sock
+      interval: 60s
+      timeout: 30s
+      start_period: 60s
+volumes:
+  configuration:
+  data:
+  restored:
