@@ -39,7 +39,7 @@ package final class ChildProcess: Sendable {
         let deniesSockets: Bool
         let memoryMax: Int
         let fileMax: Int
-        var sandbox: Sandbox?
+        var sandbox: ServerSandbox?
     }
 
     private struct State {
@@ -128,7 +128,7 @@ package final class ChildProcess: Sendable {
         argv.append(nil)
         envp.append(nil)
         guard let confinement else { return quloud_spawn(program, argv, envp, input, output, nil) }
-        return Sandbox.withPlain(confinement.sandbox) { sandbox in
+        return ServerSandbox.withPlain(confinement.sandbox) { sandbox in
             confinement.descriptors.withUnsafeBufferPointer { descriptors in
                 var plain = quloud_confinement(
                     descriptors: descriptors.baseAddress, descriptor_count: Int32(clamping: descriptors.count),

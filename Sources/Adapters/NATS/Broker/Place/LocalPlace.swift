@@ -34,8 +34,8 @@ actor LocalPlace: ServerPlace {
             throw failure(error)
         }
         var means: Set<ServerConfinement.Means> = user == nil ? [] : [.user]
-        if Sandbox.hasLandlock { means.insert(.landlock) }
-        if Sandbox.hasSeccomp { means.insert(.seccomp) }
+        if ServerSandbox.hasLandlock { means.insert(.landlock) }
+        if ServerSandbox.hasSeccomp { means.insert(.seccomp) }
         return ServerConfinement(means)
     }
 
@@ -97,7 +97,7 @@ actor LocalPlace: ServerPlace {
         } catch {
             throw failure(error)
         }
-        var sandbox = Sandbox(folder: path, writable: Self.store, readable: readable, user: user)
+        var sandbox = ServerSandbox(folder: path, writable: Self.store, readable: readable, user: user)
         sandbox.bindsLowPorts = launch.bindsLowPorts
         do {
             return try await sandbox.start(

@@ -1,7 +1,7 @@
 import CSystem
 
 /// Starts a network server without capabilities, and with as little reach as the kernel can enforce.
-package struct Sandbox: Sendable {
+package struct ServerSandbox: Sendable {
     /// The kernel can hide files from the server.
     package static let hasLandlock = quloud_has_landlock() == 1
     /// The kernel can limit its system calls.
@@ -35,7 +35,7 @@ package struct Sandbox: Sendable {
             program, arguments, environment: environment, input: nil, output: output.number, confinement)
     }
 
-    static func withPlain<Value>(_ sandbox: Sandbox?, _ body: (UnsafePointer<quloud_sandbox>?) -> Value) -> Value {
+    static func withPlain<Value>(_ sandbox: ServerSandbox?, _ body: (UnsafePointer<quloud_sandbox>?) -> Value) -> Value {
         guard let sandbox else { return body(nil) }
         let paths = [sandbox.folder, sandbox.writable] + sandbox.readable
         return withCStrings(paths.map { Array($0.utf8) }) { strings in
