@@ -35,7 +35,8 @@ package struct ServerSandbox: Sendable {
             program, arguments, environment: environment, input: nil, output: output.number, confinement)
     }
 
-    static func withPlain<Value>(_ sandbox: ServerSandbox?, _ body: (UnsafePointer<quloud_sandbox>?) -> Value) -> Value {
+    static func withPlain<Value>(_ sandbox: ServerSandbox?, _ body: (UnsafePointer<quloud_sandbox>?) -> Value) -> Value
+    {
         guard let sandbox else { return body(nil) }
         let paths = [sandbox.folder, sandbox.writable] + sandbox.readable
         return withCStrings(paths.map { Array($0.utf8) }) { strings in
