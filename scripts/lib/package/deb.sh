@@ -23,7 +23,10 @@ add_nats_server() {
     cp "$2/nats-server" "$1/program/"
     echo 'program/nats-server usr/lib/quloud' >>"$debian/quloud.install"
     cat "$(dirname "${BASH_SOURCE[0]}")/nats-server.copyright" >>"$debian/copyright"
-    [ ! -e "$2/nats-server.control" ] || return 0
+    if [ -e "$2/nats-server.control" ]; then
+        printf '%s\n' "# Debian's own build." 'quloud: hardening-no-pie [usr/lib/quloud/nats-server]' >>"$debian/quloud.lintian-overrides"
+        return
+    fi
     cat >>"$debian/quloud.lintian-overrides" <<'TEXT'
 # The NATS project's own build, byte for byte.
 quloud: statically-linked-binary [usr/lib/quloud/nats-server]

@@ -85,6 +85,8 @@ class Machine:
         run("cp", "-a", template, self.root)
         # Machines share a network, where the service of Debian's nats-server would take the broker's port.
         (self.root / "etc/systemd/system/nats-server.service").symlink_to("/dev/null")
+        # Debian 13 fails it in a container.
+        (self.root / "etc/systemd/system/systemd-modules-load.service").symlink_to("/dev/null")
         self.network = network
         self.boot()
 
