@@ -363,7 +363,13 @@ func optimization(of target: Target) -> [String] {
     if target.name == "CompilerTests" { return ["-O"] }
     if Context.environment["QULOUD_UNOPTIMIZED"] != nil { return ["-Onone", "-DDEBUG"] }
     if target.type == .test || offTheDataPath.contains(target.name) { return ["-Onone"] }
-    return orchestrating.contains(target.name) ? ["-Osize"] : ["-O"]
+    guard orchestrating.contains(target.name) else { return ["-O"] }
+    #if compiler(>=6.3)
+        return ["-Osize"]
+    #else
+        // The LLVM of Swift 6.2 crashes when it splits some async functions that were optimized for size.
+        return ["-O"]
+    #endif
 }
 
 let writtenInC: Set = ["CTOML", "CBuild", "CSystem", "CKernels", "CFaultDisk", "CPageAssets", "CSeeded"]

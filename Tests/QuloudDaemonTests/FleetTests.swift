@@ -249,7 +249,7 @@ import Testing
         let tar =
             "tar --sort=name --format=posix --numeric-owner --pax-option=exthdr.name=%d/%f,delete=atime,delete=ctime"
         let command = "\(tar) -C '\(path)' -cf - . | sha256sum"
-        let pipe = popen(command, "r")
+        guard let pipe = popen(command, "r") else { preconditionFailure("cannot start tar") }
         defer { pclose(pipe) }
         var buffer = [CChar](repeating: 0, count: 256)
         fgets(&buffer, 256, pipe)

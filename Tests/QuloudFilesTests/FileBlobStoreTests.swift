@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Synchronization
 import Testing
 
@@ -209,24 +210,26 @@ import Testing
         }
     }
 
-    @Test func aKilledProcessLeavesWholeBlobsOnly() async throws {
-        try await TestFolder.with { folder in
-            let path = folder["blobs"]
-            await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as SystemPath] in
-                var calls = BlobCalls.system
-                calls.unnamedFiles = false
-                let store = try await FileBlobStore.open(path, calls: calls)
-                try await store.put([NamedBlob(name: .numbered(1), bytes: [1])])
-                calls.syncFile = { _ in _ = kill(getpid(), SIGKILL) }
-                let dying = try await FileBlobStore.open(path, calls: calls)
-                try await dying.put([NamedBlob(name: .numbered(2), bytes: [2])])
+    #if compiler(>=6.3)
+        @Test func aKilledProcessLeavesWholeBlobsOnly() async throws {
+            try await TestFolder.with { folder in
+                let path = folder["blobs"]
+                await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as SystemPath] in
+                    var calls = BlobCalls.system
+                    calls.unnamedFiles = false
+                    let store = try await FileBlobStore.open(path, calls: calls)
+                    try await store.put([NamedBlob(name: .numbered(1), bytes: [1])])
+                    calls.syncFile = { _ in _ = kill(getpid(), SIGKILL) }
+                    let dying = try await FileBlobStore.open(path, calls: calls)
+                    try await dying.put([NamedBlob(name: .numbered(2), bytes: [2])])
+                }
+                #expect(try folder.names("blobs/tmp").count == 1)
+                let store = try await FileBlobStore.open(path)
+                #expect(try await store.names(after: nil, limit: 10) == [.numbered(1)])
+                #expect(try folder.names("blobs/tmp").isEmpty)
             }
-            #expect(try folder.names("blobs/tmp").count == 1)
-            let store = try await FileBlobStore.open(path)
-            #expect(try await store.names(after: nil, limit: 10) == [.numbered(1)])
-            #expect(try folder.names("blobs/tmp").isEmpty)
         }
-    }
+    #endif
 
     @Test(.enabled(if: isRoot, "mounting needs root"), arguments: [true, false])
     func aFullDiskRefusesAndGoesOn(unnamedFiles: Bool) async throws {

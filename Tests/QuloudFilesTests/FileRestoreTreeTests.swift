@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudFiles
@@ -249,50 +250,52 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: isRoot, "changing the user needs root"))
-    func whatIsNotPermittedBecomesANote() async throws {
-        try await TestFolder.with { folder in
-            try FileDescriptor.open(folder.path, O_RDONLY).setPermissions(0o777)
-            await #expect(processExitsWith: .success) { [path = folder.path as SystemPath] in
-                guard setgroups(0, nil) == 0, setgid(65534) == 0, setuid(65534) == 0 else { exit(9) }
-                let folder = TestFolder(path: path)
-                let tree = try FileRestoreTree(root: folder["root"], overwrite: true)
-                var attributes = plainAttributes(mode: 0o6755)
-                attributes.user = 0
-                attributes.group = 0
-                attributes.xattrs = [
-                    ExtendedAttribute(name: Array("trusted.x".utf8), value: [1]),
-                    ExtendedAttribute(name: Array("user.x".utf8), value: [2]),
-                ]
-                let file = SmallFile(path: try .of("file"), content: [1], attributes: attributes)
-                let notes = try await tree.makeFiles([file])[0].get()
-                let status = try folder.directory().status(of: Array("root".utf8))
-                #expect(status.user == 65534)
-                let restored = try folder.directory(Array("root".utf8)).status(of: Array("file".utf8))
-                #expect(restored.permissions == 0o755)
-                #expect(restored.modifiedSeconds == 1_000_000)
-                #expect(notes.contains { $0.contains("user 0 and group 0") })
-                #expect(notes.contains { $0.contains("setuid") })
-                #expect(notes.contains { $0.contains("trusted.x") })
-                // Attributes of a file that its own mode closes to its owner, in a folder closed to writing.
-                try await tree.makeDirectory(.of("d"))
-                var closed = plainAttributes(mode: 0o400)
-                closed.xattrs = [ExtendedAttribute(name: Array("user.x".utf8), value: [2])]
-                let inner = SmallFile(path: try .of("d/file"), content: [1], attributes: closed)
-                let probe = try folder.file("root/probe")
-                let hasXattrs = (try? probe.setXattr(Array("user.x".utf8), [1])) != nil
-                let innerNotes = try await tree.makeFiles([inner])[0].get()
-                #expect(innerNotes.isEmpty || !hasXattrs, "\(innerNotes)")
-                #expect(try await tree.finishDirectory(.of("d"), attributes: plainAttributes(mode: 0o500)).isEmpty)
-                // Again, over what is there.
-                let again = try FileRestoreTree(root: folder["root"], overwrite: true)
-                try await again.makeDirectory(.of("d"))
-                _ = try await again.makeFiles([inner])[0].get()
-                #expect(try await again.finishDirectory(.of("d"), attributes: plainAttributes(mode: 0o500)).isEmpty)
-                try FileDescriptor.open(folder["root/d"], O_RDONLY).setPermissions(0o700)
+    #if compiler(>=6.3)
+        @Test(.enabled(if: isRoot, "changing the user needs root"))
+        func whatIsNotPermittedBecomesANote() async throws {
+            try await TestFolder.with { folder in
+                try FileDescriptor.open(folder.path, O_RDONLY).setPermissions(0o777)
+                await #expect(processExitsWith: .success) { [path = folder.path as SystemPath] in
+                    guard setgroups(0, nil) == 0, setgid(65534) == 0, setuid(65534) == 0 else { exit(9) }
+                    let folder = TestFolder(path: path)
+                    let tree = try FileRestoreTree(root: folder["root"], overwrite: true)
+                    var attributes = plainAttributes(mode: 0o6755)
+                    attributes.user = 0
+                    attributes.group = 0
+                    attributes.xattrs = [
+                        ExtendedAttribute(name: Array("trusted.x".utf8), value: [1]),
+                        ExtendedAttribute(name: Array("user.x".utf8), value: [2]),
+                    ]
+                    let file = SmallFile(path: try .of("file"), content: [1], attributes: attributes)
+                    let notes = try await tree.makeFiles([file])[0].get()
+                    let status = try folder.directory().status(of: Array("root".utf8))
+                    #expect(status.user == 65534)
+                    let restored = try folder.directory(Array("root".utf8)).status(of: Array("file".utf8))
+                    #expect(restored.permissions == 0o755)
+                    #expect(restored.modifiedSeconds == 1_000_000)
+                    #expect(notes.contains { $0.contains("user 0 and group 0") })
+                    #expect(notes.contains { $0.contains("setuid") })
+                    #expect(notes.contains { $0.contains("trusted.x") })
+                    // Attributes of a file that its own mode closes to its owner, in a folder closed to writing.
+                    try await tree.makeDirectory(.of("d"))
+                    var closed = plainAttributes(mode: 0o400)
+                    closed.xattrs = [ExtendedAttribute(name: Array("user.x".utf8), value: [2])]
+                    let inner = SmallFile(path: try .of("d/file"), content: [1], attributes: closed)
+                    let probe = try folder.file("root/probe")
+                    let hasXattrs = (try? probe.setXattr(Array("user.x".utf8), [1])) != nil
+                    let innerNotes = try await tree.makeFiles([inner])[0].get()
+                    #expect(innerNotes.isEmpty || !hasXattrs, "\(innerNotes)")
+                    #expect(try await tree.finishDirectory(.of("d"), attributes: plainAttributes(mode: 0o500)).isEmpty)
+                    // Again, over what is there.
+                    let again = try FileRestoreTree(root: folder["root"], overwrite: true)
+                    try await again.makeDirectory(.of("d"))
+                    _ = try await again.makeFiles([inner])[0].get()
+                    #expect(try await again.finishDirectory(.of("d"), attributes: plainAttributes(mode: 0o500)).isEmpty)
+                    try FileDescriptor.open(folder["root/d"], O_RDONLY).setPermissions(0o700)
+                }
             }
         }
-    }
+    #endif
 
     @Test(.enabled(if: isRoot, "mounting needs root"))
     func aFullDiskIsToldAndLeavesNoFile() async throws {

@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudFiles
@@ -230,26 +231,28 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: isRoot, "changing the user needs root"))
-    func whatIsNotPermittedIsDenied() async throws {
-        try await TestFolder.with { folder in
-            try FileDescriptor.open(folder.path, O_RDONLY).setPermissions(0o755)
-            try folder.file("secret", "abc", mode: 0o600)
-            try folder.folder("closed", mode: 0o700)
-            await #expect(processExitsWith: .success) { [path = folder.path as SystemPath] in
-                guard setgid(65534) == 0, setuid(65534) == 0 else { exit(9) }
-                let folder = TestFolder(path: path)
-                let source = FileSourceTree()
-                let entries = try await source.list(path)
-                #expect(entries.count == 2)
-                let listing = await #expect(throws: TreeError.self) { try await source.list(folder["closed"]) }
-                #expect(listing?.kind == .denied)
-                let opening = await #expect(throws: TreeError.self) { try await source.open(folder["secret"]) }
-                #expect(opening?.kind == .denied)
-                let reading = await source.read([entries[1]], in: path)
-                let error = #expect(throws: TreeError.self) { try reading[0].get() }
-                #expect(error?.kind == .denied)
+    #if compiler(>=6.3)
+        @Test(.enabled(if: isRoot, "changing the user needs root"))
+        func whatIsNotPermittedIsDenied() async throws {
+            try await TestFolder.with { folder in
+                try FileDescriptor.open(folder.path, O_RDONLY).setPermissions(0o755)
+                try folder.file("secret", "abc", mode: 0o600)
+                try folder.folder("closed", mode: 0o700)
+                await #expect(processExitsWith: .success) { [path = folder.path as SystemPath] in
+                    guard setgid(65534) == 0, setuid(65534) == 0 else { exit(9) }
+                    let folder = TestFolder(path: path)
+                    let source = FileSourceTree()
+                    let entries = try await source.list(path)
+                    #expect(entries.count == 2)
+                    let listing = await #expect(throws: TreeError.self) { try await source.list(folder["closed"]) }
+                    #expect(listing?.kind == .denied)
+                    let opening = await #expect(throws: TreeError.self) { try await source.open(folder["secret"]) }
+                    #expect(opening?.kind == .denied)
+                    let reading = await source.read([entries[1]], in: path)
+                    let error = #expect(throws: TreeError.self) { try reading[0].get() }
+                    #expect(error?.kind == .denied)
+                }
             }
         }
-    }
+    #endif
 }

@@ -2,6 +2,7 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudFiles

@@ -2,6 +2,7 @@ import CSystem
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite struct UncachedContentTests {

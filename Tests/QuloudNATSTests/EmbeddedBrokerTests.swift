@@ -172,24 +172,26 @@ struct EmbeddedBrokerTests {
         #expect(survived == [true, true, true, false])
     }
 
-    @Test(arguments: NATSServers.all)
-    func serverDiesWithItsParent(_ binary: String) async throws {
-        let folder = try TestFolder()
-        let path = folder.path
-        await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String, binary = binary as String] in
-            var config = BrokerConfig(directory: path + "/broker")
-            config.serverPath = binary
-            let broker = EmbeddedBroker(config)
-            try await broker.start()
-            kill(getpid(), SIGKILL)
-            try await Task.sleep(for: .seconds(60))
+    #if compiler(>=6.3)
+        @Test(arguments: NATSServers.all)
+        func serverDiesWithItsParent(_ binary: String) async throws {
+            let folder = try TestFolder()
+            let path = folder.path
+            await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String, binary = binary as String] in
+                var config = BrokerConfig(directory: path + "/broker")
+                config.serverPath = binary
+                let broker = EmbeddedBroker(config)
+                try await broker.start()
+                kill(getpid(), SIGKILL)
+                try await Task.sleep(for: .seconds(60))
+            }
+            let id = try #require(pid_t(folder.read("broker/broker.pid").prefix { $0.isNumber }))
+            let deadline = ContinuousClock.now + .seconds(10)
+            // The kernel's signal is on its way; whoever inherited the server reaps it.
+            while folder.isRunning(id), .now < deadline { try await Task.sleep(for: .milliseconds(10)) }
+            #expect(!folder.isRunning(id))
         }
-        let id = try #require(pid_t(folder.read("broker/broker.pid").prefix { $0.isNumber }))
-        let deadline = ContinuousClock.now + .seconds(10)
-        // The kernel's signal is on its way; whoever inherited the server reaps it.
-        while folder.isRunning(id), .now < deadline { try await Task.sleep(for: .milliseconds(10)) }
-        #expect(!folder.isRunning(id))
-    }
+    #endif
 
     @Test(arguments: NATSServers.all)
     func stalePIDFileHurtsNobody(_ binary: String) async throws {

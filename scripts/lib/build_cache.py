@@ -89,7 +89,8 @@ def deliver(program: Path, output: Path) -> None:
 
 def report_failure(log: str, copy: Path, package: Path) -> None:
     lines = [line for line in log.replace(str(copy), str(package)).splitlines() if not line.startswith("[")]
-    marks = [number for number, line in enumerate(lines) if "error:" in line or "warning:" in line]
+    # A compiler that crashes says "While" before the place where it did.
+    marks = [number for number, line in enumerate(lines) if re.search(r"error:|warning:|^\d+\.\sWhile", line)]
     shown = sorted({near for mark in marks for near in range(mark, min(mark + 6, len(lines)))})
     print(*([lines[number][:500] for number in shown] or lines[-30:]), sep="\n", file=sys.stderr)
 

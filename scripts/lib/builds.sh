@@ -42,6 +42,14 @@ link_test_support() {
     done
 }
 
+# lacks_testing_overlay: Debian's Swift has this module without its library. No test uses anything from it.
+lacks_testing_overlay() {
+    [ ! -e "$(dirname "$(readlink -f "$(command -v swift)")")/../lib/swift/linux/lib_Testing_Foundation.so" ]
+}
+
+# make_empty_overlay FOLDER
+make_empty_overlay() { echo '!<arch>' >"$1/lib_Testing_Foundation.a"; }
+
 # compile_sanitizer_support SOURCE FOLDER: what a sanitizer cannot know of Swift's own libraries.
 compile_sanitizer_support() {
     local symbolizer
@@ -60,7 +68,8 @@ build() {
             local map
             map="$(realpath --canonicalize-missing "$(build_folder "$name")")=/quloud"
             variables=(QULOUD_TEST_TARGETS=shipped)
-            arguments+=(--configuration release --static-swift-stdlib --disable-local-rpath -Xlinker -z -Xlinker now
+            arguments+=(--configuration release --static-swift-stdlib --disable-local-rpath
+                -Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro
                 -Xswiftc -debug-prefix-map -Xswiftc "$map" -Xcc "-ffile-prefix-map=$map" -Xcxx "-ffile-prefix-map=$map"
                 -Xswiftc "-I$support" -Xlinker "-L$support") ;;
         # Whole modules at once, which takes half the processor time of a debug build.
@@ -86,6 +95,10 @@ build() {
         # Reports need only line numbers, and full debug information is slow to build.
         arguments+=(--sanitize "${name#*-}" -Xlinker "$support/support.o"
             -Xswiftc -gline-tables-only -Xcc -gline-tables-only)
+    fi
+    if lacks_testing_overlay; then
+        support=$(cached testing-overlay '' make_empty_overlay) || return
+        arguments+=(-Xlinker "-L$support")
     fi
     [ -z "${quloud_destination:-}" ] || arguments+=(--destination "$quloud_destination")
     shift

@@ -18,6 +18,7 @@ import time
 
 from tally import Tally
 
+CANCELLED = "Caught error: cannot run here: "
 # How a test bundle exits when its filters match nothing.
 NO_TESTS_FOUND = 69
 SYMBOLS = {"fail": "✘", "details": "  ↳", "difference": "  ↳", "warning": "⚠"}
@@ -30,6 +31,7 @@ class Run:
         self.started, self.ended, self.failed, self.skipped = {}, set(), set(), set()
         self.finished = False
         self.first_complaints, self.skip_reasons = {}, {}
+        self.explains_status = False
 
     def take(self, record):
         payload = record.get("payload", {})
@@ -62,6 +64,13 @@ class Run:
         elif kind == "issueRecorded":
             issue = payload.get("issue", {})
             if issue.get("isKnown") or issue.get("severity", "error") == "warning":
+                return
+            # Test.cancel in Swift 6.2.
+            texts = [said.get("text", "") for said in payload.get("messages", [])]
+            if reasons := [text.partition(CANCELLED)[2] for text in texts if CANCELLED in text]:
+                self.skipped.add(test)
+                self.skip_reasons[test] = reasons[0]
+                self.explains_status = True
                 return
             self.failed.add(test)
             where = issue.get("sourceLocation") or {}
@@ -103,7 +112,7 @@ class Run:
             error = "a test bundle ran no test"
         elif not self.finished:
             error = "the test process died before its end"
-        elif status != 0 and not failed:
+        elif status != 0 and not failed and not (status == 1 and self.explains_status):
             error = f"the tests passed, but their process ended with status {status}"
         if error:
             notes.append(f"error: {error}")

@@ -34,7 +34,7 @@ extension [UInt8] {
             }
         #else
             let start = self.count
-            append(contentsOf: repeatElement(0, count: count))
+            append(contentsOf: [UInt8](unsafeUninitializedCapacity: count) { $1 = count })
             do throws(CryptoError) {
                 try withUnsafeMutableBufferPointer { (buffer) throws(CryptoError) in
                     try body(UnsafeMutableRawBufferPointer(UnsafeMutableBufferPointer(rebasing: buffer[start...])))

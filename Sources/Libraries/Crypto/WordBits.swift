@@ -2,9 +2,11 @@
 enum WordBits {
     /// - Parameter count: of the words; the bytes have at least 11 bits for each.
     static func words(_ bytes: UnsafeRawBufferPointer, count: Int) -> [String] {
-        (0..<count).map { word in
-            let index = (word * 11..<(word + 1) * 11).reduce(0) { number, bit in
-                number << 1 | Int(bytes[bit / 8] >> UInt8(7 - bit % 8) & 1)
+        (0..<count).map { (word: Int) -> String in
+            var index = 0
+            for bit in word * 11..<(word + 1) * 11 {
+                let shifted: UInt8 = bytes[bit / 8] >> UInt8(7 - bit % 8)
+                index = index << 1 | Int(shifted & 1)
             }
             return WordList.words[index]
         }

@@ -26,7 +26,8 @@ import Testing
         let random = testBytes(700_000)
         let text = [UInt8](repeating: UInt8(ascii: "t"), count: 100_000)
         for place in [0, 123_456, 600_000] {
-            #expect(mayShrink(Array(random[..<place]) + text + random[(place)...]), "at \(place)")
+            let mixed: [UInt8] = Array(random[..<place]) + text + Array(random[place...])
+            #expect(mayShrink(mixed), "at \(place)")
         }
     }
 

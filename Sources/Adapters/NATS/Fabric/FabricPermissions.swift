@@ -60,22 +60,26 @@ extension MemberRole {
         switch self {
         case .own:
             let own = [FabricConsumers.freeing(node), FabricConsumers.receipts(node, wait: .zero)]
-            return FabricPermissions(
-                publish: [
-                    FabricSubjects.data(of: node), FabricSubjects.questions(from: node),
-                    "$JS.API.DIRECT.GET.\(FabricSubjects.dataStream).\(FabricSubjects.data(of: node))",
-                ] + FabricSubjects.tickets(from: node) + broadcasts(from: node)
-                    + own.flatMap { $0.subjects + ["$JS.API.CONSUMER.DELETE.\($0.stream).\($0.name)"] })
+            var publish = [
+                FabricSubjects.data(of: node), FabricSubjects.questions(from: node),
+                "$JS.API.DIRECT.GET.\(FabricSubjects.dataStream).\(FabricSubjects.data(of: node))",
+            ]
+            publish += FabricSubjects.tickets(from: node)
+            publish += broadcasts(from: node)
+            for consumer in own {
+                publish += consumer.subjects
+                publish.append("$JS.API.CONSUMER.DELETE.\(consumer.stream).\(consumer.name)")
+            }
+            return FabricPermissions(publish: publish)
         case .hold:
             let queues = (0..<Limits.lanes).map { TicketAddress.lane($0) } + [.node(node)]
-            return FabricPermissions(
-                publish: [
-                    FabricSubjects.receipts(from: node), "_INBOX.quloud.>",
-                    FabricSubjects.questions(from: node, .presence),
-                    "$JS.API.DIRECT.GET.\(FabricSubjects.dataStream).\(FabricSubjects.allData)",
-                ] + queues.flatMap { FabricConsumers.tickets($0, wait: .zero).subjects },
-                subscribe: [FabricSubjects.questions(to: node)]
-                    + QuestionKind.allCases.filter(\.isBroadcast).map(FabricSubjects.broadcasts))
+            var publish = [
+                FabricSubjects.receipts(from: node), "_INBOX.quloud.>", FabricSubjects.questions(from: node, .presence),
+                "$JS.API.DIRECT.GET.\(FabricSubjects.dataStream).\(FabricSubjects.allData)",
+            ]
+            publish += queues.flatMap { FabricConsumers.tickets($0, wait: .zero).subjects }
+            let broadcasts = QuestionKind.allCases.filter(\.isBroadcast).map(FabricSubjects.broadcasts)
+            return FabricPermissions(publish: publish, subscribe: [FabricSubjects.questions(to: node)] + broadcasts)
         case .audit:
             return FabricPermissions(
                 publish: [

@@ -116,7 +116,8 @@ final class NodeAssembly: Sendable {
                 answering = try AnsweringRole(
                     extensions.list, for: owner?.service, as: keys.id, network: network, hasHolder: holder != nil)
             }
-            let friends = hub?.service.friends ?? FriendBook(directory, node: keys.id, name: configuration.node.shownName)
+            let friends =
+                hub?.service.friends ?? FriendBook(directory, node: keys.id, name: configuration.node.shownName)
             try extensions.list.required(RepairExtension.self).use(friends)
             if let fabric = holder?.fabric {
                 links?.start(following: friends, over: fabric)

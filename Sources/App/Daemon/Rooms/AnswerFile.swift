@@ -42,11 +42,10 @@ package enum AnswerFile {
                 case .text: ("Free text.", quoted(answer?.text ?? ""))
                 }
             let key = question.id.allSatisfy(\.isASCII) ? question.id : quoted(question.id)
-            lines += [
-                "# " + quoted(question.text).dropFirst().dropLast(),
-                "# " + rule + question.options.map(quoted).joined(separator: ", "),
-                (answer == nil ? "# " : "") + "\(key) = \(value)", "",
-            ]
+            let text = quoted(question.text).dropFirst().dropLast()
+            let options = question.options.map(quoted).joined(separator: ", ")
+            let mark = answer == nil ? "# " : ""
+            lines += ["# \(text)", "# \(rule)\(options)", "\(mark)\(key) = \(value)", ""]
         }
         return lines.joined(separator: "\n")
     }

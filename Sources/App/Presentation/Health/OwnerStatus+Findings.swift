@@ -4,13 +4,22 @@ import QuloudServices
 
 extension OwnerStatus {
     func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
-        obstacles(time) + chunkFindings + setFindings(time) + drillFindings(time) + [backupAge(time)].compactMap(\.self)
-            + holderFindings(time) + fullHolders.findings
-            + headFindings
-            + (recoverability?.findings(
-                offline: offlineHolders, unusable: unusableHolders, isBrokerAway: isBrokerAway, time) ?? [])
-            + sets.flatMap(upkeepFindings)
-            + keyFindings(time) + keyNotices(time)
+        var findings = obstacles(time)
+        findings += chunkFindings
+        findings += setFindings(time)
+        findings += drillFindings(time)
+        if let age = backupAge(time) { findings.append(age) }
+        findings += holderFindings(time)
+        findings += fullHolders.findings
+        findings += headFindings
+        if let recoverability {
+            findings += recoverability.findings(
+                offline: offlineHolders, unusable: unusableHolders, isBrokerAway: isBrokerAway, time)
+        }
+        findings += sets.flatMap(upkeepFindings)
+        findings += keyFindings(time)
+        findings += keyNotices(time)
+        return findings
     }
 
     private var offlineHolders: [String] {

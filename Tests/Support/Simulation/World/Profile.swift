@@ -94,16 +94,17 @@ struct Profile: Sendable {
 
     /// The whole of it in a line, for whoever replays.
     var text: String {
-        let lies = liars.sorted { $0.key < $1.key }.map { "holder \($0.key + 1) lies: \($0.value)" }
-        let lines =
-            holderLines.sorted { $0.key < $1.key }.map { "holder \($0.key + 1)'s line: \($0.value.text)" }
-            + (ownerLine.map { ["the owner's line: \($0.text)"] } ?? [])
-        return
-            (["\(weather)", "\(holders) holders", "quorum \(quorum)"] + lies + lines
-            + (pieces.map { ["pieces, \($0)"] } ?? []) + (hasStranger ? ["a stranger forges receipts"] : [])
-            + (hasThief ? ["a thief takes tickets"] : [])
-            + (areChunksLarge ? ["large chunks"] : []) + (isDaemon ? ["the owner's node runs"] : [])
-            + (isOwnerHolder ? ["the owner is holder 1"] : [])).joined(separator: ", ")
+        var parts = ["\(weather)", "\(holders) holders", "quorum \(quorum)"]
+        parts += liars.sorted { $0.key < $1.key }.map { "holder \($0.key + 1) lies: \($0.value)" }
+        parts += holderLines.sorted { $0.key < $1.key }.map { "holder \($0.key + 1)'s line: \($0.value.text)" }
+        if let ownerLine { parts.append("the owner's line: \(ownerLine.text)") }
+        if let pieces { parts.append("pieces, \(pieces)") }
+        if hasStranger { parts.append("a stranger forges receipts") }
+        if hasThief { parts.append("a thief takes tickets") }
+        if areChunksLarge { parts.append("large chunks") }
+        if isDaemon { parts.append("the owner's node runs") }
+        if isOwnerHolder { parts.append("the owner is holder 1") }
+        return parts.joined(separator: ", ")
     }
 }
 

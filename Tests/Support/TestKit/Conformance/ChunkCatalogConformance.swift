@@ -131,9 +131,9 @@ package enum ChunkCatalogConformance: String, ConformanceRule {
 
     private func checkRoundTrip(_ catalog: any ChunkCatalog) async throws {
         let recipes: [SealingRecipe?] = [.stored, .zstd(level: 19, library: .max), nil]
-        let chunks = (1...3).map {
-            Sample.chunk(
-                $0, quorum: Int($0), fingerprint: $0 == 3 ? nil : $0 + 10, recipe: recipes[Int($0 - 1)])
+        let chunks = (1...3).map { (number: UInt64) -> CatalogChunk in
+            let fingerprint: UInt64? = number == 3 ? nil : number + 10
+            return Sample.chunk(number, quorum: Int(number), fingerprint: fingerprint, recipe: recipes[Int(number) - 1])
         }
         try await prepare(chunks[0], chunks[1], chunks[2], in: catalog)
         switch self {

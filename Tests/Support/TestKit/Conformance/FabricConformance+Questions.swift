@@ -10,16 +10,18 @@ extension FabricConformance {
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for (holder, party) in zip(scene.world.holders, parties) {
+                // Swift 6.2 crashes on a captured tuple with a function.
+                let (node, answer) = party
                 group.addTask {
-                    try await holder.serve(as: party.node) { question in
-                        question.kind == .commit && question.request == Self.probe ? [1] : await party.answer(question)
+                    try await holder.serve(as: node) { question in
+                        question.kind == .commit && question.request == Self.probe ? [1] : await answer(question)
                     }
                 }
             }
-            for party in parties {
+            for node in parties.map(\.node) {
                 try await eventually("a node does not serve") {
                     try await kind {
-                        _ = try await scene.owner.ask(party.node, .commit, timeout: .seconds(5)) { _ in Self.probe }
+                        _ = try await scene.owner.ask(node, .commit, timeout: .seconds(5)) { _ in Self.probe }
                     } == nil
                 }
             }

@@ -131,8 +131,8 @@ extension ProvenJob {
         facts.add("question", question.map(SafeText.line) ?? "(hidden)")
         let said = answer.map { "\n" + SafeText.lines($0, indent: "  ") } ?? ""
         facts.add("answer", answer == nil ? "(hidden)" : "")
-        return (doubt == nil ? "the proof is valid\n" : "the proof holds, but it is not witnessed\n") + facts.text
-            + said.dropFirst()
+        let verdict = doubt == nil ? "the proof is valid\n" : "the proof holds, but it is not witnessed\n"
+        return verdict + facts.text + String(said.dropFirst())
     }
 }
 
