@@ -28,6 +28,22 @@ import Testing
         await node.stop()
     }
 
+    @Test(.timeLimit(.minutes(10))) func aStartingNodeWaitsForACommand() async throws {
+        let node = try await lone(try TestFolder())
+        await node.stop()
+        let lock = open(node.data + "/lock", O_RDWR | O_CLOEXEC)
+        try #require(flock(lock, LOCK_EX) == 0)
+        let command = Task {
+            try await Task.sleep(for: .seconds(2))
+            flock(lock, LOCK_UN)
+            close(lock)
+        }
+        try await node.start()
+        try await command.value
+        #expect(try await node.run("status").exit == .code(0))
+        await node.stop()
+    }
+
     @Test(.timeLimit(.minutes(10))) func aKilledNodeLeavesNoBrokerAndStartsAgain() async throws {
         let node = try await lone(try TestFolder())
         let broker = try node.brokerID()

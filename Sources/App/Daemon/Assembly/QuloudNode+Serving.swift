@@ -28,7 +28,7 @@ extension QuloudNode {
             defer { waiting.cancel() }
             let directory = DataDirectory(path: configuration.node.dataDirectory)
             try directory.requireNode()
-            let hold = try DirectoryHold(directory)
+            let hold = try await DirectoryHold.awaiting(directory)
             defer { hold.close() }
             let logger = hold.recording(logger)
             let setup = setup?.directory == directory.path ? setup : nil

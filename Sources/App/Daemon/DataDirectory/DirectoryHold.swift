@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudFiles
 import QuloudServices
 import QuloudSystem
@@ -14,6 +15,19 @@ final class DirectoryHold: Sendable {
         let file = JournalFile(directory)
         journal = EventJournal(file.read(), now: { SystemTime().now }) { file.append($0) }
         self.file = file
+    }
+
+    /// For a node that starts: a command such as `status` has the lock for a moment, and a health check runs it just then.
+    static func awaiting(_ directory: DataDirectory) async throws -> DirectoryHold {
+        let end = ContinuousClock.now + .seconds(20)
+        while true {
+            do { return try DirectoryHold(directory) } catch {
+                let isLocked = Failure(explaining: error).kind == .locked
+                let isServed = RunningNode(socket: directory.controlSocket).isThere
+                guard isLocked, !isServed, ContinuousClock.now < end else { throw error }
+                try await Task.sleep(for: .milliseconds(100))
+            }
+        }
     }
 
     /// What `logger` tells goes into the journal, too.
