@@ -47,7 +47,7 @@ package actor EmbeddedBroker {
         didSet { for listener in listeners { listener.yield(state) } }
     }
 
-    /// - Parameter log: told when the server had to begin with an empty store.
+    /// - Parameter log: told when the server has ended, or had to begin with an empty store.
     package init(_ config: BrokerConfig, log: @escaping FabricLog = { _ in }, behind front: Front? = nil) {
         self.front = front
         self.config = config
@@ -187,8 +187,11 @@ package actor EmbeddedBroker {
     /// Below the ephemeral range, so that no outgoing connection takes the port between two lives of the server.
     private func choosePort() throws(BrokerError) -> UInt16 {
         if let fixed = config.port {
-            guard ListeningPort.isFree(fixed, on: config.listenHost) else {
-                throw BrokerError(.portTaken, "port \(fixed) on \(config.listenHost) is in use by another process")
+            // The broker's service may use low ports, though the node may not.
+            let isKept = place is KeptPlace && front == nil
+            if isKept, ListeningPort.state(of: fixed, on: config.listenHost) == .forbidden { return fixed }
+            if let obstacle = ListeningPort.obstacle(to: fixed, on: config.listenHost) {
+                throw BrokerError(.portTaken, obstacle)
             }
             return fixed
         }
@@ -314,7 +317,10 @@ package actor EmbeddedBroker {
             if attempt >= Self.crashesMax, case .code = exit, (try? await place.removeStore()) != nil {
                 log(Note(.brokerEmptied, "the broker keeps crashing; restarting it with an empty store: \(why)"))
             }
+            var told = ""
             while true {
+                if why != told { log(Note(.workFailed, "the broker is down, and will be restarted: \(why)")) }
+                told = why
                 state = .restarting(attempt: attempt, why: why)
                 try? await Task.sleep(for: Self.pause(attempt))
                 guard !stopping else { return }

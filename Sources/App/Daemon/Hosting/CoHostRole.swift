@@ -83,10 +83,11 @@ actor CoHostRole {
         (new.host, new.isFixed, new.port, new.routePort) = (host ?? "", host != nil, port, routePort)
         version = try await server.version()
         let own = await server.isRunning ? [record?.port, record?.routePort] : []
-        for port in [port, routePort] where !own.contains(port) && !ListeningPort.isFree(port, on: new.listenHost) {
+        for port in [port, routePort] where !own.contains(port) {
+            guard let obstacle = ListeningPort.obstacle(to: port, on: new.listenHost) else { continue }
             throw Failure(
-                .failed, "port \(port) is in use by another process",
-                hint: "stop that process, or choose other ports with `quloud hub offer HOST:PORT --route-port PORT`")
+                .failed, obstacle,
+                hint: "free the port, or choose other ports with `quloud hub offer HOST:PORT --route-port PORT`")
         }
         do {
             try await send(new)

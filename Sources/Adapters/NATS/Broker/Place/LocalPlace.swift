@@ -103,7 +103,10 @@ actor LocalPlace: ServerPlace {
             return try await sandbox.start(
                 program, arguments, environment: launch.environment, descriptors: descriptors, output: launch.output)
         } catch {
-            throw BrokerError(.cannotStart, error.description)
+            let isHidden = user != nil && ((try? descriptors[0].status().permissions) ?? 0o005) & 0o005 != 0o005
+            let remedy =
+                isHidden ? "; the broker runs as another user, so run `chmod -R a+rX` on the program's folder" : ""
+            throw BrokerError(.cannotStart, error.description + remedy)
         }
     }
 
