@@ -1,6 +1,6 @@
 # A Quloud node that backs up what is mounted at /files.
 #   docker compose up --detach
-#   docker compose logs node      shows the setup link; replace the address in it with this machine's
+#   docker compose exec node quloud page    prints the setup link; replace its address with this machine's
 services:
   node:
     build:

@@ -50,9 +50,23 @@ def pairs(engine):
     eventually("the friend waits for its setup", lambda: "code=" in engine.does("podman", "logs", FRIEND))
     said = does(engine, f"quloud join {address} {code} --quorum 1", FRIEND)
     expect("joined attic" in said, "a friend joins through the published port, and sees the name", said)
+    expect("starts by itself" in said, "nobody is told to start the node", said)
     eventually("the friend runs", lambda: "node.started" in engine.does("podman", "logs", FRIEND))
     said = does(engine, "quloud status", FRIEND, status=None)
     expect("/var/lib/quloud and /etc/quloud are not on a volume" in " ".join(said.split()), "no volume is a finding", said)
+
+
+def refuses_mistakes(engine):
+    (engine.folder / "share").mkdir()
+    (engine.folder / "share/photo").touch()
+    mistakes = {"--env=TZ=Europe/Berln": "is not a time zone", "--user=1026": "this container runs as 1026",
+                f"--volume={engine.folder}/share:/var/lib/quloud": "has other files", "--cap-drop=ALL": "cannot give"}
+    for option, reason in mistakes.items():
+        said = engine.does("podman", "run", "--rm", "--network=none", option, "quloud", status=1)
+        expect(reason in said, f"{option} is refused, with the reason", said)
+    expect("+0530" in does(engine, "TZ=Asia/Calcutta date +%z"), "the image knows the old names of time zones")
+    said = does(engine, "quloud restore documents --to /srv/elsewhere")
+    expect("not on a volume" in said, "a restore that would end with the container says so", said)
 
 
 def recovers(engine, words):
@@ -85,6 +99,7 @@ def story(image, folder):
         eventually("an audit passes", lambda: does(engine, "quloud audit"))
         engine.does("podman", "healthcheck", "run", NODE)
         expect("volume" not in does(engine, "quloud status", status=None), "a new container goes on with the volumes")
+        refuses_mistakes(engine)
         recovers(engine, words)
     except Failed as reason:
         logs = [engine.does("podman", "logs", "--tail=20", name, status=None) for name in (NODE, FRIEND)]

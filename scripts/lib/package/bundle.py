@@ -83,12 +83,18 @@ class Bundle:
             write(lib / "nats-server.dynamic", "nats-server is started through the loader in this folder.\n")
         for name in "quloud", "install":
             text = (HERE / "archive" / name).read_text().replace("@MACHINE@", MACHINES[self.architecture])
-            write(self.folder / name, text, 0o755)
+            write(self.folder / name, text.replace("@VERSION@", self.version), 0o755)
 
     def add_data(self) -> None:
         share = self.folder / "share"
         for name, source in DATA.items():
             shutil.copytree(source, share / name, symlinks=True, ignore=shutil.ignore_patterns("localtime", "right", "posix"))
+        # Debian 13 leaves out old names, such as Asia/Calcutta, which NAS systems still use.
+        zones = share / "zoneinfo"
+        for target, name in re.findall(r"^L (\S+) (\S+)$", (zones / "tzdata.zi").read_text(), re.MULTILINE):
+            if not (zones / name).exists():
+                (zones / name).parent.mkdir(exist_ok=True)
+                (zones / name).symlink_to(os.path.relpath(zones / target, (zones / name).parent))
         # Not the system's bundle, which may have authorities of the machine that builds.
         write(share / "ca-certificates.crt", "".join(path.read_text() for path in sorted(AUTHORITIES.glob("*.crt"))))
 
@@ -131,7 +137,7 @@ class Bundle:
         """The image's files. The bundle moves into them."""
         self.packages.add("busybox-static")
         self.describe()
-        for name in "bin", "opt", "usr/local/bin", "etc/quloud", "var/lib/quloud", "srv/quloud-restored", "run", "tmp":
+        for name in "bin", "opt", "usr/local/bin", "usr/share", "etc/quloud", "var/lib/quloud", "srv/quloud-restored", "run", "tmp":
             (root / name).mkdir(parents=True)
         (root / "tmp").chmod(0o1777)
         self.folder = Path(shutil.move(self.folder, root / INSTALLED[1:]))
@@ -139,6 +145,7 @@ class Bundle:
         for name in set(output("/bin/busybox", "--list").split()) - {"busybox"}:
             (root / "bin" / name).symlink_to("busybox")
         (root / "usr/local/bin/quloud").symlink_to(f"{INSTALLED}/quloud")
+        (root / "usr/share/zoneinfo").symlink_to(f"{INSTALLED}/share/zoneinfo")
         write(root / "entrypoint", (HERE / "image/entrypoint").read_text(), 0o755)
         write(root / "etc/passwd", "root:x:0:0::/root:/bin/sh\nquloud:x:999:999:Quloud node:/var/lib/quloud:/bin/false\n")
         write(root / "etc/group", "root:x:0:\nquloud:x:999:\n")

@@ -6,7 +6,8 @@ extension Session {
     func recoveryInstructions(_ configuration: Configuration, in file: String) -> RecoveryInstructions {
         let isWorker = file == ConfigurationPaths.workerFile
         return RecoveryInstructions(
-            QuloudNode.recoveryRoute(configuration), needsRoot: isWorker || file == ConfigurationPaths.machineFile,
-            isService: startCommand(for: file).hasPrefix("systemctl"), program: isWorker ? "quloud-worker" : "quloud")
+            QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
+            isService: startCommand(for: file)?.hasPrefix("systemctl") == true,
+            program: isWorker ? "quloud-worker" : "quloud")
     }
 }

@@ -28,8 +28,9 @@ extension Session {
         return file == ConfigurationPaths.machineFile ? ConfigurationPaths.machineDataDirectory : nil
     }
 
-    /// How the node with this configuration is started.
-    func startCommand(for file: String) -> String {
+    /// How the node with this configuration is started; nil in a container, where setup mode goes on as the node.
+    func startCommand(for file: String) -> String? {
+        if Container.isHere, file == ConfigurationPaths.machineFile { return nil }
         if file == ConfigurationPaths.workerFile { return "systemctl start quloud-worker" }
         if file == ConfigurationPaths.bucketFile { return "systemctl start quloud-bucket" }
         let isInstalled = ["/lib", "/etc"].contains { access($0 + "/systemd/system/quloud.service", F_OK) == 0 }

@@ -2,9 +2,9 @@ import Glibc
 import QuloudSystem
 
 /// What is different in Quloud's container image.
-enum Container {
+package enum Container {
     /// The image has this file. The engines' own markers are also found where a container is used like a machine.
-    static let isHere = FileAccess.exists("/etc/quloud-image")
+    package static let isHere = FileAccess.exists("/etc/quloud-image")
 
     /// Engines name a container after its id.
     static func isGenerated(name: String) -> Bool { name.utf8.count == 12 && name.allSatisfy(\.isHexDigit) }
@@ -19,6 +19,9 @@ enum Container {
         let outside = folders.filter { !isOnVolume($0) }
         return outside.isEmpty ? nil : outside
     }
+
+    /// Whether what is in this folder would be lost with the container.
+    package static func wouldLose(_ folder: String) -> Bool { isHere && !isOnVolume(folder) }
 
     private static func isOnVolume(_ folder: String) -> Bool {
         let resolved = realpath(folder, nil)

@@ -27,6 +27,11 @@ package struct ConfigurationPaths: Sendable {
     package static let bucketDataDirectory = "/var/lib/quloud-bucket"
     package static let bucketFile = "/etc/quloud/bucket.toml"
 
+    /// Whether commands for the node with this configuration need `sudo`. In a container they run as root anyway.
+    package static func needsRoot(_ file: String) -> Bool {
+        [machineFile, workerFile].contains(file) && !Container.isHere
+    }
+
     /// The paths of this process. Without HOME, "~" is the working directory.
     package static func current(environment: [String: String]) -> Self {
         let directory = String(decoding: workingDirectory(), as: UTF8.self)

@@ -139,8 +139,9 @@ package struct DataDirectory: Sendable {
             else { continue }
             throw Failure(
                 .failed, "\(directory) is on an unsafe file system (\(kind)): \(reason)",
-                hint:
-                    "move it to a local disk, or set [holder] allow_unsafe_filesystem = true to accept the risk"
+                hint: Container.wouldLose(directory)
+                    ? "mount a volume there, and start a new container"
+                    : "move it to a local disk, or set [holder] allow_unsafe_filesystem = true to accept the risk"
             )
         }
     }

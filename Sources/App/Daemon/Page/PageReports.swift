@@ -39,7 +39,7 @@ extension SettingsReport {
 extension PhraseReport {
     init(_ words: [String], of configuration: Configuration, in file: String) {
         let instructions = RecoveryInstructions(
-            QuloudNode.recoveryRoute(configuration), needsRoot: file == ConfigurationPaths.machineFile,
+            QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent)
         self.init(words: words, host: configuration.node.shownName, instructions: instructions)
     }

@@ -39,7 +39,8 @@ final class BrowserSetup: FirstRun {
         report.name = Container.isGenerated(name: mode.defaults.node.shownName) ? "" : mode.defaults.node.shownName
         var machine = MachineStatus()
         machine.foldersOutsideVolumes = Container.foldersOutsideVolumes(mode.defaults)
-        report.warning = machine.volumes.map { .init(Failure(.failed, $0.text, hint: $0.hint)) }
+        let hint = "mount volumes there, and start a new container before you go on"
+        report.warning = machine.volumes.map { .init(Failure(.failed, $0.text, hint: hint)) }
         return report
     }
 

@@ -115,8 +115,8 @@ struct Doctor: Sendable {
             return Finding(.good, "keys", "\(directory.ownerKey) is protected by a passphrase")
         }
         return Finding(
-            .note, "keys", "\(directory.ownerKey) is protected by a passphrase; the node prompts for it at startup",
-            hint: "to start unattended, set [owner] passphrase_file or the systemd credential "
+            .note, "keys", "\(directory.ownerKey) is protected by a passphrase, which the node needs at startup",
+            hint: "it starts unattended with [owner] passphrase_file, or the systemd credential "
                 + PassphraseSource.credential)
     }
 

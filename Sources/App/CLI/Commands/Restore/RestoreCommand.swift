@@ -101,6 +101,12 @@ extension RestoreCommand {
         if request.target == "/", let sets = report.wholeSets {
             try await QuloudNode.noteRestored(sets: sets, session.existingNode().configuration)
         }
+        if request.target != "/", Container.wouldLose(request.target.text) {
+            session.output.warning("\(to) is not on a volume: replacing the container deletes what was restored there")
+        }
+        if request.target == "/", Container.isHere, report.problems > 0 {
+            session.output.warning("to restore a mounted folder in place, mount it without :ro")
+        }
         try session.conclude(report, text: report.text(.current), report.shortfall)
     }
 

@@ -22,14 +22,15 @@ package struct NewNode: Encodable, Sendable {
 
     /// - Parameters:
     ///   - flag: What the next commands need to find the configuration, or "".
-    ///   - start: What starts the node.
+    ///   - start: What starts the node; nil if it starts by itself.
     ///   - recovery: What to do with the words.
-    package func text(flag: String, start: String, recovery: RecoveryInstructions = .init(.undecided)) -> String {
+    package func text(flag: String, start: String?, recovery: RecoveryInstructions = .init(.undecided)) -> String {
         var facts = Facts()
         facts.add("configuration", configuration)
         facts.add("data directory", dataDirectory)
         var next = Facts()
-        next.add("  \(start)", "start the node")
+        next.add(
+            "  \(start ?? "quloud status")", start == nil ? "check the node, which starts by itself" : "start the node")
         if words != nil { next.add("  quloud sets add NAME FOLDER\(flag)", "back up a folder every day") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
         return welcome + facts.text + (words == nil ? "" : "\n" + advice + "\n" + recovery.text) + "\nNext:\n"

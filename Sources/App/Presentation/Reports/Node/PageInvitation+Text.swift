@@ -7,7 +7,11 @@ extension PageInvitation {
     package var text: String {
         let span = HumanText.duration(Duration(reported: goodForSeconds))
         var limit = "This link signs in one browser and expires in \(span)."
-        if isInContainer == true {
+        if isInContainer == true, address?.contains("//127.") == true {
+            limit +=
+                "\nThe web UI listens only inside the container. To open it on the published port, run:\n"
+                + "    quloud config set page.listen=0.0.0.0:7856 page.own_certificate=true"
+        } else if isInContainer == true {
             limit +=
                 "\nIt has the container's address. Replace that with your NAS's name or address, and the published port."
         }
