@@ -63,9 +63,9 @@ class Stick:
         self.program = f"'{self.home}/with a space/quloud'"
         self.path("").chmod(0o700)
         command = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "sh", "-ec", BOOT, root]
-        self.process = subprocess.Popen(command, stdout=subprocess.PIPE)
+        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         if self.process.stdout.readline() != b"up\n":
-            raise Failed("the root folder does not start")
+            raise Failed(f"the root folder does not start: {self.process.communicate()[1].decode()}")
         self.init = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split()[0]
 
     def path(self, name):
@@ -90,7 +90,7 @@ class Stick:
 
     def end(self):
         os.kill(int(self.init), signal.SIGKILL)
-        self.process.wait()
+        self.process.communicate()
 
 
 @contextmanager

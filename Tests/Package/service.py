@@ -1,7 +1,9 @@
 """Usage: service.py installer ARCHIVE
        service.py upgrade DEBIAN-12-PACKAGE DEBIAN-13-PACKAGE
+       service.py switch ARCHIVE DEBIAN-13-PACKAGE
 
-Under a real systemd: the archive's installer, or an upgrade of the system beneath a running node.
+Under a real systemd: the archive's installer, an upgrade of the system beneath a running node, or a switch from the
+archive to the package and back.
 """
 
 import shutil
@@ -31,9 +33,14 @@ def installer(start, archive):
     machine.boot()
     eventually("the session works after a reboot", browser.is_signed_in_to_a_node)
     eventually("the broker is confined", lambda: "confined: it can read" in machine.does("quloud doctor", status=None))
+    machine.does("quloud config set broker.listen 0.0.0.0:443")
+    eventually("the broker listens on a low port", lambda: ":01BB " in machine.does("cat /proc/net/tcp*"))
     machine.does("/opt/quloud/install --uninstall && test -e /var/lib/quloud/owner.key -a -e /etc/quloud/node.toml")
     left = machine.does("find /opt /usr/local /etc/systemd /etc/sysusers.d /etc/tmpfiles.d -name '*quloud*'")
     expect(not left, "uninstalling leaves only the node's data", left)
+    # As if root had made the node with the unpacked archive.
+    machine.does(f"chown -R root: /var/lib/quloud && {install}")
+    machine.does_at_last("quloud status --json | grep -q '\"isRunning\":true'")
 
 
 def fetch_debian_13(machine, package):
@@ -69,6 +76,21 @@ def upgrade(start, old, new):
     rehearse.restores(hub, documents, hub.root / documents)
 
 
+def switch(start, archive, package):
+    machine = start("nas", debian(CACHE, [], [package]))
+    run("tar", "-xzf", archive, "-C", machine.root / "root")
+    install, add = "/root/quloud-*-linux-*/install", f"{rehearse.INSTALL} /root/{package.name}"
+    Browser(machine.network, machine.does(install)).creates_a_node()
+    expect("takes precedence" in machine.does(add), "the package says that the archive is in its way")
+    for line, program in (("/opt/quloud/install --uninstall", "/usr/bin/quloud"),
+                          (f"apt-get remove --yes quloud && {install} && apt-get purge --yes quloud", "/opt/quloud")):
+        machine.does(line)
+        machine.ends()
+        machine.boot()
+        machine.does_at_last("""quloud status --json | grep -q '"isRunning":true'""")
+        expect(program in machine.does("systemctl show --property ExecStart quloud"), f"after a reboot, {program} runs the node")
+
+
 def main(name, *files):
     folder, network, machines = Path(tempfile.mkdtemp(prefix="quloud-package-", dir="/var/tmp")), private_network(), []
 
@@ -76,7 +98,7 @@ def main(name, *files):
         machines.append(Machine(folder, name, template, network.pid))
         return machines[-1]
     try:
-        {"installer": installer, "upgrade": upgrade}[name](start, *(Path(file).resolve() for file in files))
+        {"installer": installer, "upgrade": upgrade, "switch": switch}[name](start, *(Path(file).resolve() for file in files))
     except (Failed, OSError, subprocess.TimeoutExpired) as reason:
         logs = [machine.does("journalctl --no-pager --unit 'quloud*' --lines 30", status=None) for machine in machines]
         sys.exit("\n---\n".join([f"FAILED: {reason}", *logs]))
