@@ -79,7 +79,7 @@ quloud ($version) $VERSION_CODENAME; urgency=medium
  -- $packager  $(LC_ALL=C date --utc --date="@$SOURCE_DATE_EPOCH" '+%a, %d %b %Y %H:%M:%S +0000')
 TEXT
     chmod +x "$tree/debian/rules"
-    if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign) >"$log" 2>&1; then
+    if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign --ignore-builtin-builddeps) >"$log" 2>&1; then
         tail -n 30 "$log" >&2
         rm -rf "$work" "$log"
         fail "dpkg-buildpackage failed" "see above"

@@ -38,6 +38,27 @@ debian_root() {
     folder=$(cached "debian-$1-$2" "${*:3}" bootstrap "$1" "$2" minbase "${*:3}") && printf '%s\n' "$folder/root"
 }
 
+# unstable_swift_root: prints the folder of a Debian unstable with its Swift.
+unstable_swift_root() { debian_root sid amd64 swiftlang swiftlang-dev lld g++ git python3 pkg-config; }
+
+# fresh_debian_13 FOLDER: makes a system that has only Debian unstable's Swift, at /swift, and starts no services.
+fresh_debian_13() {
+    local system unstable
+    system=$(debian_root trixie amd64 "${quloud_swift_packages[@]}")
+    unstable=$(unstable_swift_root)
+    cp -a "$system" "$1"
+    mkdir "$1/swift"
+    cp -a "$unstable/usr/libexec/swift" "$1/swift/usr"
+    # The one library that this Swift needs in a newer version.
+    cp -a "$unstable"/usr/lib/x86_64-linux-gnu/libxml2.so.16* "$1/usr/lib/x86_64-linux-gnu"
+    printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$1/usr/sbin/policy-rc.d"
+    # It reaches the package registries as this machine does.
+    mkdir -p "$1/usr/local/share"
+    cp -a /usr/local/share/ca-certificates "$1/usr/local/share"
+    [ ! -e "$1/usr/sbin/update-ca-certificates" ] || chroot "$1" update-ca-certificates >/dev/null
+    ! command -v micromamba >/dev/null || cp "$(command -v micromamba)" "$1/usr/bin"
+}
+
 # inside ROOT [SOURCE=TARGET]... -- COMMAND...: runs with that root folder, in which SOURCE is mounted at TARGET.
 inside() {
     local architecture
