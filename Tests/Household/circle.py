@@ -14,9 +14,10 @@ from network import BROKER_PORT
 from story import Skipped, eventually, expect
 
 AWAY, NO_BROKER = 3, 20
-TRACE = "/var/lib/quloud/broker.trace"
+# The one folder that the broker may write to.
+TRACE = "/var/lib/quloud/broker/server/store/trace"
 TRACING_BROKER = f"""#!/bin/sh
-exec {shutil.which("nats-server")} "$@" --trace --log {TRACE}
+exec {shutil.which("nats-server")} "$@" --trace --log store/trace
 """
 
 

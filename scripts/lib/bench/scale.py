@@ -154,12 +154,14 @@ class Network(Quloud):
     def traced_server(self) -> str:
         """A nats-server whose garbage collector writes to the broker's log, and which serves profiles on loopback."""
         server = self.options.nats_server or shutil.which("nats-server") or "/usr/sbin/nats-server"
+        if not os.path.realpath(server).startswith(("/usr/bin/", "/usr/sbin/", "/usr/local/bin/", "/usr/local/sbin/")):
+            raise Failure(f"the broker's sandbox would hide {server}: copy it to /usr/local/bin")
         path = str(self.sandbox.path("nats-server"))
         with open(path, "w", encoding="utf-8") as file:
             file.write(f'#!/bin/sh\n[ "$1" = -c ] && export GODEBUG=gctrace=1 '
                        f'&& set -- "$@" --profile {self.profile_port}\n'
                        f'exec {shlex.quote(os.path.abspath(server))} "$@"\n')
-        os.chmod(path, 0o700)
+        os.chmod(path, 0o755)
         return path
 
     def memory(self) -> int:

@@ -9,6 +9,8 @@ actor LocalPlace: ServerPlace {
     private static let lockMax: Duration = .seconds(10)
     /// For the dynamic loader, the resolver and Go's runtime. Not all of /usr, where a data directory may be.
     private static let systemFiles = [
+        // Where a script in `[broker] server` finds the server.
+        "/usr/sbin", "/usr/local/bin", "/usr/local/sbin",
         "/bin", "/lib", "/lib64", "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/share/zoneinfo", "/dev/urandom",
         "/etc/gai.conf", "/etc/host.conf", "/etc/hosts", "/etc/ld.so.cache", "/etc/localtime", "/etc/nsswitch.conf",
         "/etc/resolv.conf", "/proc/self", "/proc/sys/net/core/somaxconn", "/sys/fs/cgroup",
