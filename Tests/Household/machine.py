@@ -115,6 +115,9 @@ class Machine:
         self.path("/tmp").chmod(0o1777)
         for name in "ld.so.cache", "alternatives", "os-release":
             subprocess.run(["cp", "-a", f"/etc/{name}", self.path("/etc")], check=True)
+        # Debian 13's pip does not start without them.
+        self.path("/etc/ssl/certs").mkdir(parents=True)
+        shutil.copy("/etc/ssl/certs/ca-certificates.crt", self.path("/etc/ssl/certs"))
         for name, text in (("passwd", "root:x:0:0::/root:/bin/sh\n"), ("group", "root:x:0:\n"),
                            ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
                            ("hosts", self.home.internet.hosts)):
