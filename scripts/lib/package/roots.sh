@@ -53,6 +53,7 @@ fresh_debian_13() {
     cp -a "$unstable"/usr/lib/x86_64-linux-gnu/libxml2.so.16* "$1/usr/lib/x86_64-linux-gnu"
     printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$1/usr/sbin/policy-rc.d"
     # It reaches the package registries as this machine does.
+    apt_settings >"$1/etc/apt/apt.conf.d/99host"
     mkdir -p "$1/usr/local/share"
     cp -a /usr/local/share/ca-certificates "$1/usr/local/share"
     [ ! -e "$1/usr/sbin/update-ca-certificates" ] || chroot "$1" update-ca-certificates >/dev/null
