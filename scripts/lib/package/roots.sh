@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced after setup.sh. Other versions and architectures of Debian, each in a folder of the cache. Needs root.
+# Sourced after setup.sh and nats-servers.sh. Other versions and architectures of Debian, each in a folder of the cache. Needs root.
 
 # What a Swift toolchain needs of the system.
 # shellcheck disable=SC2034  # For the scripts that source this one.
@@ -13,13 +13,10 @@ on() {
     python3 -B "${root:?}/scripts/lib/package/emulate.py" "$qemu" "${@:2}"
 }
 
-# qemu_program PROCESSOR: prints the path of a static emulator.
+# qemu_program PROCESSOR: prints the path of a static emulator. Debian 12's lacks execveat, which starts the broker.
 qemu_program() {
-    if [ "$(cut -d . -f 1 /etc/debian_version)" = 12 ]; then
-        unpacked_program qemu-user-static "usr/bin/qemu-$1-static"
-    else
-        unpacked_program qemu-user "usr/bin/qemu-$1"
-    fi
+    local folder
+    folder=$(cached qemu-user unstable unpack_unstable amd64 qemu-user) && printf '%s\n' "$folder/usr/bin/qemu-$1"
 }
 
 # apt_settings: how this machine reaches its mirror.
