@@ -27,6 +27,7 @@ def installer(start, archive):
     install = "/root/quloud-*-linux-*/install"
     browser = Browser(machine.network, machine.does(install))
     browser.creates_a_node()
+    machine.does_at_last("journalctl --unit quloud | grep -q node.started")
     confinement.check(machine.does, machine.root, "/opt/quloud/lib/nats-server")
     expect(not link_in(machine.does(install)), "installing again upgrades the node, and prints no link")
     machine.ends()
