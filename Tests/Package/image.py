@@ -93,6 +93,8 @@ def story(image, folder):
         browser.adds_a_set("documents", "/files")
         eventually("a backup succeeds", lambda: does(engine, "quloud backup documents"))
         confinement.check(lambda line: does(engine, line), engine.files_of(NODE), "/opt/quloud/lib/nats-server")
+        # As after a move with root's cp -r.
+        does(engine, "chown 0 /var/lib/quloud /var/lib/quloud/*.key")
         compose(engine, "down")
         compose(engine, "up", "--detach")
         eventually("the session works in the new container", browser.is_signed_in_to_a_node)
