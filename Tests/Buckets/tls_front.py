@@ -12,7 +12,6 @@ from network import shell
 def serve(machine, port):
     """Returns the endpoint. The machine trusts its certificate, which is for the name localhost only."""
     key, certificate = machine.root / "front.key", machine.path("/etc/ssl/certs/ca-certificates.crt")
-    certificate.parent.mkdir(parents=True)
     shell("openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost "
           f"-keyout {key} -out {certificate}")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
