@@ -30,7 +30,7 @@ def main(debian, swift):
         # Only the build leaves the engine's network.
         compose(engine, f"--podman-build-args=--network=ns:/proc/{engine.outside}/ns/net", "up", "--detach",
                 settings=["BUILD_IMAGE=localhost/swift-base"], seconds=5400)
-        opens_the_link(engine).creates_a_node(name="attic")
+        opens_the_link(engine).creates_a_node(name="attic", pageHost="nas.local")
         eventually("the node has its broker", lambda: "JetStream is enabled" in does(engine, "quloud doctor", status=None))
         engine.does("podman", "healthcheck", "run", NODE)
     finally:
