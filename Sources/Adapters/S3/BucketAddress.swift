@@ -4,7 +4,7 @@ package struct BucketAddress: Sendable, Equatable, CustomStringConvertible {
     /// Empty, or ending in a slash.
     let prefix: String
 
-    /// Accepts only characters that need no escaping: versions of libcurl disagree on how to sign an escaped path.
+    /// Accepts only characters that need no escaping, because requests use the path as it is.
     package init?(_ text: String) {
         guard text.lowercased().hasPrefix("s3://"), text.utf8.count <= 800 else { return nil }
         var parts = text.dropFirst(5).split(separator: "/", omittingEmptySubsequences: false)

@@ -49,7 +49,7 @@ package final class S3Client: Sendable {
     /// A copy can fail after its status of 200 was sent, so only the body confirms it.
     func copy(_ key: String, to target: String) async throws(BlobStoreError) {
         let source = S3Request(method: "GET", key: key).target(in: settings.address)
-        let request = S3Request(method: "PUT", key: target, headers: ["x-amz-copy-source: \(source)"])
+        let request = S3Request(method: "PUT", key: target, headers: ["x-amz-copy-source": source])
         try await confirm(request, to: "write") {
             $0.status == 200 && S3Document($0.body)?["CopyObjectResult/ETag"].first != nil
         }

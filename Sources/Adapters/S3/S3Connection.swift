@@ -1,5 +1,4 @@
 import CCurl
-import QuloudCrypto
 import QuloudSystem
 import Synchronization
 
@@ -24,24 +23,13 @@ final class S3Connection: Sendable {
                 curl_easy_reset(handle)
                 curl_slist_free_all(headers)
             }
-            for header in Self.headers(of: request, credentials) { headers = curl_slist_append(headers, header) }
+            for header in request.signedHeaders(settings, credentials) { headers = curl_slist_append(headers, header) }
             quloud_curl_pointer(handle, CURLOPT_HTTPHEADER, headers)
             quloud_curl_text(handle, CURLOPT_URL, "\(settings.endpoint)\(request.target(in: settings.address))")
             quloud_curl_text(handle, CURLOPT_CUSTOMREQUEST, request.method)
-            quloud_curl_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(settings.region):s3")
-            quloud_curl_text(handle, CURLOPT_USERNAME, credentials.keyID)
-            quloud_curl_text(handle, CURLOPT_PASSWORD, credentials.secret)
             Self.configure(handle, settings)
             return Self.perform(request, on: handle, Transfer(handle, request.responseMax, isCancelled))
         }
-    }
-
-    /// libcurl 7.88 does not add the payload's hash, by which the server verifies what it received.
-    private static func headers(of request: S3Request, _ credentials: S3Credentials) -> [String] {
-        var headers = request.headers + ["x-amz-content-sha256: \(SHA256.hash(request.body).hex)"]
-        if request.method == "PUT" { headers.append("Content-Type: application/octet-stream") }
-        if let token = credentials.sessionToken { headers.append("x-amz-security-token: \(token)") }
-        return headers
     }
 
     private static func configure(_ handle: UnsafeMutableRawPointer, _ settings: S3Settings) {

@@ -1,6 +1,8 @@
 /// The URL of an S3 service: a scheme, a host and perhaps a port. Without a scheme, it is HTTPS.
 package struct S3Endpoint: Sendable, Equatable, CustomStringConvertible {
     package let description: String
+    /// The host, and the port unless it is the usual one.
+    let authority: String
 
     package init?(_ text: String) {
         var rest = text.lowercased()[...]
@@ -17,6 +19,7 @@ package struct S3Endpoint: Sendable, Equatable, CustomStringConvertible {
             && host.dropFirst().dropLast().allSatisfy { "0123456789abcdef:.".contains($0) }
         guard !host.isEmpty, isIPv6 || host.utf8.allSatisfy(\.isUnreserved) else { return nil }
         description = (scheme ?? "https://") + rest
+        authority = String(rest.hasSuffix(scheme == "http://" ? ":80" : ":443") ? host : rest)
     }
 
     package static func isRegion(_ text: String) -> Bool {

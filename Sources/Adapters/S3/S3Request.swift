@@ -5,16 +5,21 @@ struct S3Request: Sendable {
     /// Below the store's prefix; nil for the bucket itself.
     let key: String?
     var query: [String: String] = [:]
-    var headers: [String] = []
+    /// By their names, in lower case.
+    var headers: [String: String] = [:]
     var body: [UInt8] = []
     var responseMax = 4 << 20
 
-    /// The path and query in SigV4's canonical form. libcurl 7.88 signs them as given, without sorting or escaping.
-    func target(in address: BucketAddress) -> String {
-        let path = "/" + address.bucket + (key.map { "/" + address.prefix + $0 } ?? "")
-        let pairs = query.sorted { $0.key < $1.key }.map { "\($0.key)=\(Self.escaped($0.value))" }
-        return pairs.isEmpty ? path : path + "?" + pairs.joined(separator: "&")
+    func path(in address: BucketAddress) -> String {
+        "/" + address.bucket + (key.map { "/" + address.prefix + $0 } ?? "")
     }
+
+    /// Sorted and escaped, as it is signed.
+    var canonicalQuery: String {
+        query.sorted { $0.key < $1.key }.map { "\($0.key)=\(Self.escaped($0.value))" }.joined(separator: "&")
+    }
+
+    func target(in address: BucketAddress) -> String { path(in: address) + (query.isEmpty ? "" : "?" + canonicalQuery) }
 
     private static func escaped(_ text: String) -> String {
         text.utf8.map { $0.isUnreserved ? String(Unicode.Scalar($0)) : "%" + Hex.encode([$0]).uppercased() }.joined()

@@ -1,0 +1,45 @@
+import Glibc
+import QuloudCrypto
+
+/// AWS Signature Version 4. libcurl can sign too, but the one in Debian 13 gets some escaped queries wrong.
+extension S3Request {
+    private static let algorithm = "AWS4-HMAC-SHA256"
+
+    /// All headers of the request, as "name: value", with its signature.
+    func signedHeaders(_ settings: S3Settings, _ credentials: S3Credentials) -> [String] {
+        let moment = Self.currentTime()
+        let payloadHash = SHA256.hash(body).hex
+        var all = headers
+        all["host"] = settings.endpoint.authority
+        all["x-amz-date"] = moment
+        all["x-amz-content-sha256"] = payloadHash
+        all["x-amz-security-token"] = credentials.sessionToken
+        if method == "PUT" { all["content-type"] = "application/octet-stream" }
+
+        let sorted = all.sorted { $0.key < $1.key }
+        let names = sorted.map(\.key).joined(separator: ";")
+        let headerLines = sorted.map { "\($0.key):\($0.value)\n" }.joined()
+        let canonical = [method, path(in: settings.address), canonicalQuery, headerLines, names, payloadHash]
+        let requestHash = SHA256.hash(Array(canonical.joined(separator: "\n").utf8)).hex
+
+        let scopeParts = [String(moment.prefix(8)), settings.region, "s3", "aws4_request"]
+        let scope = scopeParts.joined(separator: "/")
+        let statement = [Self.algorithm, moment, scope, requestHash].joined(separator: "\n")
+        var key = Array("AWS4\(credentials.secret)".utf8)
+        for part in scopeParts { key = HMACSHA256.authenticate(key: key, parts: Array(part.utf8)).bytes }
+        let signature = HMACSHA256.authenticate(key: key, parts: Array(statement.utf8)).hex
+
+        let proof = "Credential=\(credentials.keyID)/\(scope), SignedHeaders=\(names), Signature=\(signature)"
+        return sorted.map { "\($0.key): \($0.value)" } + ["Authorization: \(Self.algorithm) \(proof)"]
+    }
+
+    /// Such as 20270102T030405Z.
+    private static func currentTime() -> String {
+        var seconds = time(nil)
+        var parts = tm()
+        gmtime_r(&seconds, &parts)
+        var text = [UInt8](repeating: 0, count: 32)
+        let count = strftime(&text, text.count, "%Y%m%dT%H%M%SZ", &parts)
+        return String(decoding: text.prefix(count), as: UTF8.self)
+    }
+}
