@@ -32,7 +32,11 @@ struct TLSTests {
         if hasRoutes { settings.routes = BrokerRoutes(alternatives: { [] }) }
         var failure: NATSError?
         do throws(NATSError) { _ = try await NATSConnection.connect(settings) } catch { failure = error }
-        #expect(failure?.kind == .unreachable && failure?.detail == "timed out during the login")
+        #expect(failure?.kind == .unreachable, "\(failure as Any)")
+        // libnats 3.10 gives up by itself, and uses its own words.
+        #expect(
+            failure?.detail == "timed out during the login" || !hasRoutes && failure?.detail.contains("Timeout") == true
+        )
     }
 
     @Test(arguments: NATSServers.all)

@@ -186,7 +186,7 @@ final class NATSCore: @unchecked Sendable {
             let address = (try? BrokerAddress(self.settings.urls.first ?? ""))?.description ?? "broker"
             let error = LibraryStatus.connectError(status, address)
             // `watchHandshakes` has cut it, and no certificate is to blame.
-            if error.kind == .tlsFailed, settings.urls.count == 1,
+            if [.tlsFailed, .disconnected].contains(error.kind), settings.urls.count == 1,
                 ContinuousClock.now - began >= Duration.seconds(Self.handshakeSilenceMax)
             {
                 let step = status == NATS_SSL_ERROR ? "TLS handshake" : "login"
