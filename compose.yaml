@@ -11,7 +11,7 @@ services:
     hostname: ${QULOUD_HOSTNAME:-quloud}
     environment:
       # Schedules and retention go by local time.
-      TZ: ${TZ:-UTC}
+      TZ:   # passed on if it is set; podman-compose 1.3 cannot give it a default
     restart: unless-stopped
     init: true
     ports:

@@ -27,7 +27,7 @@ ip link set lo up
 mount --bind "$0" "$0" && cd "$0"
 mount -t proc proc proc && mount -t tmpfs -o mode=755 tmpfs dev
 for device in null urandom; do touch dev/$device; mount --bind /dev/$device dev/$device; done
-pivot_root . mnt && umount -l /mnt
+pivot_root . mnt && export PATH=/bin && umount -l /mnt
 exec /bin/sh -c 'echo up; while :; do sleep 1000; done'
 """
 SETTINGS = {"PATH": "/bin", "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "1 MiB",
