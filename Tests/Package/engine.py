@@ -49,7 +49,8 @@ class Engine:
         """In the engine's network and folder."""
         settings = f"CONTAINERS_CONF={self.folder}/containers.conf", f"CONTAINERS_STORAGE_CONF={self.folder}/storage.conf"
         return run("nsenter", "--target", self.process.pid, "--mount", "--net", f"--wdns={self.project}",
-                   "env", "-u", "QULOUD", f"PATH={os.environ['PATH']}:/usr/sbin", *settings, *command, **options)
+                   "env", "-u", "QULOUD", f"PATH={os.environ['PATH']}:/usr/sbin", "PODMAN_IGNORE_CGROUPSV1_WARNING=1",
+                   *settings, *command, **options)
 
     def files_of(self, container):
         return Path(f"/proc/{self.does('podman', 'inspect', '--format={{.State.Pid}}', container).split()[-1]}/root")
