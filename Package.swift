@@ -51,41 +51,65 @@ let package = Package(
             name: "QuloudCore", dependencies: ["QuloudCrypto", "QuloudErasure", "QuloudZstd"],
             path: "Sources/Storage/Core"),
         .target(
-            name: "QuloudOwner", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudZstd"],
-            path: "Sources/Storage/Owner"),
-        .target(name: "QuloudHolder", dependencies: ["QuloudCore", "QuloudCrypto"], path: "Sources/Storage/Holder"),
-        .target(name: "QuloudLinks", dependencies: ["QuloudCore", "QuloudCrypto"], path: "Sources/Storage/Links"),
+            name: "QuloudRuntime", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem"],
+            path: "Sources/Storage/Runtime"),
         .target(
-            name: "QuloudServices", dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudSystem"],
+            name: "QuloudMembership", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime", "QuloudSystem"],
+            path: "Sources/Storage/Membership"),
+        .target(
+            name: "QuloudOwner", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime", "QuloudZstd"],
+            path: "Sources/Storage/Owner"),
+        .target(
+            name: "QuloudHolder", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime"],
+            path: "Sources/Storage/Holder"),
+        .target(
+            name: "QuloudLinks", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime"],
+            path: "Sources/Storage/Links"),
+        .target(
+            name: "QuloudServices",
+            dependencies: [
+                "QuloudCore", "QuloudHolder", "QuloudMembership", "QuloudOwner", "QuloudRuntime", "QuloudSystem",
+            ],
             path: "Sources/Storage/Services"),
 
         // Extensions build on Storage, and only Jobs and Rooms on other extensions. BFV, Stores and Worker have their
         // adapters.
         .target(
             name: "QuloudDatabases",
-            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem"],
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudRuntime", "QuloudServices", "QuloudSystem",
+            ],
             path: "Sources/Extensions/Databases"),
+        .target(
+            name: "QuloudDelegation",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudMembership", "QuloudOwner", "QuloudRuntime",
+                "QuloudServices", "QuloudSystem",
+            ], path: "Sources/Extensions/Delegation"),
         .target(
             name: "QuloudEventLogs",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices", "QuloudSystem", "QuloudZstd",
+                "QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudRuntime", "QuloudServices", "QuloudSystem",
+                "QuloudZstd",
             ], path: "Sources/Extensions/EventLogs"),
         .target(
-            name: "QuloudSearch", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudServices"],
+            name: "QuloudSearch",
+            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudOwner", "QuloudRuntime", "QuloudServices"],
             path: "Sources/Extensions/Search"),
         .target(
             name: "QuloudSharing",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudOwner", "QuloudServices", "QuloudSystem",
+                "QuloudCore", "QuloudCrypto", "QuloudHolder", "QuloudMembership", "QuloudOwner", "QuloudRuntime",
+                "QuloudServices", "QuloudSystem",
             ], path: "Sources/Extensions/Sharing"),
         .target(
-            name: "QuloudObjects", dependencies: ["QuloudCore", "QuloudOwner", "QuloudServices"],
+            name: "QuloudObjects", dependencies: ["QuloudCore", "QuloudOwner", "QuloudRuntime", "QuloudServices"],
             path: "Sources/Extensions/Objects"),
         .target(
             name: "QuloudJobs",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudSearch",
-                "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudMembership", "QuloudOwner",
+                "QuloudRuntime", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
             ], path: "Sources/Extensions/Jobs"),
         .target(
             name: "QuloudWorker",
@@ -95,8 +119,8 @@ let package = Package(
         .target(
             name: "QuloudRooms",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudOwner", "QuloudServices",
-                "QuloudSharing", "QuloudSystem",
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudHolder", "QuloudMembership", "QuloudOwner",
+                "QuloudRuntime", "QuloudServices", "QuloudSharing", "QuloudSystem",
             ], path: "Sources/Extensions/Rooms"),
         .target(
             name: "QuloudBFV", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRooms", "QuloudSystem"],
@@ -111,13 +135,13 @@ let package = Package(
 
         // Adapters: one technology each. They may import Core, but never one another.
         .target(
-            name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CNATS"],
+            name: "QuloudNATS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime", "QuloudSystem", "CNATS"],
             path: "Sources/Adapters/NATS"),
         .target(
             name: "QuloudSQLite", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CSQLite"],
             path: "Sources/Adapters/SQLite"),
         .target(
-            name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem"],
+            name: "QuloudFiles", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudRuntime", "QuloudSystem"],
             path: "Sources/Adapters/Files"),
         .target(
             name: "QuloudTLS", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CSSL"],
@@ -129,7 +153,8 @@ let package = Package(
         .target(
             name: "QuloudS3", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudSystem", "CCurl", "CExpat"],
             path: "Sources/Adapters/S3"),
-        .target(name: "QuloudDiscovery", dependencies: ["CAvahi"], path: "Sources/Adapters/Discovery"),
+        .target(
+            name: "QuloudDiscovery", dependencies: ["QuloudRuntime", "CAvahi"], path: "Sources/Adapters/Discovery"),
         .target(name: "QuloudMount", dependencies: ["QuloudSystem", "CFuse"], path: "Sources/Adapters/Mount"),
         .target(
             name: "QuloudMigration", dependencies: ["QuloudCore", "QuloudSystem"], path: "Sources/Adapters/Migration"),
@@ -138,8 +163,9 @@ let package = Package(
         .target(
             name: "QuloudPresentation",
             dependencies: [
-                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudJobs", "QuloudOwner",
-                "QuloudRooms", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "CQREncode",
+                "QuloudCore", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudJobs", "QuloudMembership",
+                "QuloudOwner", "QuloudRooms", "QuloudRuntime", "QuloudSearch", "QuloudServices", "QuloudSharing",
+                "QuloudSystem", "CQREncode",
             ], path: "Sources/App/Presentation"),
         .target(
             name: "QuloudArchive",
@@ -154,26 +180,48 @@ let package = Package(
             name: "QuloudPage",
             dependencies: [
                 "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
-                "QuloudObjects",
-                "QuloudPresentation", "QuloudRooms", "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD",
-                "CPageAssets",
+                "QuloudMembership", "QuloudObjects", "QuloudPresentation", "QuloudRooms", "QuloudRuntime",
+                "QuloudServices", "QuloudSharing", "QuloudSystem", "CMicroHTTPD", "CPageAssets",
             ], path: "Sources/App/Page", exclude: ["Assets"]),
         .target(name: "CPageAssets", path: "Sources/App/PageAssets", cSettings: [.unsafeFlags(["-std=gnu23"])]),
         .target(
+            name: "QuloudConfiguration",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudFiles", "QuloudOwner", "QuloudRuntime",
+                "QuloudS3", "QuloudServices", "QuloudSystem", "CTOML",
+            ], path: "Sources/App/Configuration"),
+        .target(
+            name: "QuloudControl", dependencies: ["QuloudCore", "QuloudRuntime", "QuloudServices", "QuloudSystem"],
+            path: "Sources/App/Control"),
+        .target(
+            name: "QuloudNotifications",
+            dependencies: [
+                "QuloudConfiguration", "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHTTP", "QuloudPresentation",
+                "QuloudRuntime", "QuloudServices", "QuloudSystem",
+            ], path: "Sources/App/Notifications"),
+        .target(
+            name: "QuloudReachability",
+            dependencies: [
+                "QuloudConfiguration", "QuloudCore", "QuloudCrypto", "QuloudDiscovery", "QuloudMembership",
+                "QuloudNetwork", "QuloudRuntime", "QuloudServices", "QuloudSystem",
+            ], path: "Sources/App/Reachability"),
+        .target(
             name: "QuloudDaemon",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles",
-                "QuloudHTTP", "QuloudHolder", "QuloudJobs", "QuloudLinks", "QuloudMigration", "QuloudNATS",
-                "QuloudNetwork", "QuloudObjects", "QuloudOwner", "QuloudPage", "QuloudPresentation", "QuloudSQLite",
-                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTLS",
-                "QuloudWorker", "QuloudBFV", "QuloudRooms", "QuloudS3", "CTOML",
+                "QuloudBFV", "QuloudConfiguration", "QuloudControl", "QuloudCore", "QuloudCrypto", "QuloudDatabases",
+                "QuloudDelegation", "QuloudDiscovery", "QuloudEventLogs", "QuloudFiles", "QuloudHolder", "QuloudJobs",
+                "QuloudLinks", "QuloudMembership", "QuloudMigration", "QuloudNATS", "QuloudNetwork",
+                "QuloudNotifications", "QuloudObjects", "QuloudOwner", "QuloudPage", "QuloudPresentation",
+                "QuloudReachability", "QuloudRooms", "QuloudRuntime", "QuloudS3", "QuloudSQLite", "QuloudSearch",
+                "QuloudServices", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTLS", "QuloudWorker", "CTOML",
             ], path: "Sources/App/Daemon"),
         .executableTarget(
             name: "quloud",
             dependencies: [
-                "QuloudArchive", "QuloudCore", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudJobs",
-                "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudRooms", "QuloudSystem", "QuloudBrowsing", "CBuild",
+                "QuloudArchive", "QuloudBrowsing", "QuloudConfiguration", "QuloudCore", "QuloudDaemon",
+                "QuloudDatabases", "QuloudDelegation", "QuloudEventLogs", "QuloudJobs", "QuloudMembership",
+                "QuloudMount", "QuloudOwner", "QuloudPresentation", "QuloudRooms", "QuloudRuntime", "QuloudSearch",
+                "QuloudServices", "QuloudSharing", "QuloudSystem", "CBuild",
             ], path: "Sources/App/CLI"),
 
         // Test support and tools, which are not shipped.
@@ -183,29 +231,30 @@ let package = Package(
         .target(
             name: "QuloudTestKit",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudSharing", "QuloudSystem", "CFaultDisk",
-                "CJobHooks", "CSeeded",
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudRuntime", "QuloudSharing", "QuloudSystem",
+                "CFaultDisk", "CJobHooks", "CSeeded",
             ], path: "Tests/Support/TestKit"),
         .target(name: "QuloudTestTraits", dependencies: ["QuloudTestKit"], path: "Tests/Support/Traits"),
         .target(
             name: "QuloudSimulation",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudEventLogs", "QuloudFiles", "QuloudHolder",
-                "QuloudLinks", "QuloudOwner", "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing",
-                "QuloudSystem", "QuloudTestKit", "CJobHooks", "CSQLite", "CSodium",
+                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDelegation", "QuloudEventLogs", "QuloudFiles",
+                "QuloudHolder", "QuloudLinks", "QuloudMembership", "QuloudOwner", "QuloudPresentation", "QuloudRuntime",
+                "QuloudSQLite", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTestKit", "CJobHooks",
+                "CSQLite", "CSodium",
             ], path: "Tests/Support/Simulation"),
         .target(
             name: "QuloudForeignBytes",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudEventLogs", "QuloudJobs",
-                "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudRooms", "QuloudS3", "QuloudSystem", "QuloudZstd",
+                "QuloudConfiguration", "QuloudControl", "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery",
+                "QuloudEventLogs", "QuloudJobs", "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudRooms", "QuloudS3",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",
             dependencies: [
-                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudFiles", "QuloudOwner",
-                "QuloudRooms", "QuloudSharing", "QuloudSQLite", "QuloudSystem",
+                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudErasure", "QuloudFiles", "QuloudOwner", "QuloudRooms",
+                "QuloudRuntime", "QuloudSQLite", "QuloudSharing", "QuloudSystem",
             ], path: "Tests/Programs/bench"),
         .executableTarget(
             name: "quloud-simulate", dependencies: ["QuloudSimulation", "QuloudSystem", "QuloudTestKit"],
@@ -218,7 +267,7 @@ let package = Package(
             name: "QuloudCoreTests",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner",
-                "QuloudSharing", "QuloudSystem", "QuloudTestKit", "QuloudZstd",
+                "QuloudRuntime", "QuloudSharing", "QuloudSystem", "QuloudTestKit", "QuloudZstd",
             ], exclude: ["Vectors"]),
         .testTarget(
             name: "QuloudSQLiteTests",
@@ -251,13 +300,15 @@ let package = Package(
         .testTarget(
             name: "QuloudServicesTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner",
-                "QuloudObjects", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing",
-                "QuloudSystem", "QuloudTestKit",
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudDelegation", "QuloudEventLogs", "QuloudHolder",
+                "QuloudMembership", "QuloudObjects", "QuloudOwner", "QuloudPresentation", "QuloudRuntime",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(
             name: "QuloudPresentationTests",
-            dependencies: ["QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudPresentation", "QuloudServices"]),
+            dependencies: [
+                "QuloudCore", "QuloudHolder", "QuloudOwner", "QuloudPresentation", "QuloudServices", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "QuloudPageTests",
             dependencies: [
@@ -268,33 +319,35 @@ let package = Package(
         .testTarget(
             name: "QuloudDaemonTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery", "QuloudFiles", "QuloudHTTP",
-                "QuloudHolder", "QuloudNATS", "QuloudNetwork",
-                "QuloudOwner", "QuloudPage", "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
+                "QuloudConfiguration", "QuloudControl", "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery",
+                "QuloudFiles", "QuloudHTTP", "QuloudHolder", "QuloudMembership", "QuloudNATS", "QuloudNetwork",
+                "QuloudNotifications", "QuloudOwner", "QuloudPage", "QuloudReachability", "QuloudRuntime",
+                "QuloudSQLite", "QuloudServices", "QuloudSystem", "QuloudTestKit",
             ]),
         .testTarget(name: "QuloudForeignBytesTests", dependencies: ["QuloudForeignBytes", "QuloudTestKit"]),
         .testTarget(
             name: "QuloudCommandTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs",
-                "QuloudJobs", "QuloudPresentation", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "QuloudBFV", "QuloudRooms", "quloud",
+                "QuloudBFV", "QuloudBrowsing", "QuloudConfiguration", "QuloudCore", "QuloudCrypto", "QuloudDaemon",
+                "QuloudDatabases", "QuloudEventLogs", "QuloudJobs", "QuloudMembership", "QuloudPresentation",
+                "QuloudRooms", "QuloudRuntime", "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem",
+                "QuloudTestKit", "quloud",
             ]),
         .testTarget(
             name: "QuloudJobsTests",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHolder", "QuloudJobs", "QuloudOwner",
-                "QuloudSearch", "QuloudSharing",
-                "QuloudSQLite", "QuloudStores", "QuloudSystem", "QuloudTestKit", "QuloudWorker", "CCrypto",
+                "QuloudSearch", "QuloudSharing", "QuloudStores", "QuloudSystem", "QuloudTestKit", "QuloudWorker",
+                "CCrypto",
             ]),
         .testTarget(
             name: "QuloudRoomsTests",
             dependencies: [
-                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudRooms", "QuloudSharing",
-                "QuloudSystem", "QuloudTestKit",
+                "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudRooms", "QuloudRuntime",
+                "QuloudSharing", "QuloudSystem", "QuloudTestKit",
             ], exclude: ["Vectors", "check_vectors.py"]),
         .testTarget(name: "CompilerTests"),
-        .testTarget(name: "ModelTests", dependencies: ["QuloudSystem"]),
+        .testTarget(name: "ModelTests", dependencies: ["QuloudSystem", "QuloudTestKit"]),
         .testTarget(
             name: "CrashPointTests",
             dependencies: [
@@ -304,9 +357,9 @@ let package = Package(
         .testTarget(
             name: "EndToEndTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases", "QuloudEventLogs", "QuloudNATS",
-                "QuloudPresentation", "QuloudSQLite", "QuloudServices", "QuloudSharing", "QuloudSystem",
-                "QuloudTestKit", "quloud",
+                "QuloudConfiguration", "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDatabases",
+                "QuloudEventLogs", "QuloudNATS", "QuloudPresentation", "QuloudRuntime", "QuloudSQLite",
+                "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTestKit", "quloud",
             ]),
         .testTarget(
             name: "SimulationTests",
@@ -356,7 +409,8 @@ if Context.environment["QULOUD_TEST_TARGETS"] == "vectors" {
 func optimization(of target: Target) -> [String] {
     let offTheDataPath = [
         "quloud", "QuloudDaemon", "QuloudPage", "QuloudPresentation", "QuloudSharing", "QuloudJobs", "QuloudWorker",
-        "QuloudRooms", "QuloudBFV", "QuloudNetwork", "QuloudDiscovery", "QuloudHTTP",
+        "QuloudRooms", "QuloudBFV", "QuloudNetwork", "QuloudDiscovery", "QuloudHTTP", "QuloudConfiguration",
+        "QuloudControl", "QuloudNotifications", "QuloudReachability", "QuloudMembership", "QuloudDelegation",
     ]
     // They mostly wait for other code, and size is quicker to optimize for.
     let orchestrating = ["QuloudOwner", "QuloudServices"]

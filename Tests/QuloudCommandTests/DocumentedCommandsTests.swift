@@ -1,4 +1,5 @@
 import FoundationEssentials
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudTestKit

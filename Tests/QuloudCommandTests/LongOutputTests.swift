@@ -1,10 +1,12 @@
 import QuloudBrowsing
 import QuloudCore
 import QuloudPresentation
+import QuloudRuntime
 import Synchronization
 import Testing
 
 @testable import QuloudDaemon
+@testable import QuloudRuntime
 @testable import QuloudServices
 @testable import quloud
 
@@ -50,7 +52,7 @@ import Testing
                 calls += 1
                 return calls
             }
-            guard call > 1, let report = ByteBlock([1]) as? Wanted.Report else { throw DaemonStage.starting }
+            guard call > 1, let report = ByteBlock([1]) as? Wanted.Report else { throw Failure.starting }
             return report
         }
     }

@@ -1,6 +1,9 @@
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
+@testable import QuloudMembership
+@testable import QuloudReachability
 
 @Suite struct AdvertisedAddressesTests {
     private static let found = ["203.0.113.7:4222", "192.168.1.20:4222", "[2001:db8::1]:4222"]
@@ -13,7 +16,7 @@ import Testing
         configuration.broker.listen = listen
         configuration.broker.publicHost = publicHost
         configuration.links.mapsPorts = mapsPorts
-        return AdvertisedAddresses.list(configuration, port: 4222, found: found) { "attic" }
+        return Reachability.list(configuration, port: 4222, found: found) { "attic" }
     }
 
     @Test func thePublicHostComesFirst() {

@@ -7,6 +7,7 @@ import QuloudTestKit
 import Synchronization
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 /// Backups through a broker that fails, on every server version at hand.

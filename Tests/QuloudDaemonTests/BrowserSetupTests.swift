@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudPage
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct BrowserSetupTests {

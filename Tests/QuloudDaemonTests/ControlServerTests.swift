@@ -7,6 +7,7 @@ import QuloudTestKit
 import Synchronization
 import Testing
 
+@testable import QuloudControl
 @testable import QuloudDaemon
 
 @Suite struct ControlServerTests {
@@ -31,7 +32,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func workThatAStopCancelsIsReportedAsInterrupted() async throws {
         try await withTemporaryFolder { folder in
             let (path, service) = (folder + "/control.sock", Stuck())
-            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let server = try ControlServer(path: path, service: service, operations: NodeExtensions.operations)
             let client = try #require(ControlClient(path: path))
             let command = Task<Void, any Error> { _ = try await client.perform(SnapshotsRequest(), emit: { _ in }) }
             try await service.hasBegun.value()
@@ -57,7 +58,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func aCommandBeyondTheLimitIsRefusedByName() async throws {
         try await withTemporaryFolder { folder in
             let (path, service) = (folder + "/control.sock", Crowd(64))
-            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let server = try ControlServer(path: path, service: service, operations: NodeExtensions.operations)
             let commands = try (0..<64).map { _ in
                 let client = try #require(ControlClient(path: path))
                 return Task { _ = try? await client.perform(SnapshotsRequest()) { _ in } }
@@ -75,7 +76,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func aLongListOfPathsArrives() async throws {
         try await withTemporaryFolder { folder in
             let path = folder + "/control.sock"
-            let server = try ControlServer(path: path, service: Nothing(), logger: .silent)
+            let server = try ControlServer(path: path, service: Nothing(), operations: NodeExtensions.operations)
             let request = BackupRequest(
                 paths: Array(repeating: RawText(String(repeating: "/folder", count: 200)), count: 1000))
             await #expect(throws: Failure(.failed, "nothing is done here")) {
@@ -88,13 +89,13 @@ import Testing
     /// A reload closes the socket while the command that follows it is being turned away.
     @Test(.timeLimit(.minutes(10))) func aCommandThatNeverBeganIsToldToAskAgain() async throws {
         try await withTemporaryFolder { folder in
-            let (path, service) = (folder + "/control.sock", Stuck(error: DaemonStage.starting))
-            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let (path, service) = (folder + "/control.sock", Stuck(error: Failure.starting))
+            let server = try ControlServer(path: path, service: service, operations: NodeExtensions.operations)
             let client = try #require(ControlClient(path: path))
             let command = Task<Void, any Error> { _ = try await client.perform(SnapshotsRequest(), emit: { _ in }) }
             try await service.hasBegun.value()
             await server.drain()
-            await #expect(throws: DaemonStage.starting) { try await command.value }
+            await #expect(throws: Failure.starting) { try await command.value }
         }
     }
 
@@ -122,7 +123,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func anUnfinishedRequestDoesNotHoldUpTheEnd() async throws {
         try await withTemporaryFolder { folder in
             let path = folder + "/control.sock"
-            let server = try ControlServer(path: path, service: Nothing(), logger: .silent)
+            let server = try ControlServer(path: path, service: Nothing(), operations: NodeExtensions.operations)
             let silent = try ControlSocket.make()
             defer { close(silent) }
             #expect(try ControlSocket.withAddress(path) { connect(silent, $0, $1) } == 0)

@@ -5,6 +5,7 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
+@testable import QuloudControl
 @testable import QuloudDaemon
 
 @Suite struct ControlSocketModeTests {
@@ -18,7 +19,7 @@ import Testing
         try await withTemporaryFolder { folder in
             let path = folder + "/control.sock"
             let server = try ControlServer(
-                path: path, service: NoService(), logger: Logger(level: .error, style: .json))
+                path: path, service: NoService(), operations: NodeExtensions.operations)
             var status = stat()
             #expect(stat(path, &status) == 0)
             #expect(status.st_mode & 0o777 == 0o600)

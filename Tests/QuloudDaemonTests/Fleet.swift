@@ -6,6 +6,7 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 /// Several nodes in this process, each with its own data directory, over one embedded broker.
@@ -89,9 +90,8 @@ final class Fleet: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 do {
-                    try await QuloudNode.run(
-                        configuration, logger: Self.logger, stop: { _ = try? await stopped.value() },
-                        load: { configuration },
+                    try await Daemon(logger: Self.logger) { configuration }.run(
+                        configuration, until: { _ = try? await stopped.value() },
                         ready: { _ in started.fulfil(.success(true)) })
                 } catch {
                     started.fulfil(.failure(error))

@@ -11,6 +11,7 @@ import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite(.serialized) struct FleetTests {
@@ -238,10 +239,10 @@ import Testing
 
     /// Until so many holders announce themselves.
     private static func waitForHolders(_ count: Int, _ fleet: Fleet, _ owner: Configuration) async throws {
-        let assembly = try await NodeAssembly.open(owner, for: .command(needsFabric: true), logger: .silent)
-        let context = try assembly.services(isDaemon: false).owner().context
-        while try await Discovery(context).holders().count < count { try Task.checkCancellation() }
-        await assembly.close()
+        try await Node.with(owner, for: .command(needsFabric: true), logger: .silent) { node in
+            let context = try node.services.owner().context
+            while try await Discovery(context).holders().count < count { try Task.checkCancellation() }
+        }
     }
 
     /// Content and metadata of a tree, as one text.

@@ -5,6 +5,7 @@ import QuloudHolder
 import QuloudNATS
 import QuloudTestKit
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 /// A holder on the real broker that signs receipts, keeps nothing, and answers every challenge with something.

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuloudDaemon
+@testable import QuloudNotifications
 @testable import QuloudServices
 
 @Suite struct MailHeaderTests {

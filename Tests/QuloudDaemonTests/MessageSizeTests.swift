@@ -4,6 +4,7 @@ import QuloudHTTP
 import Testing
 
 @testable import QuloudDaemon
+@testable import QuloudNotifications
 @testable import QuloudServices
 
 /// Long messages stay within what their receivers take.

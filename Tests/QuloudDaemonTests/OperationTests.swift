@@ -3,19 +3,20 @@ import QuloudCore
 import QuloudServices
 import Testing
 
+@testable import QuloudControl
 @testable import QuloudDaemon
 
 @Suite struct OperationTests {
     @Test func everyOperationHasANameOfItsOwn() {
-        let names = Operations.all.map { $0.name }
+        let names = NodeExtensions.operations.map { $0.name }
         #expect(Set(names).count == names.count)
     }
 
     @Test func anOperationThatNobodyKnowsIsRefused() throws {
         let known = try JSONEncoder().encode(OperationEnvelope(HealRequest()))
-        #expect(try JSONDecoder().decode(OperationEnvelope.self, from: known).operation is HealRequest)
+        #expect(try OperationEnvelope(Array(known), among: NodeExtensions.operations).operation is HealRequest)
         #expect(throws: DecodingError.self) {
-            try JSONDecoder().decode(OperationEnvelope.self, from: Data(#"{"name":"burn","request":{}}"#.utf8))
+            try OperationEnvelope(Array(#"{"name":"burn","request":{}}"#.utf8), among: NodeExtensions.operations)
         }
     }
 }

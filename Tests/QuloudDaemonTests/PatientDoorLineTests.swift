@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import QuloudDaemon
+@testable import QuloudMembership
 
 @Suite(.virtualTime) struct PatientDoorLineTests {
     /// Fails in the given ways, and then echoes.

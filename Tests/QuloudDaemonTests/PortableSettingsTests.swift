@@ -5,6 +5,7 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct PortableSettingsTests {

@@ -1,4 +1,5 @@
 import Foundation
+import QuloudControl
 import QuloudCore
 import QuloudDaemon
 import QuloudServices
@@ -10,7 +11,9 @@ import Testing
         let request = RestoreRequest(
             snapshot: "latest", paths: [odd, "/plain"], directory: odd, target: odd, overwrite: false)
         let line = try JSONEncoder().encode(OperationEnvelope(request))
-        #expect(try JSONDecoder().decode(OperationEnvelope.self, from: line).operation as? RestoreRequest == request)
+        #expect(
+            try OperationEnvelope(Array(line), among: NodeExtensions.operations).operation as? RestoreRequest == request
+        )
         #expect(String(decoding: try JSONEncoder().encode([odd]), as: UTF8.self) == #"["$'\/\\377\\047\\012'"]"#)
     }
 

@@ -6,6 +6,7 @@ import QuloudServices
 import QuloudSystem
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite(.serialized) struct RootKeysTests {

@@ -6,6 +6,7 @@ import QuloudTestKit
 import Synchronization
 import Testing
 
+@testable import QuloudControl
 @testable import QuloudDaemon
 @testable import QuloudServices
 
@@ -28,7 +29,7 @@ import Testing
     @Test(.timeLimit(.minutes(10))) func aListingWaitsForItsReaderButTheNodeStillStops() async throws {
         try await withTemporaryFolder { folder in
             let (path, service) = (folder + "/control.sock", Endless())
-            let server = try ControlServer(path: path, service: service, logger: .silent)
+            let server = try ControlServer(path: path, service: service, operations: NodeExtensions.operations)
             let reader = try ControlSocket.make()
             defer { close(reader) }
             #expect(try ControlSocket.withAddress(path) { connect(reader, $0, $1) } == 0)

@@ -6,6 +6,7 @@ import QuloudServices
 import QuloudSystem
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 /// What a node finds when it starts again after something happened to its databases.

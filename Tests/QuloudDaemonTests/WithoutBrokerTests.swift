@@ -9,7 +9,6 @@ import Testing
         let waiting = OperationEvent(Note(.brokerStuck, "the broker is unreachable; waiting"))
         let linked = OperationEvent(
             Note(.brokerStuck, "the broker is unreachable; only directly linked holders can be asked"))
-        #expect(OutageNotes.adapt(waiting, to: SnapshotsRequest.self, isLinked: { false }) == nil)
         #expect(OutageNotes.adapt(waiting, to: ListRequest.self, isLinked: { true }) == linked)
         #expect(OutageNotes.adapt(waiting, to: AuditRequest.self, isLinked: { true }) == linked)
         #expect(OutageNotes.adapt(waiting, to: AuditRequest.self, isLinked: { false }) == waiting)

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
@@ -31,8 +32,10 @@ import Testing
 
     @Test func aRequestIsTakenOnceByItsNodeAndAsItsKind() async throws {
         let node = RoomExtension(.init(ada.node, time: time, engine: FixedEngine(answer: []), evaluatesFor: []))
+        let router = RequestRouter(as: ada.node.id, time: time) { _ in }
         func ask(_ request: [UInt8], as kind: QuestionKind = .room) async throws -> [UInt8]? {
-            try await node.answer(Question(kind: kind, request: request, returnAddress: address, sender: mia.id))
+            let question = Question(kind: kind, request: request, returnAddress: address, sender: mia.id)
+            return try await node.requestHandlers[kind]?(question, router, nil)
         }
         let (good, late) = (try request(), try request())
         await #expect(throws: MessageError.self) { try await ask(good, as: .table) }

@@ -18,7 +18,7 @@ import Testing
         let addresses: [LinkAddress] = [.name("home.example", port: 4223), .name("fd00::5", port: 4223)]
         let paths: [NodeID: PeerPath] = [NodeID.numbered(2): .relayed(.unreachable)]
         var node = NodeServices(
-            node: .numbered(1), dataDirectory: "/d", isRunning: true, owner: .failure(unused),
+            node: .numbered(1), dataDirectory: "/d", isRunning: true, owner: { () throws(Failure) in throw unused },
             openTarget: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
             openScratch: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
             openStream: { _ in InMemoryTree() }, openStore: { _ in throw unused }, holderStatus: { nil },

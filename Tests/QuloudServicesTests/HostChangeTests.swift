@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import Testing
 
 @testable import QuloudServices

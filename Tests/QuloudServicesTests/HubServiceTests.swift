@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import QuloudServices
 import QuloudTestKit
 import QuloudTestTraits
@@ -9,15 +10,15 @@ import Testing
 @Suite(.virtualTime) struct HubServiceTests {
     private final class Broker: Sendable {
         private struct State {
-            var book = HubService.Book()
+            var book = HostRecord()
             var isDoorOpen = false
             var logins: [Bytes32] = []
         }
         private let state = Mutex(State())
-        var book: HubService.Book { state.withLock { $0.book } }
+        var book: HostRecord { state.withLock { $0.book } }
         var isDoorOpen: Bool { state.withLock { $0.isDoorOpen } }
         var logins: [Bytes32] { state.withLock { $0.logins } }
-        func keep(_ book: HubService.Book) { state.withLock { $0.book = book } }
+        func keep(_ book: HostRecord) { state.withLock { $0.book = book } }
         func admit(_ logins: [Bytes32], _ isOpen: Bool) {
             state.withLock { ($0.logins, $0.isDoorOpen) = (logins, isOpen) }
         }
@@ -75,7 +76,7 @@ import Testing
         let members = (1..<Roster.membersMax).map {
             Member(name: "m\($0)", node: .numbered(UInt64($0)), login: Bytes32(), joined: Timestamp(milliseconds: 0))
         }
-        broker.keep(HubService.Book(MemberList(members)))
+        broker.keep(HostRecord(MemberList(members)))
         let hub = hub(broker)
         _ = try await hub.invite("last", isTicket: true, within: .seconds(600))
         await #expect(throws: Failure.self) { try await hub.invite("more", isTicket: true, within: .seconds(600)) }
@@ -178,7 +179,7 @@ import Testing
     @Test func furtherAddressesAreNoMove() async throws {
         let hub = hub(Broker())
         let before = try #require(hub.friends.roster)
-        var changes = hub.friends.changes().makeAsyncIterator()
+        var changes = hub.friends.current.changes().makeAsyncIterator()
         await hub.advertise(["hub:4222", "lan:4222"])
         _ = await changes.next()
         let after = try Roster.verified(await hub.roster, by: fabric.publicKey)

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudSystem
 import QuloudTestKit
 import Synchronization

@@ -10,15 +10,15 @@ struct RelayShareTests {
         #expect(!open.hasLimit)
         #expect(byDay.hasLimit)
         let time = ManualTime()
-        let share = RelayShare(sharing: RateLimit(time, by: open), by: open, time: time)
+        let share = RelayShare(sharing: RateLimit(time) { open.rate(at: time.now) }, time: time)
         #expect(share.allowance == nil)
     }
 
     @Test func theRelayKeepsHalfTheRateAndTheHostPaysForIt() async throws {
         let time = ManualTime()
         let rule = try RateRule(["8 kbit/s"])
-        let limit = RateLimit(time, by: rule)
-        let share = RelayShare(sharing: limit, by: rule, time: time)
+        let limit = RateLimit(time) { rule.rate(at: time.now) }
+        let share = RelayShare(sharing: limit, time: time)
         limit.charge(100_000)
         let relaying = Task { await share.pay(1000) }
         await time.waitForSleepers(2)

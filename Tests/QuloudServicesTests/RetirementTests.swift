@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import QuloudServices
 import QuloudTestKit
 import Testing
@@ -28,7 +29,7 @@ import Testing
         let host = FabricHost(
             node: .numbered(11), name: "new-machine", signing: fabric, address: "hub:4222",
             channel: JoinChannel(authority: Bytes32()))
-        let book = HubService.Book(MemberList(gathering: .init(since: time.now.advanced(by: .seconds(1)))))
+        let book = HostRecord(MemberList(gathering: .init(since: time.now.advanced(by: .seconds(1)))))
         let hub = HubService(host, book: book, time: time, save: { _ in }, admit: { _, _ in })
         try await hub.exclude([.numbered(3)])
         let known = roster(host: 1, [(2, "garden"), (3, "shed")]).signed(by: fabric)

@@ -1,3 +1,4 @@
+import QuloudRuntime
 import Testing
 
 @testable import QuloudServices

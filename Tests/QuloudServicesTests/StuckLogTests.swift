@@ -15,7 +15,7 @@ import Testing
             keys: try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 9, count: OwnerKeys.rootCount))),
             catalog: InMemoryOwnerCatalog(), fabric: SimulatedFabric(time: time).owner(), time: time,
             entropy: SeededEntropy(seed: 9), settings: OwnerSettings(), ownNode: nil)
-        let logs = EventLogExtension(.success(EventLogs(spool, LogRules(), time: time)))
+        let logs = EventLogExtension(EventLogs(spool, LogRules(), time: time))
         let owner = OwnerService(context, tree: InMemoryTree(), sets: BackupSets([]), extensions: ExtensionList([logs]))
         _ = try await LogService(owner).append(
             LogPart(log: try LogName("door"), key: 1, texts: [try EventText("{}".utf8)]))

@@ -41,12 +41,12 @@ private final class Estate: Sendable {
             let (connection, index) = (fabric.holder(), InMemoryChunkIndex())
             var settings = HolderSettings()
             settings.reserveFreeBytes = 0
+            let sharing = SharingExtension(
+                trustee: number == 4 ? nil : Trustee(keys, over: InMemoryDeedStore()) { _ in })
             let context = HolderContext(
                 keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(), fabric: connection, time: time,
                 entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false },
-                requestHandlers: SharingExtension(
-                    trustee: number == 4 ? nil : Trustee(keys, over: InMemoryDeedStore()) { _ in }
-                ).requestHandlers, note: { _ in })
+                requestHandlers: { sharing.requestHandlers }, note: { _ in })
             let answers = AnswerQuestions(context)
             running.append(Task { await AcceptChunks(context).run() })
             running.append(
@@ -284,7 +284,7 @@ private final class Estate: Sendable {
         let mia = OwnerService(estate.heir, tree: InMemoryTree(), extensions: ExtensionList([SharingExtension()]))
         let unused = Failure(.notFound, "this node has no such part")
         var node = NodeServices(
-            node: .numbered(9), dataDirectory: "/d", isRunning: true, owner: .success(mia),
+            node: .numbered(9), dataDirectory: "/d", isRunning: true, owner: { mia },
             openTarget: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
             openScratch: { (_, _) throws(TreeError) in throw TreeError(.failed, unused.message) },
             openStream: { _ in InMemoryTree() }, openStore: { _ in throw unused }, holderStatus: { nil },

@@ -93,6 +93,11 @@ import Testing
         #expect(run.exit == .code(0) && run.output.contains("no alarm"), "\(run.output)")
     }
 
+    @Test func membersAgreeThroughReloadsClustersAndATakeover() async throws {
+        let run = try await simulate("--members", Self.seeds)
+        #expect(run.exit == .code(0) && run.output.contains("every invariant held"), "\(run.output)")
+    }
+
     /// Every way that is known, a few times each; over many seeds: `scripts/simulate --cheats`.
     @Test func whoCheatsIsCaughtAsOftenAsIsClaimed() async throws {
         let run = try await simulate("--cheats", "1")

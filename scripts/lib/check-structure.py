@@ -239,7 +239,7 @@ def main():
     check_flags()
     check_ports()
     sources = {path: code_only(lines(path)) for path in swift_sources()}
-    for finding in (*layout.import_findings(sources), *layout.order_findings(sources)):
+    for finding in (*layout.import_findings(sources), *layout.folder_findings(sources)):
         find(*finding)
     for path, code in sources.items():
         check_constructs(path, lines(path), code)

@@ -1,8 +1,10 @@
-"""The layout of the sources: what each target may import, and the order of the folders in Core and Owner."""
+"""The layout of the sources: what each target may import, and which of its folders may use which."""
 
 import re
 from collections.abc import Iterator
 from functools import cache
+from graphlib import CycleError, TopologicalSorter
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -15,13 +17,15 @@ def modules(names: str) -> set[str]:
 
 STANDARD = {"Glibc", "Dispatch", "Synchronization", "FoundationEssentials"}
 PURE = modules("Crypto Zstd Erasure") | {"Synchronization"}
-STORAGE = modules("Core Owner Holder Services")
-EXTENSIONS = modules("Databases EventLogs Jobs Objects Rooms Search Sharing")
+STORAGE = modules("Core Runtime Membership Owner Holder Services")
+EXTENSIONS = modules("Databases Delegation EventLogs Jobs Objects Rooms Search Sharing")
 ADAPTERS = modules("NATS SQLite Files HTTP Discovery Migration TLS Network S3")
-ADAPTER = STANDARD | modules("Core Crypto System")
+ADAPTER = STANDARD | modules("Core Crypto Runtime System")
 EXTENSION = PURE | STORAGE | modules("System") | {"FoundationEssentials"}
 VIEW = STANDARD | STORAGE | EXTENSIONS | modules("System")
-DAEMON = VIEW | ADAPTERS | modules("BFV Crypto Links Stores Worker Presentation Page")
+DAEMON = VIEW | ADAPTERS | modules("BFV Crypto Links Stores Worker")
+DAEMON |= modules("Configuration Control Notifications Page Presentation Reachability")
+SERVICE = modules("Core Crypto System") | {"FoundationEssentials", "Synchronization"}
 
 IMPORTS = {
     "Sources/Libraries/Crypto": {"CSodium", "CCrypto", "CKernels", "Glibc", "Synchronization"},
@@ -29,12 +33,16 @@ IMPORTS = {
     "Sources/Libraries/Erasure": {"CISAL"},
     "Sources/Libraries/System": STANDARD | {"CSystem"},
     "Sources/Storage/Core": PURE,
-    "Sources/Storage/Owner": PURE | modules("Core"),
-    "Sources/Storage/Holder": PURE | modules("Core"),
-    "Sources/Storage/Links": PURE | modules("Core"),
-    "Sources/Storage/Services": modules("Core Owner Holder System") | {"FoundationEssentials", "Synchronization"},
+    "Sources/Storage/Runtime": SERVICE,
+    "Sources/Storage/Membership": SERVICE | modules("Runtime"),
+    "Sources/Storage/Owner": PURE | modules("Core Runtime"),
+    "Sources/Storage/Holder": PURE | modules("Core Runtime"),
+    "Sources/Storage/Links": PURE | modules("Core Runtime"),
+    "Sources/Storage/Services": modules("Core Runtime Membership Owner Holder System")
+    | {"FoundationEssentials", "Synchronization"},
     "Sources/Extensions/BFV": ADAPTER | modules("Rooms"),
     "Sources/Extensions/Databases": EXTENSION,
+    "Sources/Extensions/Delegation": EXTENSION,
     "Sources/Extensions/EventLogs": EXTENSION,
     "Sources/Extensions/Jobs": EXTENSION | modules("EventLogs Search Sharing"),
     "Sources/Extensions/Objects": EXTENSION,
@@ -51,14 +59,18 @@ IMPORTS = {
     "Sources/Adapters/Files": ADAPTER,
     "Sources/Adapters/Migration": ADAPTER,
     "Sources/Adapters/HTTP": modules("System") | {"CCurl", "Synchronization"},
-    "Sources/Adapters/Discovery": STANDARD | {"CAvahi"},
+    "Sources/Adapters/Discovery": STANDARD | modules("Runtime") | {"CAvahi"},
     "Sources/Adapters/Mount": STANDARD | modules("System") | {"CFuse"},
     "Sources/App/Presentation": VIEW | {"CQREncode"},
     "Sources/App/Archive": VIEW | {"CArchive"},
     "Sources/App/Browsing": VIEW | modules("Presentation Mount"),
     "Sources/App/Page": VIEW | modules("Crypto Presentation Archive") | {"CMicroHTTPD", "CPageAssets"},
-    "Sources/App/Daemon": DAEMON | {"CTOML"},
-    "Sources/App/CLI": VIEW | modules("Presentation Archive Browsing Daemon Mount") | {"CBuild"},
+    "Sources/App/Configuration": VIEW | modules("Crypto Files S3") | {"CTOML"},
+    "Sources/App/Control": VIEW,
+    "Sources/App/Notifications": VIEW | modules("Configuration Crypto Files HTTP Presentation"),
+    "Sources/App/Reachability": VIEW | modules("Configuration Crypto Discovery Network"),
+    "Sources/App/Daemon": DAEMON,
+    "Sources/App/CLI": VIEW | modules("Presentation Archive Browsing Configuration Control Daemon Mount") | {"CBuild"},
     "Tests/Support/TestKit": ADAPTER | EXTENSIONS | {"CFaultDisk", "CJobHooks", "CSeeded"},
     "Tests/Support/Traits": modules("TestKit") | {"Glibc", "Testing"},
     "Tests/Support/ForeignBytes": DAEMON | modules("Zstd Daemon"),
@@ -124,20 +136,54 @@ def usable(folder: str | None, order: dict[str, str | None]) -> set[str]:
     return set() if folder is None else {folder} | usable(order[folder], order)
 
 
-def order_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
-    """Goes by the names of top-level types, so it misses a member that a later folder adds in an extension."""
-    for target, order in FOLDERS.items():
-        folders = {path: Path(path).parts[3] for path in sources if target_of(path) == target}
-        folders.pop(f"{target}/Overview.swift", None)
-        declared = {path: [found for line in sources[path] if (found := DECLARATION.match(line))] for path in folders}
-        homes = {found[3]: folders[path] for path in folders for found in declared[path]
-                 if not found[1] and "private" not in found[2]}
-        for path, folder in folders.items():
-            if folder not in order:
-                yield path, 1, f"files of {target} belong in one of {', '.join(order)}"
-                continue
-            allowed, own = usable(folder, order), {name for found in declared[path] for name in found.groups("")[2:]}
-            for number, line in enumerate(sources[path], 1):
-                for name in sorted(set(TYPE_NAME.findall(line)) - own):
-                    if homes.get(name, folder) not in allowed:
-                        yield path, number, f"{folder} must not use {name}, which is in {homes[name]}"
+def folder_of(path: str) -> str:
+    """A target's own files count as the folder "."."""
+    parts = Path(path).parts
+    return parts[3] if len(parts) > 4 else "."
+
+
+def uses(sources: dict[str, list[str]]) -> Iterator[tuple[str, int, str, str]]:
+    """Each place where a target's file names a top-level type of another folder, with the type and that folder.
+
+    It goes by names, so it misses a member that another folder adds in an extension.
+    """
+    declared = {path: [found for line in code if (found := DECLARATION.match(line))] for path, code in sources.items()}
+    homes = {found[3]: folder_of(path) for path in sources for found in declared[path]
+             if not found[1] and "private" not in found[2]}
+    for path, code in sources.items():
+        own = {name for found in declared[path] for name in found.groups("")[2:]}
+        for number, line in enumerate(code, 1):
+            for name in sorted(set(TYPE_NAME.findall(line)) - own):
+                if homes.get(name, folder_of(path)) != folder_of(path):
+                    yield path, number, name, homes[name]
+
+
+def order_findings(target: str, sources: dict[str, list[str]]) -> Iterator[Finding]:
+    order = FOLDERS[target]
+    for path in sources:
+        if folder_of(path) not in order and path != f"{target}/Overview.swift":
+            yield path, 1, f"files of {target} belong in one of {', '.join(order)}"
+    for path, number, name, home in uses(sources):
+        folder = folder_of(path)
+        if folder in order and home not in usable(folder, order):
+            yield path, number, f"{folder} must not use {name}, which is in {home}"
+
+
+def cycle_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
+    """One use for each step of a cycle."""
+    graph: dict[str, dict[str, tuple[str, int, str]]] = {}
+    for path, number, name, home in uses(sources):
+        graph.setdefault(folder_of(path), {}).setdefault(home, (path, number, name))
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as error:
+        cycle = error.args[1][::-1]
+        for folder, home in pairwise(cycle):
+            path, number, name = graph[folder][home]
+            yield path, number, f"{name} is in {home}, and the folders form a cycle: {' > '.join(cycle)}"
+
+
+def folder_findings(sources: dict[str, list[str]]) -> Iterator[Finding]:
+    for target in sorted({target_of(path) for path in sources}):
+        own = {path: code for path, code in sources.items() if target_of(path) == target}
+        yield from order_findings(target, own) if target in FOLDERS else cycle_findings(own)

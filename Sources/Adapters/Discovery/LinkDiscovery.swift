@@ -1,3 +1,5 @@
+import QuloudRuntime
+
 /// Announces this node's link port on the local network, and watches for those of other nodes.
 package enum LinkDiscovery {
     /// All current announcements, including this node's, or why Avahi cannot be used for now.
@@ -25,18 +27,17 @@ package enum LinkDiscovery {
     private static func keep(
         _ record: LinkRecord, _ port: UInt16?, _ loop: AvahiLoop, _ continuation: AsyncStream<State>.Continuation
     ) {
-        var pause = firstPause
+        var backoff = Backoff(firstPause, upTo: longestPause)
         while true {
             do throws(DiscoveryError) {
                 try follow(record, port, loop) { sightings in
-                    pause = firstPause
+                    backoff.reset()
                     continuation.yield(.success(sightings))
                 }
             } catch {
                 continuation.yield(.failure(error))
             }
-            guard loop.wait(pause) else { return continuation.finish() }
-            pause = min(pause * 2, longestPause)
+            guard loop.wait(backoff.next()) else { return continuation.finish() }
         }
     }
 

@@ -1,7 +1,9 @@
 import QuloudCore
+import QuloudRuntime
 import QuloudServices
 
 package struct SearchExtension: NodeExtension {
+    package static let component = ComponentName.search
     package static let operations: [any Operation.Type] = [IndexVaultRequest.self]
 
     /// Obtains the key to a vault of somebody else. `owner` is a name or the text of a card.

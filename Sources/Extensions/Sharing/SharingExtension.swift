@@ -1,10 +1,12 @@
 import QuloudCore
 import QuloudHolder
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import Synchronization
 
-package struct SharingExtension: NodeExtension {
+package struct SharingExtension: NodeExtension, TrustWatcher {
+    package static let component = ComponentName.sharing
     package static let operations: [any Operation.Type] = [
         ShareRequest.self, SharesRequest.self, EndShareRequest.self, OpenShareRequest.self, ContactRequest.self,
         TrustVaultRequest.self, EntitleRequest.self, EndEntitlementRequest.self, KeyRequestsRequest.self,
@@ -13,7 +15,7 @@ package struct SharingExtension: NodeExtension {
     ]
 
     let trusts = TrustWatch()
-    private let trustee: Trustee?
+    package let trustee: Trustee?
     /// The age from which status recommends new keys for a vault; zero for never.
     package var rotateAfter = Duration.zero
 
@@ -29,7 +31,11 @@ package struct SharingExtension: NodeExtension {
     }
 
     package var requestHandlers: [QuestionKind: RequestHandler] {
-        [.trust: { [trustee] in try await ActAsTrustee($1, trustee).answer($0, replays: $2) }]
+        let handler: RequestHandler = { [trustee] question, _, holder in
+            guard let holder else { return nil }
+            return try await ActAsTrustee(holder, trustee).answer(question)
+        }
+        return [.trust: handler]
     }
 
     /// Whenever the history went on, so that readers see what is new; and often enough to say no in time.

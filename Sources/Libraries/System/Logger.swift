@@ -1,3 +1,5 @@
+import Synchronization
+
 /// Writes one line per event to standard error, and hands the event on to whoever records it. A value that is passed around; there is no
 /// global one.
 ///
@@ -51,9 +53,17 @@ package struct Logger: Sendable {
         }
     }
 
+    /// Shared by all copies of a logger.
+    private final class Format: Sendable {
+        let current: Mutex<(level: Level, style: Style)>
+
+        init(_ level: Level, _ style: Style) { current = Mutex((level, style)) }
+    }
+
     /// The least important level that is written.
-    package let level: Level
-    package let style: Style
+    package var level: Level { format.current.withLock(\.level) }
+    package var style: Style { format.current.withLock(\.style) }
+    private let format: Format
     /// Lines begin with their priority, which the journal of systemd takes off again.
     package let showsPriority: Bool
     private let write: @Sendable (String) -> Void
@@ -64,7 +74,15 @@ package struct Logger: Sendable {
         level: Level, style: Style, showsPriority: Bool = false,
         write: @escaping @Sendable (String) -> Void = { StandardStream.error.write($0) }
     ) {
-        (self.level, self.style, self.showsPriority, self.write) = (level, style, showsPriority, write)
+        format = Format(level, style)
+        self.showsPriority = showsPriority
+        self.write = write
+    }
+
+    /// Makes this logger and its copies write as `other` does.
+    package func adoptFormat(of other: Logger) {
+        let new = other.format.current.withLock { $0 }
+        format.current.withLock { $0 = new }
     }
 
     /// A logger that writes nothing.

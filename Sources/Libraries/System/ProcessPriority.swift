@@ -16,6 +16,8 @@ package enum ProcessPriority {
     /// called before there are other threads.
     package static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }
 
+    package static var nice: Int { Int(getpriority(Int32(PRIO_PROCESS.rawValue), id_t(getpid()))) }
+
     /// What the system does not permit stays as it is.
     package static func set(nice: Int, disk: Disk) {
         guard let threads = opendir("/proc/self/task") else { return }

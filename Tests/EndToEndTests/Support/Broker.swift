@@ -13,7 +13,7 @@ struct Broker: Sendable {
 
     /// Of the broker's user `test`.
     static let password = "not a secret of anybody"
-    private static let everywhere = [
+    static let everywhere = [
         "QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM": "true", "QULOUD_HOLDER_RESERVE_FREE": "1 MiB",
         "QULOUD_LINKS_LAN_DISCOVERY": "false",
     ]

@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudFiles
 import QuloudOwner
+import QuloudRuntime
 import QuloudSQLite
 import QuloudSystem
 
@@ -17,7 +18,8 @@ struct ManifestWork {
     private func context(_ catalog: SQLiteOwnerCatalog) throws -> OwnerContext {
         let root = SecretBytes(copying: [UInt8](repeating: 1, count: OwnerKeys.rootCount))
         return OwnerContext(
-            keys: try OwnerKeys(root: root), catalog: catalog, fabric: DisconnectedFabric(), time: SystemTime(),
+            keys: try OwnerKeys(root: root), catalog: catalog, fabric: ConnectionSlot<any OwnerFabric>(),
+            time: SystemTime(),
             entropy: SystemEntropy(), settings: OwnerSettings(), ownNode: nil)
     }
 

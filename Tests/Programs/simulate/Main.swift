@@ -20,6 +20,7 @@ enum Main {
         if arguments.first == "--long-tail" { exit(LongTailReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--year" { exit(YearReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--quiet" { exit(QuietReport.run(Array(arguments.dropFirst()))) }
+        if arguments.first == "--members" { exit(MembersReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--cheats" { exit(CheatReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--durability" { exit(DurabilityReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--scale" { exit(ScaleReport.run(Array(arguments.dropFirst()))) }

@@ -1,7 +1,9 @@
+import QuloudConfiguration
 import QuloudDaemon
 import QuloudDatabases
 import QuloudEventLogs
 import QuloudJobs
+import QuloudMembership
 import QuloudPresentation
 import QuloudRooms
 import QuloudSearch

@@ -1,4 +1,5 @@
 import QuloudHolder
+import QuloudRuntime
 import QuloudTestKit
 import Synchronization
 import Testing
@@ -26,13 +27,13 @@ import Testing
     }
 
     @Test func whatIsKeptIsWrittenOnceAnHourAtMost() throws {
-        let writes = Mutex(0)
-        let absences = Absences { _ in writes.withLock { $0 += 1 } }
+        let store = InMemoryStateStore()
+        let absences = Absences(in: StateDirectory(store))
         for minute in 0..<120 {
             try absences.heard(node, within: Self.day, at: start.advanced(by: .seconds(minute * 60)))
         }
-        #expect(writes.withLock { $0 } == 2)
+        #expect(store.writes == 2)
         try absences.heard(.numbered(2), within: nil, at: start)
-        #expect(writes.withLock { $0 } == 2)
+        #expect(store.writes == 2)
     }
 }

@@ -1,4 +1,5 @@
 import QuloudHolder
+import QuloudRuntime
 import QuloudTestKit
 import Testing
 

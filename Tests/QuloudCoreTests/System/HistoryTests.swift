@@ -1,5 +1,6 @@
 import QuloudCrypto
 import QuloudHolder
+import QuloudRuntime
 import QuloudTestKit
 import Testing
 
@@ -196,19 +197,15 @@ extension SystemTests {
             _ head: HeadRecord, of owner: TestOwner, for chunk: ChunkID, provedBy other: TestOwner,
             at holder: TestHolder
         ) async throws -> HeadHeld? {
-            let (context, sent) = (owner.context, Captured())
+            let context = owner.context
             let claim = try other.context.keys.ownership.keys(of: chunk)
-            return try? await context.fabric.ask(holder.id, .keep, timeout: .seconds(5)) { address in
-                let request = RequestContext.fresh(
-                    for: holder.id, returnAddress: address, time: context.time, entropy: context.entropy)
+            return try? await context.peers.ask(holder.id, .keep, timeout: .seconds(5)) { request in
                 let put = HeadPut.signed(
                     head.bytes, replacing: Bytes32(), context: request, chunks: [chunk], by: context.keys.head)
-                return sent.keep {
-                    try OwnershipRequest(.keepHead(put), context: request, chunks: [chunk]).signed(
-                        with: { _ in claim }, entropy: context.entropy)
-                }
+                return try OwnershipRequest(.keepHead(put), context: request, chunks: [chunk]).signed(
+                    with: { _ in claim }, entropy: context.entropy)
             } accept: {
-                try? HeadHeld.verified(Array($0), from: holder.id, request: sent.hash)
+                try? HeadHeld.verified(Array($0), from: holder.id, request: $1)
             }
         }
 

@@ -104,7 +104,9 @@ final class TestHolder: Sendable {
             keys: keys, index: index, heads: index, blobs: store(blobs), fabric: connection, time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: settings,
             isOwn: { await isOwn.value($0) }, witnessing: witnessing,
-            requestHandlers: SharingExtension(trustee: Trustee(keys, over: deeds) { _ in }).requestHandlers,
+            requestHandlers: { [sharing = SharingExtension(trustee: Trustee(keys, over: deeds) { _ in })] in
+                sharing.requestHandlers
+            },
             note: { _ in })
         let (context, connection, cheat, id) = (context, connection, cheat, keys.id)
         let honest = AnswerQuestions(context)

@@ -6,6 +6,7 @@ import QuloudServices
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct ConfigurationEditTests {
@@ -20,7 +21,7 @@ import Testing
     }
 
     private func content(_ file: String) throws -> String {
-        String(decoding: try SmallFile.read(file, sizeMax: 1 << 20), as: UTF8.self)
+        String(decoding: try BoundedFile.read(file, sizeMax: 1 << 20), as: UTF8.self)
     }
 
     @discardableResult

@@ -2,6 +2,7 @@ import Glibc
 import QuloudSystem
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 /// A folder that goes away with its last user.
@@ -91,28 +92,28 @@ private final class Folder: Sendable {
     @Test func filesThatAreTooLargeOrNoFilesAreRefused() throws {
         let large = try folder.write(String(repeating: "#", count: 101), to: "node.toml")
         #expect(throws: FileReadError(path: large, reason: .tooLarge(sizeMax: 100))) {
-            try SmallFile.read(large, sizeMax: 100)
+            try BoundedFile.read(large, sizeMax: 100)
         }
         #expect(throws: FileReadError(path: folder.path, reason: .notRegular)) {
-            try SmallFile.read(folder.path, sizeMax: 100)
+            try BoundedFile.read(folder.path, sizeMax: 100)
         }
         let fifo = folder.path + "/fifo"
         try #require(mkfifo(fifo, 0o600) == 0)
-        #expect(throws: FileReadError(path: fifo, reason: .notRegular)) { try SmallFile.read(fifo, sizeMax: 100) }
+        #expect(throws: FileReadError(path: fifo, reason: .notRegular)) { try BoundedFile.read(fifo, sizeMax: 100) }
     }
 
     @Test(arguments: [0o600, 0o400, 0o700])
     func aSecretThatOnlyItsOwnerCanAccessIsRead(mode: mode_t) throws {
         let path = try folder.write("s3cret", to: "secret", mode: mode)
-        try SmallFile.checkSecret(path)
-        #expect(try SmallFile.readSecret(path) == Array("s3cret".utf8))
+        try BoundedFile.checkSecret(path)
+        #expect(try BoundedFile.readSecret(path) == Array("s3cret".utf8))
     }
 
     @Test(arguments: [0o640, 0o604, 0o610, 0o602])
     func aSecretThatOthersCanAccessIsRefused(mode: mode_t) throws {
         let path = try folder.write("s3cret", to: "secret", mode: mode)
-        let error = #expect(throws: FileReadError.self) { try SmallFile.readSecret(path) }
-        #expect(throws: FileReadError.self) { try SmallFile.checkSecret(path) }
+        let error = #expect(throws: FileReadError.self) { try BoundedFile.readSecret(path) }
+        #expect(throws: FileReadError.self) { try BoundedFile.checkSecret(path) }
         let digits = "0" + String(mode, radix: 8)
         #expect(error?.description == "refusing to use \(path): other users can access it (mode \(digits))")
         #expect(error?.hint == "chmod 600 \(path)")
@@ -130,11 +131,11 @@ private final class Folder: Sendable {
         ]
         try FileDescriptor.open(Array(path.utf8), O_RDONLY)
             .setXattr(Array("system.posix_acl_access".utf8), entries.flatMap(\.self))
-        #expect(((try? SmallFile.readSecret(path)) != nil) == isRead)
+        #expect(((try? BoundedFile.readSecret(path)) != nil) == isRead)
     }
 
     @Test func anEmptySecretIsRefused() throws {
         let path = try folder.write("", to: "secret")
-        #expect(throws: FileReadError(path: path, reason: .empty)) { try SmallFile.readSecret(path) }
+        #expect(throws: FileReadError(path: path, reason: .empty)) { try BoundedFile.readSecret(path) }
     }
 }

@@ -2,6 +2,7 @@ import Glibc
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct ConfigurationTemplateTests {
@@ -19,12 +20,12 @@ import Testing
         let template = ConfigurationTemplate.render()
         // After a change of the table: QULOUD_WRITE_EXAMPLE=1 swift test --filter ConfigurationTemplateTests
         if getenv("QULOUD_WRITE_EXAMPLE") != nil { try write(template, to: Self.example) }
-        let example = try SmallFile.read(Self.example, sizeMax: 1 << 20)
+        let example = try BoundedFile.read(Self.example, sizeMax: 1 << 20)
         #expect(String(decoding: example, as: UTF8.self) == template)
     }
 
     @Test func theExampleHasExactlyTheKeysOfTheTableWithTheirDefaults() throws {
-        let text = String(decoding: try SmallFile.read(Self.example, sizeMax: 1 << 20), as: UTF8.self)
+        let text = String(decoding: try BoundedFile.read(Self.example, sizeMax: 1 << 20), as: UTF8.self)
         let entries = try TOMLDocument.entries(of: Array(uncommented(text).utf8)).filter {
             entry in entry.value != .table && !ConfigurationList.all.contains { $0.section == entry.path }
         }

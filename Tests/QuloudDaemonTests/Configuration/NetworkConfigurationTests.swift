@@ -2,6 +2,7 @@ import Foundation
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct NetworkConfigurationTests {

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct NotifyConfigurationTests {

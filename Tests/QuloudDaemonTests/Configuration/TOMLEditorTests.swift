@@ -1,6 +1,7 @@
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
 
 @Suite struct TOMLEditorTests {

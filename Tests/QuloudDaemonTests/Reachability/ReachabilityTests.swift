@@ -6,7 +6,9 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
+@testable import QuloudReachability
 
 /// Nothing here calls `run`, so nothing is sent.
 @Suite(.timeLimit(.minutes(10))) struct ReachabilityTests {
@@ -73,7 +75,8 @@ import Testing
     }
 
     @Test func theAddressThatTheBrokerSeesIsAnnouncedAndKept() async throws {
-        let reachability = Reachability(host, node: .numbered(1), linkPort: 4223, brokerPort: nil, logger: .silent)
+        let reachability = Reachability(of: .numbered(1), logger: .silent)
+        reachability.configure(host, linkPort: 4223)
         var changes = reachability.changes().makeAsyncIterator()
         reachability.note(seenByBroker: "203.0.113.9")
         await changes.next()

@@ -4,7 +4,9 @@ import QuloudServices
 import Synchronization
 import Testing
 
+@testable import QuloudConfiguration
 @testable import QuloudDaemon
+@testable import QuloudRuntime
 @testable import QuloudSystem
 
 @Suite struct LoggerTests {

@@ -37,7 +37,7 @@ final class TestNode: Sendable {
             addresses: [.endpoint(Endpoint(address, port: 4223))],
             subnets: [OwnNetwork.Subnet(address, prefixLength: 24)])
         var settings = LinkSettings()
-        settings.serves = kind == .holder
+        settings.serves = { [serves = kind == .holder] in serves }
         settings.network = { own }
         let (up, down) = (Latest(false), Latest(false))
 

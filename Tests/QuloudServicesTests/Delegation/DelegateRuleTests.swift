@@ -3,6 +3,7 @@ import QuloudOwner
 import QuloudTestKit
 import Testing
 
+@testable import QuloudDelegation
 @testable import QuloudServices
 
 @Suite struct DelegateRuleTests {

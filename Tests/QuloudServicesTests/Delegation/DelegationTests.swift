@@ -7,6 +7,7 @@ import QuloudTestTraits
 import Synchronization
 import Testing
 
+@testable import QuloudDelegation
 @testable import QuloudPresentation
 @testable import QuloudServices
 
@@ -59,7 +60,7 @@ private final class Circle {
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: blobs, fabric: fabric.holder(keys.id), time: time,
             entropy: SeededEntropy(seed: UInt64(number)), settings: HolderSettings(), isOwn: { _ in false },
-            requestHandlers: isOld ? [:] : repair.requestHandlers, note: { _ in })
+            requestHandlers: { isOld ? [:] : repair.requestHandlers }, note: { _ in })
         if number < 3 { running.append(Task { await AcceptChunks(context).run() }) }
         running.append(Task { try? await AnswerQuestions(context).run() })
         holders.append((context, blobs, repair))

@@ -1,9 +1,12 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudHolder
+import QuloudMembership
 import QuloudServices
 import QuloudTestKit
 import Testing
+
+@testable import QuloudDelegation
 
 /// What a holder accepts under a repair token.
 @Suite struct RepairTokenTests {
@@ -81,11 +84,10 @@ import Testing
         let (limited, listed) = (try TokenBench(), try TokenBench())
         try limited.holder.grants.set(Grant(bytes: 0), for: limited.delegate.id)
         #expect(try await limited.put(sealed) == .refused(.unknownOwner))
-        let (friends, now) = (FriendBook(), listed.time.now)
+        let (friends, now) = (listed.repair.friends, listed.time.now)
         let member = Member(name: "garden", node: listed.delegate.id, login: Bytes32(), joined: now)
         friends.learn(
             Roster(number: 1, issued: now, host: .numbered(1), hostName: "hub", addresses: [], members: [member]))
-        listed.repair.use(friends)
         #expect(try await listed.put(sealed) == .refused(.unknownOwner))
     }
 

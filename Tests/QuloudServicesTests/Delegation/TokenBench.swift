@@ -1,6 +1,8 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudDelegation
 import QuloudHolder
+import QuloudRuntime
 import QuloudServices
 import QuloudTestKit
 import Testing
@@ -55,7 +57,9 @@ final class TokenBench {
         let context = RequestContext.fresh(for: holder.keys.id, returnAddress: address, time: time, entropy: entropy)
         let request = RepairRequest(action, under: token, context: context).encoded
         let question = Question(kind: .repair, request: request, returnAddress: address, sender: sender ?? delegate.id)
-        let bytes = try await repair.requestHandlers[.repair]?(question, holder, ReplayCache()) ?? []
+        let bytes =
+            try await repair.requestHandlers[.repair]?(
+                question, RequestRouter(as: holder.keys.id, time: time) { _ in }, holder) ?? []
         return (try? RepairResponse.verified(bytes, from: holder.keys.id, request: SHA256.hash(request)))
             ?? .chunk(bytes)
     }

@@ -134,7 +134,7 @@ final class Home {
         let owner = OwnerService(context, tree: tree, sets: BackupSets(sets, commands: commands))
         let unused = Failure(.notFound, "this node has no such part")
         var node = NodeServices(
-            node: id, dataDirectory: "/data", isRunning: true, owner: .success(owner),
+            node: id, dataDirectory: "/data", isRunning: true, owner: { [owner] in owner },
             openTarget: { [target, tree] (folder, overwrite) throws(TreeError) in
                 (folder.isEmpty ? tree : target).restoring(
                     into: String(decoding: folder, as: UTF8.self), overwrite: overwrite)

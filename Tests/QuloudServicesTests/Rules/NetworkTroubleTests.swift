@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudDelegation
 import QuloudOwner
 import QuloudPresentation
 import QuloudTestKit

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import QuloudControl
 import QuloudCore
 import QuloudDaemon
 import QuloudNATS
@@ -24,9 +25,9 @@ extension ForeignParser {
         ]
         return try requests.map { Array(try JSONEncoder().encode(OperationEnvelope($0))) }
     } parse: { bytes in
-        let operation = try JSONDecoder().decode(OperationEnvelope.self, from: Data(bytes)).operation
+        let operation = try OperationEnvelope(bytes, among: NodeExtensions.operations).operation
         let again = try JSONEncoder().encode(OperationEnvelope(operation))
-        let read = try JSONDecoder().decode(OperationEnvelope.self, from: again).operation
+        let read = try OperationEnvelope(Array(again), among: NodeExtensions.operations).operation
         return .promise(isSame(operation, read), "read again it is another request")
     }
 

@@ -51,11 +51,15 @@ package final class SavedHeads: HeadStore {
 
     /// Brings back heads that the index does not have, if a holding that vouches for them is here.
     package func recall() async throws(ChunkIndexError) {
-        for (key, saved) in await all() where try await heads.head(for: key) == nil {
-            guard (try? CatalogHead.verified(saved.record))?.key == key else { continue }
+        for case (let key, let saved?) in await all() where try await heads.head(for: key) == nil {
             _ = try await heads.keep(
                 saved.record, for: key, vouchedBy: saved.vouchers, replacing: nil, at: SystemTime().now)
         }
+    }
+
+    /// The paths of the files that could not bring a head back.
+    package func damagedFiles() async -> [String] {
+        await all().filter { $0.1 == nil }.map { String(decoding: Self.path($0.0, in: folder), as: UTF8.self) }
     }
 
     private func sweep() async throws(ChunkIndexError) {
@@ -64,16 +68,20 @@ package final class SavedHeads: HeadStore {
         }
     }
 
-    private func all() async -> [(HeadKey, Saved)] {
+    /// With nil for a file that is damaged.
+    private func all() async -> [(HeadKey, Saved?)] {
         await pool.run { [folder] in
             guard let directory = try? FileDescriptor.open(folder, O_RDONLY | O_DIRECTORY),
                 let names = try? directory.names()
             else { return [] }
             return names.compactMap { name in
-                guard let key = HeadKey(hex: String(decoding: name, as: UTF8.self)),
-                    let bytes = try? AtomicFile.read(Self.path(key, in: folder), sizeMax: Self.sizeMax)
-                else { return nil }
-                return Saved(bytes).map { (key, $0) }
+                guard let key = HeadKey(hex: String(decoding: name, as: UTF8.self)) else { return nil }
+                let bytes = try? AtomicFile.read(Self.path(key, in: folder), sizeMax: Self.sizeMax)
+                guard let saved = bytes.flatMap(Saved.init), (try? CatalogHead.verified(saved.record))?.key == key
+                else {
+                    return (key, nil)
+                }
+                return (key, saved)
             }
         }
     }

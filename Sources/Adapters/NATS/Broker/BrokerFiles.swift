@@ -1,4 +1,5 @@
 import Glibc
+import QuloudCore
 import QuloudSystem
 
 /// The broker's directory: password, port, pid, log, and what is known of the server's store. All of it 0700/0600.
@@ -24,8 +25,11 @@ struct BrokerFiles: Sendable {
     }
 
     /// The password of the loopback broker: made once, so that other local users cannot use it.
-    func loginOrNew() throws(BrokerError) -> BrokerConfig.Login {
+    func loginOrNew(log: FabricLog) throws(BrokerError) -> BrokerConfig.Login {
         if let known = savedLogin() { return known }
+        if access(password, F_OK) == 0 {
+            log(Note(.stateDamaged, "\(password) is damaged; replacing it with a new password"))
+        }
         var generator = SystemRandomNumberGenerator()
         let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
         let fresh = String((0..<40).compactMap { _ in digits.randomElement(using: &generator) })
@@ -34,7 +38,9 @@ struct BrokerFiles: Sendable {
     }
 
     func savedLogin() -> BrokerConfig.Login? {
-        guard let text = Self.read(password)?.split(separator: "\n").first, text.count >= 20 else { return nil }
+        guard let text = Self.read(password)?.split(separator: "\n").first, text.count >= 20,
+            text.allSatisfy({ $0.isASCII && $0 >= " " && !"\"\\\u{7F}".contains($0) })
+        else { return nil }
         return .init(user: "quloud", password: String(text))
     }
 

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCore
+import QuloudRuntime
 import QuloudSystem
 
 /// A `nats-server` of our own: configured, started, watched, restarted, stopped; it never outlives this process.
@@ -20,11 +21,11 @@ package actor EmbeddedBroker {
     private static let crashesMax = 3
     private static let stopMax = Duration.seconds(6)
 
-    private var config: BrokerConfig
+    package private(set) var config: BrokerConfig
     private let files: BrokerFiles
     private let place: any ServerPlace
     private let log: FabricLog
-    private let front: Front?
+    private var front: Front?
     private var closeFront: CloseFront?
     private var binary: ServerBinary?
     private var login = BrokerConfig.Login(user: "", password: "")
@@ -172,7 +173,7 @@ package actor EmbeddedBroker {
             try await place.removeStore()
         }
         try files.claimStore(binary.version, cluster: config.cluster?.name, confinement)
-        login = if let configured = config.login { configured } else { try files.loginOrNew() }
+        login = if let configured = config.login { configured } else { try files.loginOrNew(log: log) }
         closeFront?()
         port = try choosePort()
         try openFront()
@@ -338,8 +339,7 @@ package actor EmbeddedBroker {
 
     /// Doubles from 0.2 s to 30 s, each time somewhere between half and all of it.
     static func pause(_ attempt: Int) -> Duration {
-        let full = min(30_000, 200 << min(max(attempt, 1) - 1, 8))
-        return .milliseconds(Int.random(in: full / 2...full))
+        Backoff(.milliseconds(200), upTo: .seconds(30)).pause(after: max(attempt, 1)) * Double.random(in: 0.5...1)
     }
 
     // MARK: - Stopping
@@ -358,6 +358,23 @@ package actor EmbeddedBroker {
         await stop()
         config.cluster = cluster
         clusterName.set(cluster?.name)
+        try await start()
+    }
+
+    package var hasFront: Bool { front != nil }
+
+    /// Stops the server, and deletes its store and its files.
+    package func discard() async throws {
+        await stop()
+        try await place.removeStore()
+        let folder = try FileDescriptor.open(Array(config.directory.utf8), O_RDONLY | O_DIRECTORY)
+        for name in try folder.names() where (try? folder.unlink(name)) == nil { try folder.removeTree(name) }
+    }
+
+    /// Starts the server again on the same port, behind a front.
+    package func restart(behind front: @escaping Front) async throws(BrokerError) {
+        await stop()
+        self.front = front
         try await start()
     }
 

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// Knows how to free the sealed chunks of one owner: it takes delivery of their headers in the background and keeps the
@@ -78,7 +79,8 @@ final class FreeingQueue: Sendable {
                                 "cannot free uploaded chunks on the broker; retrying: \(error)"))
                     }
                     try? await link.connection.waitUntilConnected(timeout: .seconds(20))
-                    try? await Task.sleep(for: .milliseconds(min(100 << min(failures, 5), 2000)))
+                    try? await Task.sleep(
+                        for: Backoff(.milliseconds(100), upTo: .seconds(2)).pause(after: failures + 1))
                 }
             }
         }

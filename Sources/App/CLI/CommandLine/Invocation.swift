@@ -1,5 +1,3 @@
-import QuloudCore
-
 /// What somebody asked `quloud` to do.
 struct Invocation: Sendable {
     var options: GlobalOptions
@@ -16,18 +14,6 @@ protocol Command: Sendable, Equatable {
 
 extension Command {
     var worksAsNode: Bool { true }
-}
-
-/// The options that every command takes.
-struct GlobalOptions: Sendable, Equatable {
-    /// As given to `--config`.
-    var config: String?
-    var json = false
-    var quiet = false
-    /// Progress is told as JSON, a line each second, wherever it goes.
-    var progressAsJSON = false
-    /// How often `--verbose` was given.
-    var verbosity = 0
 }
 
 /// Which snapshot a command means.

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudSystem
@@ -10,7 +11,7 @@ enum PathList {
     /// - Parameter file: "-" for standard input.
     static func read(_ file: RawText, _ session: Session) throws -> [RawText] {
         let bytes =
-            file == "-" ? try standardInput() : try SmallFile.read(session.absolute(file).text, sizeMax: sizeMax)
+            file == "-" ? try standardInput() : try BoundedFile.read(session.absolute(file).text, sizeMax: sizeMax)
         let source = file == "-" ? "standard input" : file.text
         guard let paths = TextFile.lines(bytes, arePaths: true)?.map({ RawText(bytes: $0) }) else {
             throw Failure(.usage, "--files-from: \(source) contains NUL bytes", hint: "list one path per line")

@@ -1,5 +1,7 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
+import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 
@@ -7,11 +9,13 @@ extension Session {
     /// The result of a change to the configuration file.
     struct Edited {
         let configuration: Configuration
-        /// false if no daemon is running.
-        let isReloaded: Bool
+        /// nil if no daemon is running.
+        let reload: ReloadReport?
+
+        var isReloaded: Bool { reload != nil }
 
         /// To append to the line that says what changed.
-        var effect: String { isReloaded ? "configuration reloaded" : "this takes effect when the daemon starts" }
+        var effect: String { reload?.text ?? "this takes effect when the daemon starts" }
     }
 
     /// Changes the file, and has a running daemon reload it. If the result is invalid, or the daemon refuses it, the
@@ -29,7 +33,7 @@ extension Session {
         let configuration = try edit.save(paths)
         for warning in configuration.warnings where !known.contains(warning.message) { output.warning(warning.message) }
         do {
-            return Edited(configuration: configuration, isReloaded: try await reload())
+            return Edited(configuration: configuration, reload: try await reload())
         } catch {
             let failure = Failure(explaining: error)
             guard try edit.undo() else {
@@ -52,9 +56,9 @@ extension Session {
     }
 
     /// Waits until the daemon runs with the file's settings.
-    /// - Returns: false if there is no daemon.
+    /// - Returns: nil if there is no daemon.
     @discardableResult
-    func reload() async throws -> Bool { try await QuloudNode.reload { try existingNode().configuration } }
+    func reload() async throws -> ReloadReport? { try await QuloudNode.reload(existingNode().configuration) }
 
     /// Words of the command line as the value of `key`, in TOML.
     func toml(_ words: [String], for key: ConfigurationKey) throws(Failure) -> String {

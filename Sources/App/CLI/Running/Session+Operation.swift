@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudServices
@@ -28,7 +29,7 @@ extension Session {
     func performBeside<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
         let configuration = try existingNode().configuration
         return try await watching { reporter in
-            try await QuloudNode.awaitOwnBroker(configuration)
+            await QuloudNode.awaitOwnBroker(configuration)
             let logger = reporter.logger()
             return try await QuloudNode.performBeside(operation, configuration: configuration, logger: logger) {
                 reporter.show($0)

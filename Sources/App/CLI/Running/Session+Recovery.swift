@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudDaemon
 import QuloudPresentation
 

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudServices
@@ -43,7 +44,7 @@ struct Session: Sendable {
     /// What is in a small text file.
     func text(in file: RawText) throws(FileReadError) -> String {
         let path = String(decoding: absolute(file).bytes, as: UTF8.self)
-        return TextFile.text(try SmallFile.read(path, sizeMax: 64 << 10))
+        return TextFile.text(try BoundedFile.read(path, sizeMax: 64 << 10))
     }
 
     /// The absolute path of a file that is about to be written. Throws if it exists.

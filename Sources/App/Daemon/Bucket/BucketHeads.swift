@@ -52,7 +52,7 @@ final class BucketHeads: HeadStore {
         while let key = unsent.withLock({ $0.popFirst() }) {
             do {
                 try await gate.using(toWrite: true) { store in
-                    let bytes = try await ConfiguredBucket.files.run {
+                    let bytes = try await DataDirectory.files.run {
                         try AtomicFile.read(self.path(key), sizeMax: 1 << 20)
                     }
                     try await store.requirePresent()
@@ -71,7 +71,7 @@ final class BucketHeads: HeadStore {
         let remote = try await client.list("heads/", limit: .max) { HeadKey(hex: String($0.dropFirst("heads/".count))) }
         for key in remote where !local.contains(key) {
             guard let bytes = try await client.get("heads/\(key)") else { continue }
-            try await ConfiguredBucket.files.run { try AtomicFile.write(bytes, to: self.path(key), permissions: 0o600) }
+            try await DataDirectory.files.run { try AtomicFile.write(bytes, to: self.path(key), permissions: 0o600) }
         }
         try await saved.recall()
     }
@@ -79,7 +79,7 @@ final class BucketHeads: HeadStore {
     private func path(_ key: HeadKey) -> SystemPath { Array("\(folder)/\(key)".utf8) }
 
     private func localKeys() async throws -> Set<HeadKey> {
-        try await ConfiguredBucket.files.run { [folder] in
+        try await DataDirectory.files.run { [folder] in
             mkdir(folder, 0o700)
             let names = try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY).names()
             return Set(names.compactMap { HeadKey(hex: String(decoding: $0, as: UTF8.self)) })

@@ -1,7 +1,7 @@
 import QuloudCore
-import QuloudCrypto
 import QuloudFiles
 import QuloudHolder
+import QuloudRuntime
 import QuloudS3
 import QuloudSQLite
 import QuloudServices
@@ -23,8 +23,8 @@ actor BucketUpkeep: RemoteStore {
     /// Providers bill every request, so a healthy bucket is checked rarely.
     private static let checkEvery: Duration = .seconds(60)
 
-    init(_ bucket: ConfiguredBucket, _ opening: IndexOpening, _ opened: IndexOpening.Opened) throws {
-        let reads = try ReadsFile(opening.directory).read()
+    init(_ bucket: ConfiguredBucket, _ opening: IndexOpening, _ opened: IndexOpening.Opened) {
+        let reads = ReadsFile(opening.directory).read(limit: bucket.readLimit)
         let client = S3Client(bucket.settings, time: opening.time)
         let gate = BucketGate(
             place: bucket.place, budget: ReadBudget(limit: bucket.readLimit, from: reads) { ReadsFile.month })
@@ -39,7 +39,7 @@ actor BucketUpkeep: RemoteStore {
     }
 
     func maintain(_ context: HolderContext) async {
-        var pause = Duration.seconds(1)
+        var backoff = Backoff(.seconds(1), upTo: Self.checkEvery)
         while !Task.isCancelled {
             let failure = gate.nextFailure()
             let isWell = await check(context)
@@ -48,8 +48,8 @@ actor BucketUpkeep: RemoteStore {
             _ = try? await context.freeBytes()
             attempted.fulfil(.success(()))
             await saveReads()
-            pause = isWell ? .seconds(1) : min(pause * 1.5, Self.checkEvery)
-            try? await context.time.sleep(for: pause)
+            if isWell { backoff.reset() }
+            try? await context.time.sleep(for: backoff.next())
             if isWell { try? await failure.wait(atMost: Self.checkEvery, context.time) }
         }
         // Commits are not cancelled, and must not hold up the node's stop.
@@ -105,7 +105,8 @@ actor BucketUpkeep: RemoteStore {
         if let store { return store }
         let (index, directory) = (opened.index, opening.directory)
         let (notes, marker) = (StoreOpening(directory: directory, blobs: bucket.place), BucketMarker(client))
-        let (known, noted) = (try await index.storeID(), try notes.note())
+        let known = try await index.storeID()
+        let noted = try notes.note(besides: known)
         let expected = known ?? noted
         let found = try await marker.find(for: node, expecting: expected)
         if found == nil, expected != nil {
@@ -118,7 +119,7 @@ actor BucketUpkeep: RemoteStore {
         try await marker.write(id, for: node)
         let new = BucketBlobStore(client, id: id)
         try await StorePlace(directory).move(to: bucket.place, new, index: index)
-        if noted != id { try await ConfiguredBucket.files.run { try notes.write(id) } }
+        if noted != id { try await DataDirectory.files.run { try notes.write(id) } }
         if known != id { try await index.belong(to: id) }
         try await heads.markAll()
         store = new

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudHolder
@@ -10,8 +11,6 @@ struct ConfiguredBucket: Sendable {
     let settings: S3Settings
     let readLimit: Int64?
     private let credentialsFile: String
-    /// For the small files that belong to a bucket.
-    static let files = BlockingPool(label: "quloud.bucket", width: 1)
 
     /// Nil for a holder on disk.
     init?(_ holder: Configuration.Holder) {
@@ -26,7 +25,7 @@ struct ConfiguredBucket: Sendable {
     var place: String { "\(settings.address) at \(settings.endpoint)" }
 
     func credentials() async throws -> S3Credentials {
-        let bytes = try await Self.files.run { try SmallFile.readSecret(credentialsFile) }
+        let bytes = try await DataDirectory.files.run { try BoundedFile.readSecret(credentialsFile) }
         do {
             return try S3Credentials(file: bytes)
         } catch {
@@ -47,7 +46,7 @@ struct ConfiguredBucket: Sendable {
         let client = S3Client(impatient, time: SystemTime())
         do {
             client.use(try await credentials())
-            let node = try NodeKeys(secret: SecretFile.node.read(directory.nodeKey)).id
+            let node = try directory.nodeKeys().id
             let expected = try StoreOpening(directory: directory, blobs: place).note()
             guard let id = try await BucketMarker(client).find(for: node, expecting: expected) else {
                 guard let expected else {

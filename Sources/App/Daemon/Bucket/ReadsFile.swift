@@ -2,31 +2,35 @@ import FoundationEssentials
 import QuloudCore
 import QuloudFiles
 import QuloudHolder
+import QuloudRuntime
 import QuloudSystem
 
 /// The file that carries this month's audit and scrub volume across restarts.
 struct ReadsFile: Sendable {
-    private let path: String
+    private let file: StateFile<MonthlyReads>
 
-    init(_ directory: DataDirectory) { path = directory.path + "/bucket-reads.json" }
+    init(_ directory: DataDirectory) {
+        let remedy = "any limit on reads counts as reached until next month, or until you delete the file and restart"
+        file = StateFile(json: "bucket-reads.json", in: directory.state, remedy: remedy) { (reads: MonthlyReads) in
+            min(reads.audited, reads.scrubbed) >= 0 && max(reads.audited, reads.scrubbed) < 1 << 60 ? reads : nil
+        } encode: {
+            $0
+        }
+    }
 
     static var month: String {
         let now = LocalTime(seconds: SystemTime().now.seconds)
         return "\(now.year)-\(now.month < 10 ? "0" : "")\(now.month)"
     }
 
-    func read() throws -> MonthlyReads {
-        let none = MonthlyReads(month: Self.month)
-        guard let bytes = try AtomicFile.read(Array(path.utf8), sizeMax: 4096) else { return none }
-        guard let reads = try? JSONDecoder().decode(MonthlyReads.self, from: Data(bytes)),
-            min(reads.audited, reads.scrubbed) >= 0, max(reads.audited, reads.scrubbed) < 1 << 60
-        else { throw Failure(.failed, "\(path) is damaged", hint: "delete it; this month's count restarts at zero") }
-        return reads.month == none.month ? reads : none
+    /// A damaged file must not allow more reads than the limit does.
+    func read(limit: Int64?) -> MonthlyReads {
+        var fresh = MonthlyReads(month: Self.month)
+        do {
+            if let reads = try file.read(), reads.month == fresh.month { return reads }
+        } catch { fresh.audited = limit ?? 0 }
+        return fresh
     }
 
-    func write(_ reads: MonthlyReads) async throws {
-        try await ConfiguredBucket.files.run {
-            try AtomicFile.write(Array(try JSONEncoder().encode(reads)), to: Array(path.utf8), permissions: 0o600)
-        }
-    }
+    func write(_ reads: MonthlyReads) async throws { try await DataDirectory.files.run { try file.write(reads) } }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudServices
@@ -9,7 +10,7 @@ extension CardFiles {
 
     /// Nobody but the user of this node can open them, and none takes the place of another file.
     static let onDisk = CardFiles { file in
-        try SmallFile.readSecret(file.text, sizeMax: sizeMax)
+        try BoundedFile.readSecret(file.text, sizeMax: sizeMax)
     } write: { file, bytes in
         do throws(Errno) {
             try AtomicFile.write(bytes, to: file.bytes, permissions: 0o600, replacing: false)

@@ -1,14 +1,25 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudRuntime
 import QuloudSystem
 
 /// Where a node keeps what it owns. One process at a time works in it.
 package struct DataDirectory: Sendable {
     let path: String
 
-    package init(path: String) { self.path = path }
+    let state: StateDirectory
+
+    /// For small files.
+    static let files = BlockingPool(label: "quloud.files", width: 1)
+
+    /// - Parameter note: hears of damaged files.
+    package init(path: String, note: @escaping @Sendable (Note) -> Void = { _ in }) {
+        self.path = path
+        state = StateDirectory(FileStateStore(path), note: note)
+    }
 
     var nodeKey: String { path + "/node.key" }
     var ownerKey: String { path + "/owner.key" }
@@ -17,8 +28,6 @@ package struct DataDirectory: Sendable {
     /// What the node logs in with to the broker of a fabric that it joined, and whom that one's certificate comes from.
     var login: String { path + "/login.nk" }
     var authority: String { path + "/authority.pem" }
-    /// Who may use the node's broker.
-    var members: String { path + "/members.json" }
     /// What the fabric that the node joined told it last.
     var roster: String { path + "/friends" }
     var peers: String { path + "/peers" }
@@ -39,22 +48,12 @@ package struct DataDirectory: Sendable {
     package var heads: String { path + "/heads" }
     /// What owners entrusted to this node: nobody else has it.
     package var deeds: String { path + "/deeds" }
-    /// Which trustees have confirmed the deeds of this owner's vaults.
-    var trustees: String { path + "/trustees" }
     /// Which store the blob directory must hold.
     var storeNote: String { path + "/store.id" }
     var indexClosed: ClosedMark { ClosedMark(path: path + "/index.closed") }
     var catalogClosed: ClosedMark { ClosedMark(path: path + "/catalog.closed") }
-    /// There while the holder is leaving: when it is to be empty.
-    var departureMark: String { path + "/leaving" }
-    /// How much single members may fill.
-    var grants: String { path + "/grants" }
-    /// Owners that want to be missed.
-    var expected: String { path + "/expected" }
     /// What happened at this node.
     var events: String { path + "/events" }
-    /// What was told to whom.
-    var told: String { path + "/told" }
     /// Copies of databases, each there while a backup reads it.
     var copies: String { path + "/copies" }
     var tokens: String { path + "/tokens.json" }
@@ -70,6 +69,13 @@ package struct DataDirectory: Sendable {
     var engine: String { path + "/bfv" }
     /// The public half of a worker's attestation key.
     var enrolment: String { path + "/attestation.pub" }
+    /// The folder of a co-host's server.
+    var coHost: String { path + "/cohost" }
+    /// There after a recovery until every holder has booked its chunks to this node.
+    var rebookingMark: String { path + "/rebooking" }
+    /// The settings that a recovery found, where it could not put all of them into the configuration.
+    var recoveredSettings: String { path + "/recovered-settings.toml" }
+    var pageKey: String { path + "/page.key" }
     var controlSocket: String { path + "/control.sock" }
     var pageSocket: String { path + "/page.sock" }
 
@@ -95,9 +101,12 @@ package struct DataDirectory: Sendable {
         }
     }
 
+    func nodeKeys() throws -> NodeKeys { try NodeKeys(secret: SecretFile.node.read(nodeKey)) }
+
     /// There is a node here: its key exists.
     var hasNode: Bool { faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 }
     var hasOwner: Bool { faccessat(AT_FDCWD, ownerKey, F_OK, AT_EACCESS) == 0 }
+    var hasJoined: Bool { faccessat(AT_FDCWD, roster, F_OK, AT_EACCESS) == 0 }
     var hasCatalog: Bool { faccessat(AT_FDCWD, catalog, F_OK, AT_EACCESS) == 0 }
     var hasIndex: Bool { faccessat(AT_FDCWD, index, F_OK, AT_EACCESS) == 0 }
     /// The index is not whole yet.
@@ -132,9 +141,10 @@ package struct DataDirectory: Sendable {
     }
 
     /// An index on a file system without working locks or durable writes loses data.
-    func checkFileSystem(_ holder: Configuration.Holder) throws(Failure) {
+    func checkFileSystem(_ holder: Configuration.Holder, withBlobs: Bool = true) throws(Failure) {
         guard !holder.allowUnsafeFilesystem else { return }
-        for directory in [path, blobs(holder)] where faccessat(AT_FDCWD, directory, F_OK, AT_EACCESS) == 0 {
+        for directory in [path] + (withBlobs ? [blobs(holder)] : [])
+        where faccessat(AT_FDCWD, directory, F_OK, AT_EACCESS) == 0 {
             guard let kind = try? FileSystemKind.detect(at: Array(directory.utf8)), let reason = kind.unsafeForIndex
             else { continue }
             throw Failure(
@@ -180,4 +190,8 @@ package enum SecretFile: String, CaseIterable, Sendable {
         }
         return SecretBytes(copying: key)
     }
+}
+
+extension Configuration {
+    var directory: DataDirectory { DataDirectory(path: node.dataDirectory) }
 }

@@ -1,5 +1,7 @@
+import QuloudControl
 import QuloudCore
 import QuloudFiles
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -10,18 +12,25 @@ final class DirectoryHold: Sendable {
     private let file: JournalFile
     private let lock: DirectoryLock
 
-    init(_ directory: DataDirectory) throws {
+    /// Writes to the journal as well.
+    let logger: Logger
+
+    init(_ directory: DataDirectory, logger: Logger) throws {
         lock = try DirectoryLock(Array(directory.path.utf8))
         let file = JournalFile(directory)
-        journal = EventJournal(file.read(), now: { SystemTime().now }) { file.append($0) }
+        let events = file.read()
+        journal = EventJournal(events, now: { SystemTime().now }) { file.append($0) }
         self.file = file
+        self.logger = logger.recording(journal.record)
+        guard events.isEmpty, file.discardDamage() else { return }
+        self.logger.noting(Note(.stateDamaged, subject: "events", "\(directory.events) is damaged; it starts anew"))
     }
 
     /// For a node that starts: a command such as `status` has the lock for a moment, and a health check runs it just then.
-    static func awaiting(_ directory: DataDirectory) async throws -> DirectoryHold {
+    static func awaiting(_ directory: DataDirectory, logger: Logger) async throws -> DirectoryHold {
         let end = ContinuousClock.now + .seconds(20)
         while true {
-            do { return try DirectoryHold(directory) } catch {
+            do { return try DirectoryHold(directory, logger: logger) } catch {
                 let isLocked = Failure(explaining: error).kind == .locked
                 let isServed = RunningNode(socket: directory.controlSocket).isThere
                 guard isLocked, !isServed, ContinuousClock.now < end else { throw error }
@@ -29,9 +38,6 @@ final class DirectoryHold: Sendable {
             }
         }
     }
-
-    /// What `logger` tells goes into the journal, too.
-    func recording(_ logger: Logger) -> Logger { logger.recording(journal.record) }
 
     func close() {
         file.flush()

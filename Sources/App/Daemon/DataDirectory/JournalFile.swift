@@ -1,7 +1,6 @@
 import Dispatch
 import FoundationEssentials
 import Glibc
-import QuloudCore
 import QuloudFiles
 import QuloudServices
 import QuloudSystem
@@ -24,6 +23,15 @@ final class JournalFile: Sendable {
         return bytes.split(separator: UInt8(ascii: "\n")).compactMap {
             try? decoder.decode(JournalEvent.self, from: Data($0))
         }
+    }
+
+    /// Call it if no event could be read. Empties a file that has something else in it, and returns whether it had.
+    func discardDamage() -> Bool {
+        guard (try? AtomicFile.read(Array(path.utf8), sizeMax: 0)) == nil, FileAccess.exists(path) else {
+            return false
+        }
+        shorten()
+        return true
     }
 
     func append(_ event: JournalEvent) {

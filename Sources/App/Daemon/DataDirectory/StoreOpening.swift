@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudRuntime
 import QuloudSQLite
 import QuloudSystem
 
@@ -24,7 +25,7 @@ package struct StoreOpening: Sendable {
     /// leaves is completed by the next start.
     package func open(for index: SQLiteChunkIndex) async throws -> FileBlobStore {
         let known = try await index.storeID()
-        let noted = try note()
+        let noted = try note(besides: known)
         let place = StorePlace(directory)
         let store: FileBlobStore
         do {
@@ -46,29 +47,17 @@ package struct StoreOpening: Sendable {
         return noted
     }
 
-    func note() throws -> StoreID? {
-        let path = directory.storeNote
-        do {
-            guard let bytes = try AtomicFile.read(Array(path.utf8), sizeMax: 128) else { return nil }
-            let text = String(decoding: bytes, as: UTF8.self)
-            guard text.last == "\n", let id = StoreID(hex: String(text.dropLast())) else {
-                throw Failure(
-                    .failed, "\(path) is damaged", hint: "delete it; the node recreates it from its index")
-            }
-            return id
-        } catch let error as Errno {
-            throw Failure(
-                .failed, "cannot read \(path): \(error)", hint: "check the disk and the folder's permissions")
-        }
-    }
+    func note() throws -> StoreID? { try file.read() }
+    func write(_ id: StoreID) throws { try file.write(id) }
 
-    func write(_ id: StoreID) throws {
-        let path = directory.storeNote
-        do {
-            try AtomicFile.write(Array("\(id)\n".utf8), to: Array(path.utf8), permissions: 0o600)
-        } catch {
-            throw Failure(
-                .failed, "cannot write \(path): \(error)", hint: "check the disk and the folder's permissions")
+    /// The index has the same id, so with that one at hand a damaged file is only replaced.
+    func note(besides known: StoreID?) throws -> StoreID? { try known == nil ? file.read() : file.readOrDiscard() }
+
+    private var file: StateFile<StoreID> {
+        StateFile("store.id", in: directory.state, remedy: "the node recreates it from its index once it is deleted") {
+            $0.last == UInt8(ascii: "\n") ? StoreID(hex: String(decoding: $0.dropLast(), as: UTF8.self)) : nil
+        } encode: {
+            Array("\($0)\n".utf8)
         }
     }
 }

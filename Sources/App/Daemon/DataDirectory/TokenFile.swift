@@ -1,9 +1,11 @@
 import FoundationEssentials
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudPage
-import QuloudServices
+import QuloudRuntime
+import QuloudSQLite
 import QuloudSystem
 
 /// A token as commands show it.
@@ -28,29 +30,21 @@ package struct TokenReport: Codable, Sendable, Equatable {
 /// `tokens.json`. Commands change it, and the node reads it for each request, so a change holds at once. Calls block.
 package struct TokenFile: Sendable {
     private let directory: DataDirectory
-    private var path: SystemPath { Array(directory.tokens.utf8) }
+    private var file: StateFile<[AccessToken]> {
+        StateFile(json: "tokens.json", in: directory.state, remedy: "delete it, and create the tokens again")
+    }
 
     private static let countMax = 1000
 
     init(_ directory: DataDirectory) { self.directory = directory }
 
     package init(_ configuration: Configuration) throws(Failure) {
-        self.init(DataDirectory(path: configuration.node.dataDirectory))
+        self.init(configuration.directory)
         try directory.requireNode()
         try directory.requireUser()
     }
 
-    func read() throws(Failure) -> [AccessToken] {
-        do {
-            return try AtomicFile.read(path, sizeMax: 8 << 20).map {
-                try JSONDecoder().decode([AccessToken].self, from: Data($0))
-            } ?? []
-        } catch {
-            throw Failure(
-                .failed, "cannot read \(directory.tokens): \(error is DecodingError ? "it is damaged" : "\(error)")",
-                hint: "if it cannot be repaired, delete it and create the tokens again")
-        }
-    }
+    func read() throws(Failure) -> [AccessToken] { try file.read() ?? [] }
 
     package func list() throws(Failure) -> [TokenReport] { try read().map { TokenReport($0) } }
 
@@ -89,12 +83,12 @@ package struct TokenFile: Sendable {
 
     /// Under a lock, or a revocation could be undone by a command that runs at the same time.
     private func change<Value>(_ change: (inout [AccessToken]) throws -> Value) throws -> Value {
-        let lock = try FileDescriptor.open(path + ".lock".utf8, O_RDWR | O_CREAT, mode: 0o600)
+        let lock = try FileDescriptor.open(Array((directory.tokens + ".lock").utf8), O_RDWR | O_CREAT, mode: 0o600)
         defer { withExtendedLifetime(lock) {} }
         guard flock(lock.number, LOCK_EX) == 0 else { throw Errno(errno, "lock \(directory.tokens)") }
         var tokens = try read()
         let value = try change(&tokens)
-        try AtomicFile.write([UInt8](JSONEncoder().encode(tokens)), to: path, permissions: 0o600)
+        try file.write(tokens)
         return value
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
@@ -50,7 +51,7 @@ struct PassphraseSource: Sendable {
 
     /// Without the line break at its end.
     static func read(_ file: String, isDecoded: Bool = true) throws(FileReadError) -> SecretBytes {
-        var bytes = try SmallFile.readSecret(file, sizeMax: 4096)
+        var bytes = try BoundedFile.readSecret(file, sizeMax: 4096)
         if isDecoded { bytes = TextFile.utf8(bytes) }
         while let last = bytes.last, last == UInt8(ascii: "\n") || last == UInt8(ascii: "\r") { bytes.removeLast() }
         if bytes.isEmpty { throw FileReadError(path: file, reason: .empty) }

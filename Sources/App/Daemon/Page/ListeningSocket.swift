@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudSystem
 
 /// Sockets that listen.
@@ -38,17 +39,5 @@ enum ListeningSocket {
         guard result == 0 else { throw Errno(errno, "get the socket's address") }
         // Both kinds of addresses have it at the same place.
         return withUnsafeBytes(of: &address) { UInt16($0[2]) << 8 | UInt16($0[3]) }
-    }
-
-    /// For this user alone. Takes the place of one that a crash left behind: the caller holds the lock on the directory.
-    static func local(at path: String) throws(Errno) -> FileDescriptor {
-        unlink(path)
-        let descriptor = FileDescriptor(try ControlSocket.make())
-        defer { withExtendedLifetime(descriptor) {} }
-        // The file takes over these permissions: see `ControlServer`.
-        let isPrivate = fchmod(descriptor.number, 0o600) == 0
-        let bound = try ControlSocket.withAddress(path) { bind(descriptor.number, $0, $1) }
-        guard isPrivate, bound == 0, listen(descriptor.number, 16) == 0 else { throw Errno(errno, "listen on \(path)") }
-        return descriptor
     }
 }

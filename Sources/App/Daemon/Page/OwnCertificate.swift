@@ -1,6 +1,9 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudReachability
+import QuloudRuntime
 import QuloudSystem
 
 /// The self-signed certificate of the web UI. It stays the same for as long as it can, because a browser warns about
@@ -15,17 +18,34 @@ struct OwnCertificate {
 
     /// The names that lead to this machine on a LAN.
     static var names: [String] {
-        let name = QuloudNode.hostName.lowercased()
+        let name = HostName.current.lowercased()
         guard !name.isEmpty, name.utf8.count < 58, ConfigurationCheck.hostName(name) == nil else { return [] }
         return name.contains(".") ? [name] : [name, name + ".local"]
     }
 
+    static func isDue(in directory: DataDirectory) -> Bool {
+        guard let chain = try? file(in: directory).read(), let end = Certificates.ends(pem: chain).first else {
+            return false
+        }
+        return end - SystemTime().now.milliseconds / 1000 <= renewedBefore
+    }
+
+    private static func file(in directory: DataDirectory) -> StateFile<[UInt8]> {
+        StateFile<[UInt8]>("page.pem", in: directory.state, remedy: "browsers will warn about its successor") {
+            Certificates.ends(pem: $0).isEmpty ? nil : $0
+        } encode: {
+            $0
+        }
+    }
+
     init(in directory: DataDirectory, hosts: [String]) throws {
-        let (chainPath, keyPath) = (Array(directory.pageCertificate.utf8), Array(directory.pageKey.utf8))
+        let keyPath = Array(directory.pageKey.utf8)
+        let file = Self.file(in: directory)
         let now = SystemTime().now.milliseconds / 1000
-        if let chain = try AtomicFile.read(chainPath, sizeMax: 1 << 20), let key = try? KeyFile.read(keyPath),
-            let end = Certificates.ends(pem: chain).first, end - now > Self.renewedBefore
-        {
+        if let chain = file.readOrDiscard(), let key = try? KeyFile.read(keyPath), !Self.isDue(in: directory) {
+            guard key.starts(with: "-----BEGIN".utf8) else {
+                throw Failure(.failed, "\(directory.pageKey) is damaged", hint: "delete it; the node makes a new one")
+            }
             (self.chain, self.key) = (chain, key)
             return
         }
@@ -34,8 +54,8 @@ struct OwnCertificate {
         (chain, key) = try Certificates.forBrowsers(
             named: all[0], alternatives: names, Certificates.Span(begin: now - 86_400, end: now + Self.lifetime))
         // Without the certificate, a crash in between leaves nothing that looks like a pair.
-        _ = try AtomicFile.remove(chainPath)
+        try file.write(nil)
         try KeyFile.write(key, to: keyPath, replacing: true)
-        try AtomicFile.write(chain, to: chainPath, permissions: 0o644, replacing: true)
+        try file.write(chain)
     }
 }

@@ -1,13 +1,17 @@
 import Glibc
+import QuloudConfiguration
+import QuloudControl
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
 import QuloudPage
+import QuloudReachability
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 import Synchronization
 
-/// The page of a running node, wired: where it listens, and who is let in. A node works without it: what is in its way is only logged.
+/// The page of a running node, wired: where it listens, and who is let in.
 final class PageHost: Sendable {
     private struct Place {
         let address: String
@@ -21,7 +25,10 @@ final class PageHost: Sendable {
     private let directory: DataDirectory
     private let logger: Logger
     private let tokens: TokenFile
-    private let place: Place?
+    /// The last attempt had the same settings.
+    private let isRetry: Bool
+    private let listener: Result<Place, Failure>?
+    private var place: Place? { try? listener?.get() }
     private let socket: (path: String, listening: FileDescriptor)?
     private let server = Mutex<PageServer?>(nil)
     /// Of the node's own certificate.
@@ -37,16 +44,16 @@ final class PageHost: Sendable {
     ) async {
         (self.configuration, self.access, self.logger) = (configuration, access, logger)
         (self.administration, self.directory, tokens) = (administration, directory, TokenFile(directory))
+        isRetry = last?.configuration == configuration
         let kept = configuration.enabled && last?.configuration.listen == configuration.listen ? last?.place : nil
         // The same port at another address is only free once the old socket is.
         if kept == nil { try? last?.place?.listening.close() }
-        place =
-            configuration.enabled
-            ? kept.flatMap { Self.place($0.listening, $0.port, configuration) } ?? Self.place(configuration, logger)
-            : nil
+        let reused = kept.flatMap { Self.place($0.listening, $0.port, configuration) }
+        listener = configuration.enabled ? reused.map { .success($0) } ?? Self.place(configuration, logger) : nil
+        let port = try? listener?.get().port
         let wanted = HostAndPort(configuration.listen, allowingPortZero: true)?.port
         // Another program may listen where open pages send their keys.
-        if kept == nil, last?.place != nil || configuration.enabled && place?.port != wanted {
+        if kept == nil, last?.place != nil || configuration.enabled && port != wanted {
             do { try await access.endAll() } catch {
                 logger.tell(.pageFailed, "cannot end the web UI's sessions", [.error: .string("\(error)")])
             }
@@ -57,7 +64,7 @@ final class PageHost: Sendable {
         }
         let path = directory.pageSocket
         do {
-            socket = (path, try ListeningSocket.local(at: path))
+            socket = (path, FileDescriptor(try ControlSocket.listen(at: path, waitingMax: 16)))
         } catch {
             socket = nil
             logger.tell(
@@ -80,14 +87,15 @@ final class PageHost: Sendable {
 
     /// Begins to answer, with what the node says.
     /// - Parameter host: what the page calls this machine.
-    /// - Returns: whether it does.
-    @discardableResult
-    func serve(_ node: any OperationRunner, as host: String, firstRun: (any FirstRun)? = nil) -> Bool {
-        guard place != nil || socket != nil else { return false }
+    func serve(
+        _ node: any OperationRunner, jobs: PageJobs? = nil, firstRun: (any FirstRun)? = nil,
+        as host: @escaping @Sendable () -> String
+    ) throws {
         do {
+            _ = try listener?.get()
             let server = PageServer(
                 PageService(
-                    node, access: access, time: SystemTime(), version: QuloudVersion.text, host: host,
+                    node, access: access, time: SystemTime(), version: ProgramVersion.text, host: host, jobs: jobs,
                     administration: administration, firstRun: firstRun, token: try token(),
                     tokens: { [tokens] in try tokens.read() }))
             self.server.withLock { $0 = server }
@@ -103,12 +111,9 @@ final class PageHost: Sendable {
                     certificate: try certificate())
                 logger.tell(.pageServed, "serving the web UI at \(place.address)", [.address: .string(place.address)])
             }
-            return true
         } catch {
-            let failure = Failure(explaining: error)
-            let text = [failure.message, failure.hint].compactMap(\.self).joined(separator: ": ")
-            logger.tell(.pageFailed, "cannot start the web UI", [.error: .string(text)])
-            return false
+            if !isRetry { logger.tell(.pageFailed, "cannot start the web UI", because: error) }
+            throw error
         }
     }
 
@@ -117,18 +122,17 @@ final class PageHost: Sendable {
             defer { server = nil }
             return server
         }
-        guard let server else { return }
-        await server.stop()
+        await server?.stop()
         if let socket { unlink(socket.path) }
     }
 
     // MARK: Where
 
     /// Where the configuration says; where another program is there already, on another port of this machine.
-    private static func place(_ configuration: Configuration.Page, _ logger: Logger) -> Place? {
+    private static func place(_ configuration: Configuration.Page, _ logger: Logger) -> Result<Place, Failure>? {
         guard let wanted = HostAndPort(configuration.listen, allowingPortZero: true) else { return nil }
         do {
-            return try open(wanted, configuration)
+            return .success(try open(wanted, configuration))
         } catch {
             let mayMove = error.code == EADDRINUSE && wanted.isLoopback
             if mayMove, let other = HostAndPort("\(wanted.bracketedHost):0", allowingPortZero: true),
@@ -137,12 +141,12 @@ final class PageHost: Sendable {
                 logger.tell(
                     .pageMoved, "port \(wanted.port) is in use; the web UI uses \(place.address) instead",
                     [.address: .string(place.address)])
-                return place
+                return .success(place)
             }
-            logger.tell(
-                .pageFailed, "the web UI cannot listen on \(configuration.listen)",
-                [.address: .string(configuration.listen), .error: .string(error.message)])
-            return nil
+            return .failure(
+                Failure(
+                    .failed, "cannot listen on \(configuration.listen): \(error.message)",
+                    hint: "free the port, or change [page] listen"))
         }
     }
 
@@ -167,7 +171,7 @@ final class PageHost: Sendable {
         let isAny = wanted.host == "0.0.0.0" || wanted.host == "::"
         // With the node's own certificate, the names are those of proxies, which listen on other ports.
         let named = configuration.hasOwnCertificate ? nil : configuration.hosts.first
-        let host = named ?? (isAny ? NetworkAddress.own ?? QuloudNode.hostName : wanted.bracketedHost)
+        let host = named ?? (isAny ? NetworkAddress.own ?? HostName.current : wanted.bracketedHost)
         let scheme = configuration.usesTLS ? "https" : "http"
         return Place(
             address: "\(scheme)://\(configuration.isOpenToOthers ? host : wanted.bracketedHost):\(port)/",
@@ -183,14 +187,14 @@ final class PageHost: Sendable {
             return (String(decoding: own.chain, as: UTF8.self), String(decoding: own.key, as: UTF8.self))
         }
         guard !configuration.tlsCertificateFile.isEmpty else { return nil }
-        let chain = try SmallFile.read(configuration.tlsCertificateFile, sizeMax: 1 << 20)
-        let key = try SmallFile.readSecret(configuration.tlsKeyFile)
+        let chain = try BoundedFile.read(configuration.tlsCertificateFile, sizeMax: 1 << 20)
+        let key = try BoundedFile.readSecret(configuration.tlsKeyFile)
         return (String(decoding: chain, as: UTF8.self), String(decoding: key, as: UTF8.self))
     }
 
     private func token() throws -> Bytes32? {
         guard !configuration.tokenFile.isEmpty else { return nil }
-        let token = TextFile.secret(try SmallFile.readSecret(configuration.tokenFile))
+        let token = TextFile.secret(try BoundedFile.readSecret(configuration.tokenFile))
         guard token.utf8.count >= 32 else {
             throw Failure(
                 .usage, "the token in \(configuration.tokenFile) is shorter than 32 characters",
@@ -198,8 +202,4 @@ final class PageHost: Sendable {
         }
         return SHA256.hash(Array(token.utf8))
     }
-}
-
-extension HostAndPort {
-    var bracketedHost: String { host.contains(":") ? "[\(host)]" : host }
 }

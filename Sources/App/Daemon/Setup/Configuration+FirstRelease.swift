@@ -1,4 +1,5 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudSystem
 

@@ -1,8 +1,10 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudNetwork
 import QuloudPresentation
+import QuloudReachability
 import QuloudServices
 import QuloudSystem
 
@@ -11,7 +13,7 @@ struct Doctor: Sendable {
     let configuration: Configuration
     let file: String?
 
-    private var directory: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
+    private var directory: DataDirectory { configuration.directory }
 
     func examine() async -> [Finding] {
         let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
@@ -21,16 +23,22 @@ struct Doctor: Sendable {
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
         let parts: [[Finding]] = [
             [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
-            broker, network, clock, volumes, distribution, await examineModels(), await examineEngine(),
+            broker, network, clock, volumes, distribution, await examineExtensions(),
         ]
         return parts.flatMap { $0 }
+    }
+
+    private func examineExtensions() async -> [Finding] {
+        var findings: [Finding] = []
+        for one in NodeExtensions.all { findings += await one.examine(configuration) }
+        return findings
     }
 
     /// A daemon with links knows more, and `quloud doctor` asks it instead.
     private var network: [Finding] {
         guard !RescuedNode.isHere(configuration) else { return [RescuedNode.finding] }
         let isHost = configuration.fabric.broker == .embedded && configuration.broker.isShared
-        guard isHost || RosterFile(directory).isThere, !configuration.isBrokerOnLoopback else { return [] }
+        guard isHost || directory.hasJoined, !configuration.isBrokerOnLoopback else { return [] }
         guard !isRunning || !configuration.links.enabled else { return [] }
         let links =
             configuration.links.enabled
@@ -207,7 +215,7 @@ struct Doctor: Sendable {
     /// After an upgrade of the system, the package keeps running on libraries that get no more fixes.
     private var distribution: [Finding] {
         func major(_ path: String) -> Int? {
-            let text = (try? SmallFile.read(path, sizeMax: 256)).map { String(decoding: $0, as: UTF8.self) }
+            let text = (try? BoundedFile.read(path, sizeMax: 256)).map { String(decoding: $0, as: UTF8.self) }
             return text.flatMap { Int($0.prefix(while: \.isNumber)) }
         }
         guard OwnProgram.bundle == nil, let built = major("/usr/lib/quloud/debian-version"),

@@ -1,6 +1,8 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 import QuloudServices
 import QuloudSystem
@@ -32,7 +34,7 @@ extension NodeSetup {
         guard configuration.links.enabled else {
             throw Failure(.usage, "--from needs direct links", hint: "run `quloud config unset links.enabled`")
         }
-        guard LinkRole.lacksNetwork(configuration, directory) else {
+        guard RescuedNode.lacksNetwork(configuration) else {
             throw Failure(
                 .usage, "--from is for a machine without a broker, but \(file) names one",
                 hint: "run `quloud recover` without --from, or use a new --config and --data-dir")
@@ -48,19 +50,19 @@ extension NodeSetup {
         if configuration.runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
         while true {
             do {
-                let purpose = NodeAssembly.Purpose.recovery(isRescue: !rescuers.isEmpty)
-                return try await NodeAssembly.with(configuration, for: purpose, logger: logger) { [request] in
-                    if !rescuers.isEmpty, let links = $0.links?.links {
+                let purpose = NodeEnvironment.Purpose.recovery(isRescue: !rescuers.isEmpty)
+                return try await Node.with(configuration, for: purpose, logger: logger) { [request] in
+                    if !rescuers.isEmpty, let links = $0.network.links {
                         let seconds = request.waitSeconds > 0 ? request.waitSeconds : Self.patienceWithFriends
                         try await Rescue(addresses: rescuers, patience: .seconds(seconds), emit: emit)
-                            .connect(links, as: $0.node)
+                            .connect(links, as: $0.environment.keys.id)
                     }
-                    let services = $0.services(isDaemon: false)
+                    let services = $0.services
                     let owner = try services.owner()
                     let recovery: @Sendable () async throws -> RecoverReport = {
                         try await services.perform(request, emit: emit)
                     }
-                    guard let hub = $0.hub else {
+                    guard let hub = $0.hosting.value?.hub else {
                         return (try await recovery(), try await Estate(owner.context.catalog))
                     }
                     let report = try await HostRecovery(hub: hub, owner: owner).run(recovery)
@@ -96,10 +98,10 @@ extension NodeSetup {
         }
         guard isNewMachine else { return }
         let scheduled = sets.filter { !$0.schedule.isEmpty }.map(\.name)
-        try RestoreHold(directory).hold(scheduled, after: estate.newestSnapshot)
+        try RestoreHold(in: directory.state).hold(scheduled, after: estate.newestSnapshot)
         report.settings?.heldSets = scheduled
         try AtomicFile.write([], to: Array(directory.rebookingMark.utf8), permissions: 0o600, replacing: true)
-        let grants = try GrantFile(directory).grants()
+        let grants = Grants(in: directory.state)
         for (node, bytes) in estate.grants where grants.all[node] == nil {
             try grants.set(Grant(bytes: Int64(clamping: bytes)), for: node)
         }

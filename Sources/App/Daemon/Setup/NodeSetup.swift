@@ -1,7 +1,10 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudMembership
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -15,7 +18,7 @@ struct NodeSetup: Sendable {
     /// Friends' nodes that a recovery links to directly.
     var rescuers: [HostAndPort] = []
 
-    var directory: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
+    var directory: DataDirectory { configuration.directory }
 
     /// The recovery words of the new owner, or nil without one. All of it or nothing: what fails is undone, and what a crash
     /// leaves counts for nothing until it was begun anew.
@@ -130,7 +133,7 @@ struct NodeSetup: Sendable {
         let madeNode = !directory.hasNode
         let madeFabric = access(directory.fabricKey, F_OK) != 0
         // Its list of friends was lost with the machine that ran their broker. They bring it back.
-        let gathersFriends = configuration.runsSharedBroker && !MemberFile(directory).isThere
+        let gathersFriends = configuration.runsSharedBroker && !directory.state.members.exists
         do {
             if madeNode {
                 try SecretFile.node.write(SecretBytes(random: NodeKeys.secretCount), to: directory.nodeKey)
@@ -141,7 +144,7 @@ struct NodeSetup: Sendable {
                     OwnerKeys.fabricSecret(root: founding), to: directory.fabricKey, replacing: true)
             }
             if gathersFriends {
-                try MemberFile(directory).write(.init(MemberList(gathering: .init(since: SystemTime().now))))
+                try directory.state.members.write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
             var (report, estate) = try await rebuild(request, logger: logger, emit: emit)
             if access(file, F_OK) != 0 {
@@ -170,7 +173,7 @@ struct NodeSetup: Sendable {
             if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
             if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
-            if gathersFriends { try? directory.forgetHosting() }
+            if gathersFriends { try? directory.state.forgetHosting() }
             try aside?.putBack()
             unlink(directory.recoveryMark)
             throw await explaining(error)
@@ -222,7 +225,7 @@ struct NodeSetup: Sendable {
         for path in [directory.ownerKey] + ["", "-wal", "-shm"].map({ directory.catalog + $0 }) { unlink(path) }
     }
 
-    private var isGathering: Bool { (try? MemberFile(directory).read().list.gathering) != nil }
+    private var isGathering: Bool { (try? directory.state.members.read()?.list.gathering) != nil }
 
     private func writeConfiguration() throws {
         let paths = ConfigurationPaths.current(environment: Environment.all())

@@ -1,6 +1,7 @@
 import Glibc
+import QuloudConfiguration
+import QuloudControl
 import QuloudCore
-import QuloudFiles
 import QuloudOwner
 import QuloudSQLite
 import QuloudServices
@@ -10,7 +11,7 @@ import QuloudSystem
 /// files to nobody. It works with a copy of the catalog, and tells the daemon afterwards which copies holders did not deliver.
 struct OwnerBeside: Sendable {
     let configuration: Configuration
-    private var running: DataDirectory { DataDirectory(path: configuration.node.dataDirectory) }
+    private var running: DataDirectory { configuration.directory }
 
     /// Files that tell who the node is, and how it enters the fabric.
     private static let identity = [
@@ -38,10 +39,11 @@ struct OwnerBeside: Sendable {
         try await OwnerKeyFile.pool.run { [running] in try Database.copy(running.catalog, to: directory.catalog) }
         // It is new: there is nothing in it to be checked.
         await directory.catalogClosed.closing {}
-        return try await NodeAssembly.with(
+        return try await Node.with(
             try configuration(in: directory), for: .command(needsFabric: true), logger: logger
         ) {
-            let services = $0.services(isDaemon: false)
+            var services = $0.services
+            services.restoreHold = RestoreHold(in: running.state)
             guard let context = (try? services.owner())?.context else { return try await body(services) }
             let (faults, earlier) = (
                 context.attendance.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))

@@ -1,7 +1,7 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudServices
-import QuloudSystem
 
 /// Puts the settings that a recovery found into the configuration file. What the user has set there already stays.
 struct SettingsReturn: Sendable {
@@ -32,7 +32,7 @@ struct SettingsReturn: Sendable {
             report.problem = Failure(explaining: error).message
         }
         if !isMerged || report.problem != nil || !report.kept.isEmpty {
-            let copy = DataDirectory(path: configuration.node.dataDirectory).recoveredSettings
+            let copy = configuration.directory.recoveredSettings
             try AtomicFile.write(stored, to: Array(copy.utf8), permissions: 0o600, replacing: true)
             report.copy = copy
         }
@@ -54,7 +54,7 @@ struct SettingsReturn: Sendable {
 
     private func merge(_ saved: PortableSettings, into report: inout RestoredSettings) throws -> [Configuration.Backup]
     {
-        let written = try TOMLDocument.entries(of: try SmallFile.read(file, sizeMax: ConfigurationLoader.sizeMax))
+        let written = try TOMLDocument.entries(of: try BoundedFile.read(file, sizeMax: ConfigurationLoader.sizeMax))
         let set = given.union(written.map(\.path))
         var values = saved.values.filter { isBrokerHost || $0.key.path != PortableSettings.publicHost }
         report.kept = values.filter { set.contains($0.key.path) && $0.key.read(configuration) != $0.value }
@@ -83,7 +83,7 @@ struct SettingsReturn: Sendable {
         report.commands = (backups.flatMap { [$0.before, $0.after] } + notifies.map(\.command)).filter { !$0.isEmpty }
         let targets = notifies.flatMap { [$0.secretFile, $0.webhook, $0.ntfy, $0.gotify, $0.ping] }
         report.missingFiles = (backups.map(\.excludeFile) + targets).filter {
-            $0.hasPrefix("/") && (try? SmallFile.exists($0)) != true
+            $0.hasPrefix("/") && (try? BoundedFile.exists($0)) != true
         }
         return configuration.backups + backups
     }

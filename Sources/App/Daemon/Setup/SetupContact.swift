@@ -1,4 +1,5 @@
 import Glibc
+import QuloudControl
 import QuloudCore
 import QuloudServices
 import QuloudSystem

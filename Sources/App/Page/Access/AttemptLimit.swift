@@ -1,3 +1,5 @@
+import QuloudRuntime
+
 /// How often a password may be tried: five times at once, and then with waits that double, up to five minutes.
 struct AttemptLimit: Sendable {
     private var failures = 0
@@ -12,7 +14,7 @@ struct AttemptLimit: Sendable {
     /// - Returns: how long to wait first; nil if the attempt may go ahead.
     mutating func attempt(at now: Duration) -> Duration? {
         if now - last > Self.memory { failures = 0 }
-        let wait = failures < Self.free ? .zero : min(.seconds(2 << min(failures - Self.free, 10)), Self.waitMax)
+        let wait = Backoff(.seconds(2), upTo: Self.waitMax).pause(after: failures - Self.free + 1)
         guard now >= last + wait else { return last + wait - now }
         (failures, last) = (failures + 1, now)
         return nil

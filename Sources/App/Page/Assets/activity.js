@@ -1,14 +1,23 @@
 // What the node is doing, and what it has done.
 import { get } from "./api.js";
-import { address, badge, card, h, heading, more, prose, quiet, table } from "./dom.js";
+import { start } from "./dialogs.js";
+import { address, badge, button, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
 import { bytes, count, date, relative } from "./format.js";
 import { later, live, overview } from "./state.js";
 
-/** @type {(title: string, text: Child, share?: number) => HTMLElement} */
-function running(title, text, share) {
+/** @type {(operation: RunningOperation) => HTMLElement} */
+function controls({ id, canPause, isPaused }) {
+  /** @type {(label: string, order: string, said: string) => HTMLElement} */
+  const control = (label, order, said) => button(label, () => start(`operations/${order}`, { id }, said));
+  const pausing = isPaused ? control("Resume", "resume", "Resumed") : control("Pause", "pause", "Paused");
+  return row(canPause && pausing, control("Cancel", "cancel", "Cancelled"));
+}
+
+/** @type {(title: string, text: Child, share?: number, operation?: RunningOperation) => HTMLElement} */
+function running(title, text, share, operation) {
   // Whole numbers, so that the part is only drawn again for a change that shows.
   const value = share === undefined ? undefined : Math.floor(share * 100);
-  return h("li", {}, h("h3", {}, title), h("progress", { max: 100, value, "aria-label": title }), quiet(text));
+  return h("li", {}, h("h3", {}, title), !operation?.isPaused && h("progress", { max: 100, value, "aria-label": title }), quiet(text), operation && controls(operation));
 }
 
 /** @type {(job: Job) => HTMLElement} */
@@ -25,9 +34,10 @@ function finished({ title, text, hint, hasProblem, isPartial, warnings, finished
  */
 export function workCard(about = () => true) {
   const jobs = overview.jobs.filter((job) => about(job.title)).toReversed();
+  const isListed = overview.work.some((work) => work.operation?.origin === "page");
   const items = [
-    ...overview.work.filter((work) => about(work.title)).map((work) => running(work.title, work.text, work.share)),
-    ...jobs.filter((job) => !job.isDone && !job.hasProgress).map((job) => running(job.title, job.text ? prose(job.text) : "Starting…")),
+    ...overview.work.filter((work) => about(work.title)).map((work) => running(work.title, work.text, work.share, work.operation)),
+    ...jobs.filter((job) => !job.isDone && !job.hasProgress && !isListed).map((job) => running(job.title, job.text ? prose(job.text) : "Starting…")),
     ...jobs.filter((job) => job.isDone).slice(0, 3).map(finished),
   ];
   return items.length > 0 && card("Activity", h("ul.list.work", {}, items));

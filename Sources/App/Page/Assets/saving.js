@@ -1,8 +1,8 @@
 // Changes to the configuration file.
 import { ApiError, get, pause } from "./api.js";
 import { act, ask, toast } from "./dialogs.js";
-import { h, notice } from "./dom.js";
-import { live, loadOverview, overview } from "./state.js";
+import { h } from "./dom.js";
+import { loadOverview } from "./state.js";
 
 /** @typedef {{ name?: string, values?: Values, secret?: string }} Change */
 
@@ -47,21 +47,16 @@ export async function submit(route, change, base) {
   await act(route, { ...change, revision: fresh.revision });
 }
 
-/** @type {() => HTMLElement} */
-export function interruption() {
-  return live(() => overview.work.length > 0 && notice("attention", "Saving interrupts the work in progress. A backup keeps what it has uploaded, and the next one goes on from there."));
-}
-
 /**
  * Returns when the node runs with the file as it is.
  * @type {() => Promise<void>}
  */
 export async function applied() {
-  let settings;
-  do {
+  let settings = await loadSettings();
+  while (settings.isApplying) {
     await pause(300);
     settings = await loadSettings();
-  } while (settings.isApplying);
+  }
   if (settings.problem) throw new Error(settings.problem);
   await loadOverview();
 }

@@ -6,7 +6,7 @@ import { baseName, count, date, lines } from "./format.js";
 import { answersOf, form, input, onlyIf, option, select, textArea } from "./forms.js";
 import { icon } from "./icons.js";
 import { pickFolder } from "./picker.js";
-import { differences, interruption, loadSettings, save } from "./saving.js";
+import { differences, loadSettings, save } from "./saving.js";
 import { overview } from "./state.js";
 
 /** @typedef {import("./forms.js").Answers} Answers */
@@ -144,7 +144,7 @@ export async function setEditor(query) {
     card("Leave out", [
       textArea("Patterns, one per line", "excludes", (old.excludes ?? []).join("\n"), {}, "As in a .gitignore file, such as *.tmp or node_modules/"),
       filters]),
-    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)), interruption(),
+    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)),
   ], "Save", async (answers) => {
     if (!paths.length) throw new Error("add at least one folder");
     const values = differences(valuesOf(answers, paths), set ? old : DEFAULTS);

@@ -6,7 +6,7 @@ import { friendName, lines } from "./format.js";
 import { input, onlyIf, option, select, textArea } from "./forms.js";
 import { changePassword } from "./login.js";
 import { showPhrase } from "./phrase.js";
-import { differences, interruption, loadSettings, save, submit } from "./saving.js";
+import { differences, loadSettings, save, submit } from "./saving.js";
 import { access, overview, redraw } from "./state.js";
 
 /** @typedef {{ key: string, label: string, help: string, none?: string, kind?: "list" | "flag" | "size" }} Setting */
@@ -47,7 +47,7 @@ async function change({ key, label, help, kind }) {
   const old = settings.values[key];
   const field = kind === "flag" ? option(label, "value", { checked: old[0] === "true" }, help)
     : kind === "list" ? textArea(label, "value", old.join("\n"), {}, help) : input(label, "value", { value: old[0] }, help);
-  await ask(label, [field, interruption()], "Save", (answers) => {
+  await ask(label, field, "Save", (answers) => {
     const words = kind === "flag" ? [String(answers.has("value"))] : lines(kind === "size" ? answers.size("value") : answers.exact("value"));
     return save("settings", { values: differences({ [key]: words }, settings.values) }, settings);
   });
@@ -72,7 +72,6 @@ async function addChannel() {
     onlyIf("kind", ["ntfy", "gotify", "webhook"], input("Token or signing secret", "secret", { type: "password", autocomplete: "new-password" }, "Gotify needs one; for the others it is optional.")),
     input("Name (optional)", "name"),
     onlyIf("kind", ["ntfy", "mail", "gotify", "webhook"], option("Also report each finished backup", "backups", {}, "Problems, and their end, are always reported.")),
-    interruption(),
   ], "Add", (answers) => {
     const kind = answers.text("kind");
     const values = { [kind]: [answers.text("target")], ...(answers.has("backups") && { on: ["attention", "loss", "recovered", "backup.finished"] }) };
@@ -107,7 +106,7 @@ function lanLine({ values, overridden }) {
     if (!isOpen && !access.hasPassword) throw new Error("set a password first");
     const text = isOpen ? "This page will be reachable only on the machine itself, or through SSH." : "Other machines will reach this page over HTTPS. Browsers warn once about its certificate, which the node makes itself.";
     const changes = { "page.listen": [`${isOpen ? "127.0.0.1" : "0.0.0.0"}:${port}`], "page.own_certificate": isOpen ? [] : ["true"] };
-    await ask(isOpen ? "Close this page to the network?" : "Open this page to the network?", [h("p", {}, text), interruption()], "Continue",
+    await ask(isOpen ? "Close this page to the network?" : "Open this page to the network?", h("p", {}, text), "Continue",
       async () => submit("settings", { values: changes }, await loadSettings()));
     await show("This page is moving", h("p", {}, "Sign in again at ", h("a", { href: next }, next), isOpen ? "." : ", or use the machine's address instead of its name."));
   };

@@ -47,13 +47,14 @@ interface Friend {
   node: string; name?: string; label: string; lastSeen?: number; silentSeconds?: number; keepsForUsBytes?: number;
   keptHereBytes?: number; grantBytes?: number; days: Day[]; proofAges: number[];
 }
+interface RunningOperation { id: number; origin: string; canPause: boolean; isPaused: boolean }
 interface Job {
   job: number; title: string; isDone: boolean; text: string; hint: string; hasProblem: boolean; warnings: string[];
   finishedAt?: number; hasProgress: boolean; isPartial: boolean;
 }
 interface Overview {
   headline: string; tone: Tone; host: string; version: string; now: number; status: Status; friends: Friend[];
-  work: { title: string; text: string; share?: number }[]; jobs: Job[];
+  work: { title: string; text: string; share?: number; operation?: RunningOperation }[]; jobs: Job[];
   databases: { path: string; takenAt: number; bytes: number; drilledAt?: number; problem?: string }[];
   logs: { name: string; events: number; waiting: number }[];
 }

@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudDatabases
 import QuloudEventLogs
 import QuloudPresentation
+import QuloudRuntime
 import QuloudServices
 
 /// `GET /api/v1/overview`: what the web UI shows at a glance, in one answer.
@@ -15,7 +16,7 @@ struct OverviewState: Encodable {
     let now: Int64
     let status: StatusReport
     let friends: [FriendOverview]
-    let work: [WorkLine]
+    var work: [WorkLine]
     /// What was started from the web UI, the newest last.
     var jobs: [JobState] = []
     let databases: [DatabaseReport]
@@ -34,11 +35,28 @@ struct OverviewState: Encodable {
             }
     }
 
+    /// Lets the lines of work be paused and cancelled, and adds one for each operation that reports no progress.
+    mutating func add(_ operations: [OperationReport]) {
+        let shown = status.owner?.work ?? []
+        for report in operations {
+            let operation = report.operation
+            if let index = shown.lastIndex(where: { $0.operation == operation.id }), !operation.isPaused {
+                work[index].operation = operation
+            } else if operation.isPaused || operation.origin == .page && operation.canPause
+                || now - operation.startedAt >= 2000
+            {
+                work.append(WorkLine(operation))
+            }
+        }
+    }
+
     /// Changes when the overview looks different, and not merely because time passes.
     var digest: String {
         let sets = (status.owner?.sets ?? []).map { "\($0.name) \($0.snapshots) \($0.lastAt ?? 0) \($0.isRunning)" }
         let peers = friends.map { "\($0.node) \($0.keepsForUsBytes ?? 0) \($0.keptHereBytes ?? 0) \($0.days)" }
-        let rest = status.findings.map(\.text) + work.map(\.text) + jobs.map { "\($0.job) \($0.isDone)" }
+        let rest =
+            status.findings.map(\.text) + work.map { "\($0.text) \($0.operation?.id ?? 0)" }
+            + jobs.map { "\($0.job) \($0.isDone)" }
         return ([headline] + sets + peers + rest).joined(separator: "\n")
     }
 }
@@ -59,7 +77,7 @@ struct JobState: Encodable {
     /// The overview's `work` shows how far it is.
     let hasProgress: Bool
 
-    init(_ job: Jobs.Job) {
+    init(_ job: PageJobs.Job) {
         (self.job, title, isDone) = (job.number, job.title, job.outcome != nil)
         (text, hint) = (job.outcome?.text ?? job.note, job.outcome?.hint ?? "")
         (hasProblem, isPartial) = (job.outcome?.problem != nil, job.outcome?.problem == .partly)

@@ -1,5 +1,7 @@
 import QuloudCore
+import QuloudMembership
 import QuloudPresentation
+import QuloudRuntime
 import QuloudServices
 
 /// Who looks at the page. Everybody on this machine can reach it, and so can every program: being here makes nobody the node's owner.
@@ -31,6 +33,13 @@ extension StatusReport {
         for index in machine.certificates.indices { report.machine.certificates[index].file = "use here" }
         if machine.rival != nil { report.machine.rival = .init(name: "another machine", address: "another address") }
         report.machine.configurationChange?.problem = machine.configurationChange?.problem.map { _ in Self.hidden }
+        for index in machine.failures?.indices ?? 0..<0 {
+            report.machine.failures?[index].problem = Self.hidden
+            report.machine.failures?[index].hint = ""
+        }
+        for (index, file) in (machine.damagedFiles ?? []).enumerated() {
+            report.machine.damagedFiles?[index].problem = "the file \(file.name) in the data directory is damaged"
+        }
         report.machine.notifierProblems = machine.notifierProblems?.map { _ in Self.hidden }
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
             $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0

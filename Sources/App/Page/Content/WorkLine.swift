@@ -1,4 +1,5 @@
 import QuloudPresentation
+import QuloudRuntime
 import QuloudServices
 
 /// Something that the node works at.
@@ -8,9 +9,16 @@ struct WorkLine: Encodable, Sendable, Equatable {
     var text: String
     /// 0 to 1; nil when nobody can tell.
     var share: Double?
+    /// What it is part of; nil for a visitor who is not signed in.
+    var operation: RunningOperation?
 }
 
 extension WorkLine {
+    init(_ operation: RunningOperation) {
+        let title = operation.title.prefix(1).uppercased() + operation.title.dropFirst()
+        self.init(title: title, text: operation.isPaused ? "Paused." : "Running…", operation: operation)
+    }
+
     init(_ work: WorkReport) {
         let of = work.set.isEmpty ? "" : " \(work.set)"
         let title =

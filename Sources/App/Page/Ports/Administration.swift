@@ -5,7 +5,7 @@ import QuloudServices
 /// What the web UI needs from the machine besides operations: the configuration file, keys and folders.
 package protocol Administration: Sendable {
     func settings() async throws -> SettingsReport
-    /// Validates and saves the change. The node reloads shortly after this returns.
+    /// Validates, saves and applies the change. One that restarts the web server is applied shortly after this returns.
     /// - Parameter revision: of the file that the change was based on.
     func apply(_ change: SettingsChange, to revision: String) async throws -> SettingsReport
     /// Has the node reload the file as it is.
@@ -20,8 +20,6 @@ package protocol Administration: Sendable {
     func ownPlaces() async throws -> [SystemPath]
     /// `path` with the symbolic links resolved in as much of it as exists.
     func resolve(_ path: SystemPath) async -> SystemPath
-    /// Lets the schedules of sets run whose files are back in place after a recovery.
-    func noteRestored(sets: [String]) async throws
 }
 
 /// Values by key, as words of a command line: one for each element of a list. None stands for the default.

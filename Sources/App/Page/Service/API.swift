@@ -1,8 +1,11 @@
 /// `/api/v1`: what the web UI shows and does. docs/reference/api.md and api-actions.md describe it.
 enum API {
     static let routes =
-        Route.node + Route.files + Route.history + Route.settings + Route.members + Route.sharing + Route.rooms
-        + Route.setup
+        [
+            Route.node, Route.files, Route.history, Route.settings, Route.members, Route.sharing, Route.jobs,
+            Route.rooms, Route.setup,
+        ]
+        .flatMap(\.self)
 
     /// Whether there is something at this place, for whoever may see it.
     static func knows(_ place: [String]) -> Bool { place.starts(with: ["api", "v1"]) }

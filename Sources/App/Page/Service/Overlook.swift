@@ -7,15 +7,13 @@ import Synchronization
 final class Overlook: Sendable {
     private let node: any OperationRunner
     private let time: any TimeSource
-    let jobs: Jobs
+    let jobs: PageJobs
     private let ages: AgesWatch
     private let recent = Mutex<(report: OverviewReport, at: Duration)?>(nil)
-    /// For how long an answer does; longer while the node waits for its broker, and opens its databases for each question.
-    private static func patience(_ report: OverviewReport) -> Duration {
-        report.status.waiting == nil ? .milliseconds(500) : .seconds(10)
-    }
+    /// For how long an answer does.
+    private static let freshness: Duration = .milliseconds(500)
 
-    init(_ node: any OperationRunner, _ jobs: Jobs, _ time: any TimeSource) {
+    init(_ node: any OperationRunner, _ jobs: PageJobs, _ time: any TimeSource) {
         (self.node, self.jobs, self.time) = (node, jobs, time)
         ages = AgesWatch(node, time)
     }
@@ -35,11 +33,7 @@ final class Overlook: Sendable {
         return friends
     }
 
-    /// Returns when nothing is under way that this began.
-    func stop() async {
-        await ages.stop()
-        await jobs.stop()
-    }
+    func stop() async { await ages.stop() }
 
     func state(for visitor: Visitor, host: String, version: String) async throws -> OverviewState {
         let moment = TimeText.current
@@ -47,7 +41,9 @@ final class Overlook: Sendable {
         // Where there are millions of copies they come later, by themselves.
         report.friends = try await friends(within: .milliseconds(150))
         var state = OverviewState(report, host: host, version: version, moment)
-        if visitor == .letIn { state.jobs = jobs.all.map(JobState.init) }
+        guard visitor == .letIn else { return state }
+        state.jobs = jobs.all.map(JobState.init)
+        state.add((try? await node.perform(OperationsRequest()) { _ in }) ?? [])
         return state
     }
 
@@ -56,7 +52,7 @@ final class Overlook: Sendable {
 
     private func read() async throws -> OverviewReport {
         let now = time.uptime
-        if let recent = recent.withLock({ $0 }), now - recent.at < Self.patience(recent.report) { return recent.report }
+        if let recent = recent.withLock({ $0 }), now - recent.at < Self.freshness { return recent.report }
         let report = try await node.perform(OverviewRequest()) { _ in }
         recent.withLock { $0 = (report, now) }
         return report

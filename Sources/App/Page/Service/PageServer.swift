@@ -25,7 +25,7 @@ package final class PageServer: Sendable {
         servers.withLock { $0.append(server) }
     }
 
-    /// Returns when nobody is served any more, and nothing is under way that somebody asked for here.
+    /// Returns when nobody is served any more.
     package func stop() async {
         let all = servers.withLock { servers in
             defer { servers = [] }

@@ -14,9 +14,8 @@ extension PageService {
             }
         }
         let path = request.place.dropFirst(2).joined(separator: "/")
-        if path == Route.proofPath, hasFullAccess(request) { return .read(bodyMax: Route.proofBodyMax, nil) }
-        if Route.selectionPaths.contains(path), hasFullAccess(request) {
-            return .read(bodyMax: Route.selectionBodyMax, nil)
+        if let bodyMax = API.routes.first(where: { $0.path == path })?.bodyMax, hasFullAccess(request) {
+            return .read(bodyMax: bodyMax, nil)
         }
         guard let route = DataRoute(request) else { return .read(bodyMax: HTTPServer.bodyMax, request.token) }
         return refusal(of: request, to: route).map { .refuse($0) } ?? .read(bodyMax: route.bodyMax, request.token)

@@ -19,7 +19,7 @@ package struct PageService: Sendable {
     let overlook: Overlook
     let time: any TimeSource
     private let version: String
-    private let host: String
+    private let host: @Sendable () -> String
     /// nil in setup mode.
     let administration: (any Administration)?
     /// Only in setup mode.
@@ -31,14 +31,15 @@ package struct PageService: Sendable {
 
     /// - Parameter version: of the program.
     package init(
-        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String, host: String = "",
+        _ node: any OperationRunner, access: Access, time: any TimeSource, version: String,
+        host: @escaping @Sendable () -> String = { "" }, jobs: PageJobs? = nil,
         administration: (any Administration)? = nil, firstRun: (any FirstRun)? = nil, token: Bytes32? = nil,
         tokens: @escaping @Sendable () throws -> [AccessToken] = { [] }
     ) {
         (self.host, self.administration, self.firstRun) = (host, administration, firstRun)
         self.tokens = tokens
         (self.node, self.access, self.time, self.version, self.token) = (node, access, time, version, token)
-        overlook = Overlook(node, Jobs(node), time)
+        overlook = Overlook(node, jobs ?? PageJobs(node), time)
     }
 
     package func answer(_ request: HTTPRequest, at door: Door) async -> HTTPResponse {
@@ -136,7 +137,7 @@ package struct PageService: Sendable {
     }
 
     private func state(for visitor: Visitor) async throws -> OverviewState {
-        try await overlook.state(for: visitor, host: host, version: version)
+        try await overlook.state(for: visitor, host: host(), version: version)
     }
 
     /// An event whenever the page would look different; what is different, a browser asks for.

@@ -2,6 +2,7 @@ import QuloudCore
 import QuloudDatabases
 import QuloudEventLogs
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 import QuloudServices
 import QuloudSharing
@@ -10,6 +11,7 @@ import QuloudSharing
 package struct OverviewRequest: Operation {
     package static let name = "overview"
     package static let fabricNeed = FabricNeed.never
+    package static let isListed = false
 
     package init() {}
 
@@ -44,7 +46,9 @@ package struct OverviewRequest: Operation {
         let given = try await holder?.index.usageByMember() ?? [:]
         let names = (node.friends.roster?.names ?? [:]).filter { $0.key != node.node }
         let known = Dictionary(taken.map { ($0.node.id, $0) }, uniquingKeysWith: { $1 })
-        return Set(names.keys).union(known.keys).map { id in
+        // A node that has left, or was replaced, stays in the catalog with its lost copies.
+        let keeping = known.filter { node.friends.roster == nil || $0.value.replicas.counting > 0 }.keys
+        return Set(names.keys).union(keeping).map { id in
             var friend = FriendOverview(node: id.description, name: names[id], days: days[id] ?? FriendOverview.noDays)
             if let summary = known[id] {
                 friend.label = summary.node.label

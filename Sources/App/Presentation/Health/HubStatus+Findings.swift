@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudServices
 
 extension HubStatus {
@@ -43,7 +44,13 @@ extension HubStatus {
     /// Any member can send a notice, so it is urgent only while the broker host is away.
     private var takeovers: [Finding] {
         successors.map { SafeText.line($0.name) }.map { name in
-            Finding(
+            guard isReplaced != true else {
+                return Finding(
+                    .attention, .brokerTakeover, of: name, "\(name) has started a new broker in place of this node",
+                    hint: "to join it, run `quloud invite NAME` on \(name), then `quloud join --force` here with that "
+                        + "invitation; to go on without it, run `quloud friends remove \(Wording.argument(name))`")
+            }
+            return Finding(
                 hosts.first?.state == .online ? .note : .attention, .brokerTakeover, of: name,
                 "\(name) has started a new broker in place of \(SafeText.line(hosts.first?.name ?? ""))",
                 hint: "if you agree, run `quloud hub follow \(Wording.argument(name))`")

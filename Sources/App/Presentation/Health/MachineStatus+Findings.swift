@@ -1,4 +1,5 @@
-import QuloudCore
+import QuloudMembership
+import QuloudRuntime
 import QuloudServices
 
 extension MachineStatus {
@@ -7,8 +8,35 @@ extension MachineStatus {
         let single = [owner, volumes, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
         let network: [Finding] = links?.findings ?? []
         let hosting: [Finding] = hub?.findings ?? []
-        return certificates.compactMap { finding(of: $0, time) } + hosting + single
-            + (recoveryGaps ?? []).map { $0.finding(time) } + notifiers + network
+        let ends = certificates.compactMap { finding(of: $0, time) }
+        let gaps = (recoveryGaps ?? []).map { $0.finding(time) }
+        return [components, ends, hosting, single, gaps, notifiers, network].flatMap(\.self)
+    }
+
+    /// A damaged file that keeps a component from starting is one problem, not two.
+    private var components: [Finding] {
+        var findings = (failures ?? []).map { failure in
+            Finding(
+                .attention, .componentFailed, of: failure.component.rawValue,
+                "cannot run \(failure.component.title): \(SafeText.line(failure.problem))",
+                hint: failure.hint.isEmpty ? "fix the cause; the node keeps trying" : failure.hint)
+        }
+        for file in damagedFiles ?? [] where failures?.contains(where: { $0.problem == file.problem }) != true {
+            findings.append(Finding(.attention, .stateDamaged, of: file.name, file.problem, hint: file.hint))
+        }
+        for component in starting ?? [] {
+            findings.append(
+                Finding(
+                    .attention, .nodeWaits, of: component.rawValue, "the node is still starting \(component.title)",
+                    hint: "its log says what it is doing"))
+        }
+        for key in needsRestart ?? [] {
+            findings.append(
+                Finding(
+                    .note, .restartNeeded, of: key, "the new value of \(key) takes effect when the daemon is restarted",
+                    hint: "run `systemctl restart quloud` when no work is running"))
+        }
+        return findings
     }
 
     private var owner: Finding? {
@@ -48,7 +76,7 @@ extension MachineStatus {
             days < 14 ? .attention : .note, .certificateEnds, of: certificate.file,
             "the certificate in \(certificate.file) \(hasEnded ? "expired" : "expires") "
                 + time.words(certificate.endsAt) + (hasEnded ? ": nodes refuse to connect" : ""),
-            hint: "replace it with a new certificate and restart the node")
+            hint: "replace it with a new certificate, then run `quloud reload`")
     }
 
     private var link: Finding? {

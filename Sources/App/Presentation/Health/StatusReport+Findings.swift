@@ -1,4 +1,6 @@
 import QuloudCore
+import QuloudMembership
+import QuloudRuntime
 import QuloudServices
 
 extension StatusReport {
@@ -8,10 +10,11 @@ extension StatusReport {
         var report = self
         var ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
         ofOwner += owner?.repairTokens?.findings(time) ?? []
-        let found = running + messages(time) + ofOwner + (holder?.findings(time) ?? []) + machine.findings(time)
-        // In the order of their importance where they are equally bad. That the broker is away is one thing, whoever waits for it.
+        let parts = [running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time)]
+        let found = parts.flatMap(\.self).compactMap(explained)
+        // In the order of their importance where they are equally bad.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in
-            found.filter { $0.severity == severity && !(machine.isBrokerAway == true && $0.name == .brokerStuck) }
+            found.filter { $0.severity == severity }
         }
         // Typed with `quloud`, a hint would reach the machine's other node.
         if dataDirectory.hasSuffix("/quloud-bucket") {
@@ -20,6 +23,28 @@ extension StatusReport {
             }
         }
         return report
+    }
+
+    /// Drops or corrects a finding that another one explains.
+    private func explained(_ finding: Finding) -> Finding? {
+        if finding.name == .brokerStuck, machine.isBrokerAway == true { return nil }
+        if finding.name == .grantFull, machine.damagedFiles?.contains(where: { $0.name == "grants" }) == true {
+            return nil
+        }
+        guard machine.hub?.isReplaced == true, [.holderSilent, .notRestorable].contains(finding.name) else {
+            return finding
+        }
+        var finding = finding
+        finding.hint = "the members have probably moved to the new broker, and still have this node's data"
+        return finding
+    }
+
+    private var pauses: [Finding] {
+        (paused ?? []).map { operation in
+            Finding(
+                .note, .paused, of: "\(operation.id)", "the \(SafeText.line(operation.title)) is paused",
+                hint: "run `quloud operations resume \(operation.id)`")
+        }
     }
 
     /// Milliseconds. Some servers are away now and then.
@@ -36,8 +61,20 @@ extension StatusReport {
         }
     }
 
-    /// Findings that say nothing for the moment: a backup places its chunks on one holder after the other.
+    /// Findings that say nothing for the moment. Of a report that was examined.
     package var undecided: Set<Finding.Name> {
+        let absent = (machine.failures?.map(\.component) ?? []) + (machine.starting ?? [])
+        // A role that does not run cannot say that its problems are over.
+        if absent.contains(.owner) || absent.contains(.holder) {
+            let isOfHolder: (Finding.Name) -> Bool = { ["store", "friends"].contains($0.subject) }
+            let unknown = Finding.Name.allCases.filter { absent.contains(isOfHolder($0) ? .holder : .owner) }
+            return Set(unknown).subtracting(findings.compactMap(\.name)).union(whilePlacing)
+        }
+        return whilePlacing
+    }
+
+    /// A backup places its chunks on one holder after the other.
+    private var whilePlacing: Set<Finding.Name> {
         let isPlacing = owner?.work.contains { $0.kind == .backup || $0.kind == .healing } ?? false
         return isPlacing
             ? [.chunksBelowQuorum, .headThin, .noSnapshot, .notRestorable, .siteOnly, .redundancyWeak] : []

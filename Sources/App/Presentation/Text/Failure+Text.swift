@@ -17,3 +17,8 @@ extension Failure {
         return JSONValue.object(fields + more).text + "\n"
     }
 }
+
+/// An error that adds fields to its JSON.
+package protocol DetailedError: Error {
+    var fields: [JSONValue.Field] { get }
+}

@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudEventLogs
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 import QuloudSystem

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import Synchronization
 
 /// Asks other nodes for steps of jobs, in the name of one contact card.
@@ -71,26 +72,16 @@ struct FabricLine: JobLine {
     var entropy: any Entropy { context.entropy }
 
     func ask(_ node: NodeID, _ step: JobStep) async throws -> JobAnswer? {
-        let sent = Captured()
         let timeout: Duration =
             switch step {
             // A TPM may take a minute for an RSA key, and the first digest of the runtime reads all of it.
             case .describe, .activate: .seconds(180)
             default: context.settings.placement.headPatience
             }
-        do {
-            return try await sent.checked { () throws(FabricError) in
-                try await context.fabric.ask(node, .job, timeout: timeout) { address in
-                    let request = RequestContext.fresh(
-                        for: node, returnAddress: address, time: context.clock, entropy: entropy)
-                    return sent.keep { JobRequest(step, from: card, request).signed(by: keys) }
-                } accept: {
-                    try? JobAnswer.verified(Array($0), from: node, request: sent.hash)
-                }
-            }
-        } catch let error as FabricError where !error.isOfBroker {
-            try Task.checkCancellation()
-            return nil
+        return try await context.peers.answer(from: node, .job, timeout: timeout) {
+            JobRequest(step, from: card, $0).signed(by: context.keys.contact)
+        } accept: {
+            try? JobAnswer.verified(Array($0), from: node, request: $1)
         }
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 import QuloudSearch
 import QuloudServices
 import QuloudSharing

@@ -1,6 +1,8 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 
@@ -19,23 +21,13 @@ struct FabricRoomLine: RoomLine {
     func name(of other: NodeID) -> String? { node.friends.name(of: other) }
 
     func send(_ step: some Step, to other: NodeID, timeout: Duration) async throws -> StepAnswer? {
-        let (sent, replyKey, kind) = (Captured(), try X25519.KeyPair.generate(), type(of: step).kind)
-        do {
-            return try await sent.checked { () throws(FabricError) in
-                try await context.fabric.ask(other, kind, timeout: timeout) { address in
-                    let head = RequestContext.fresh(
-                        for: other, returnAddress: address, time: context.clock, entropy: context.entropy)
-                    return sent.keep {
-                        try StepRequest(step, from: card, replyKey: replyKey.publicKey, head)
-                            .sealed(as: kind, to: other, by: context.keys.contact)
-                    }
-                } accept: {
-                    try? StepAnswer(opening: Array($0), with: replyKey, request: sent.hash, from: other)
-                }
-            }
-        } catch let error as FabricError where !error.isOfBroker {
-            try Task.checkCancellation()
-            return nil
+        let replyKey = try X25519.KeyPair.generate()
+        let kind = type(of: step).kind
+        return try await context.peers.answer(from: other, kind, timeout: timeout) {
+            try StepRequest(step, from: card, replyKey: replyKey.publicKey, $0)
+                .sealed(as: kind, to: other, by: context.keys.contact)
+        } accept: {
+            try? StepAnswer(opening: Array($0), with: replyKey, request: $1, from: other)
         }
     }
 }

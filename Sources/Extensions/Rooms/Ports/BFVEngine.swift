@@ -1,19 +1,10 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudSharing
 
 /// The program that computes with BFV. It keeps no state.
 package protocol BFVEngine: Sendable {
     /// Sends one `EngineFrame`, and returns all that the engine writes.
     func exchange(_ request: [UInt8]) async throws(RoomError) -> [UInt8]
-}
-
-package enum BFVParameters: UInt8, WireCode, CaseIterable {
-    case pin, table
-
-    package var name: String { "\(self)" }
-    package var slots: Int { self == .pin ? 4096 : 8192 }
-    package var modulus: Int { self == .pin ? 65_537 : 8_589_852_673 }
 }
 
 /// The engine's requests, with types.

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudServices
 
 /// Part of `quloud requests` and `quloud releases`: the trustees whose reports are missing from those lists.

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudServices
 
 /// What trustees have of one vault for this owner.

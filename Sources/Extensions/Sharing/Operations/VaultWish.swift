@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import QuloudOwner
 import QuloudServices
 

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudHolder
+import QuloudRuntime
 
 /// Keeps parts of the keys to others' vaults, and gives them to whom their owners named, on their terms. What a node does by itself here, as many as are
 /// needed have to do before anybody gets a key.
@@ -11,18 +12,18 @@ package struct ActAsTrustee: Sendable {
 
     package init(_ context: HolderContext, _ trustee: Trustee?) { (self.context, self.trustee) = (context, trustee) }
 
-    package func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+    package func answer(_ question: Question) async throws -> [UInt8]? {
         guard (try? WireReader(question.request, expecting: .deedPut)) != nil else {
-            return try await give(question, replays)
+            return try await give(question)
         }
-        return try await keep(question, replays)
+        return try await keep(question)
     }
 
     // MARK: Deeds
 
-    private func keep(_ question: Question, _ replays: ReplayCache) async throws -> [UInt8]? {
+    private func keep(_ question: Question) async throws -> [UInt8]? {
         let put = try DeedPut.verified(question.request)
-        try admit(put.context, by: put.owner, question, replays)
+        try context.router.admit(put.context, in: question, from: put.owner.signingKey)
         guard let trustee, let member = question.sender.map(context.keys.memberTag) else {
             return respond(.unwilling, [], to: question)
         }
@@ -94,9 +95,9 @@ package struct ActAsTrustee: Sendable {
 
     // MARK: Keys
 
-    private func give(_ question: Question, _ replays: ReplayCache) async throws -> [UInt8]? {
+    private func give(_ question: Question) async throws -> [UInt8]? {
         let request = try KeyRequest.verified(question.request)
-        try admit(request.context, by: request.person, question, replays)
+        try context.router.admit(request.context, in: question, from: request.person.signingKey)
         var offers: [KeyOffer] = []
         for (name, held) in try await trustee?.all() ?? [:] where request.means(held.deed.trust) {
             // A deed names nobody twice.
@@ -146,14 +147,6 @@ package struct ActAsTrustee: Sendable {
             return KeyOffer(
                 trust: held.deed.signedTrust, entitlement: entitlement, state: state, contribution: contribution)
         }
-    }
-
-    private func admit(
-        _ request: RequestContext, by person: ContactCard, _ question: Question, _ replays: ReplayCache
-    ) throws(MessageError) {
-        try request.check(at: context.keys.id, question: question, now: context.time.now)
-        try replays.admit(
-            request, by: [HoldingKey(person.signingKey)], from: question.sender, now: context.time.now)
     }
 }
 

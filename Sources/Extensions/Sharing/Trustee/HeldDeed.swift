@@ -69,3 +69,15 @@ package struct HeldDeed: Sendable {
         }
     }
 }
+
+extension HeldDeed {
+    /// This trustee's contribution to the vault's key, proved and sealed for one request.
+    package func contribution(of node: NodeID, to answerKey: Bytes32, request: Bytes32, _ entropy: any Entropy) throws
+        -> [UInt8]
+    {
+        guard let place = deed.trust.place(of: node) else { return [] }
+        let transcript = KeyRequest.transcript(request: request, trust: deed.signedTrust, place: place)
+        let given = try deed.trust.box.contribution(of: part, transcript: transcript, hedge: entropy.bytes(32))
+        return try HPKE.seal(given.encoded, to: answerKey, info: transcript)
+    }
+}

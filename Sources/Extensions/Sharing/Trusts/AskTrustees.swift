@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudOwner
+import QuloudRuntime
 import Synchronization
 
 /// Asks nodes for the key to a vault of somebody else that this owner is entitled to. It is put together here, from what as many trustees give as are
@@ -97,35 +98,23 @@ package struct AskTrustees: Sendable {
 
     /// True when others need not be waited for: a key is complete, or somebody has what was only looked for.
     private func ask(_ node: NodeID, _ wish: Wish, _ found: Found) async throws -> Bool {
-        let (context, sent, answerKeys, name, keys) = (context, Captured(), answerKeys, name, keys)
-        let answer: KeyAnswer
-        do {
-            answer = try await sent.checked { () throws(FabricError) in
-                try await context.fabric.ask(node, .trust, timeout: context.settings.placement.headPatience) {
-                    address in
-                    let request = RequestContext.fresh(
-                        for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                    return sent.keep {
-                        KeyRequest(
-                            context: request, person: keys.card(of: name).card, wish: wish.wish,
-                            owner: wish.owner?.signingKey, vault: wish.vault, answerKey: answerKeys.publicKey,
-                            handover: wish.handover
-                        ).signed(by: keys)
-                    }
-                } accept: {
-                    try? KeyAnswer.verified(Array($0), from: node, request: sent.hash)
-                }
-            }
-        } catch let error as FabricError where !error.isOfBroker {
-            try Task.checkCancellation()
-            return false
+        let timeout = context.settings.placement.headPatience
+        let reply = try await context.peers.answer(from: node, .trust, timeout: timeout) {
+            KeyRequest(
+                context: $0, person: keys.card(of: name).card, wish: wish.wish, owner: wish.owner?.signingKey,
+                vault: wish.vault, answerKey: answerKeys.publicKey, handover: wish.handover
+            ).signed(by: keys)
+        } accept: {
+            bytes, request in
+            (try? KeyAnswer.verified(Array(bytes), from: node, request: request)).map { (answer: $0, request: request) }
         }
+        guard let (answer, request) = reply else { return false }
         var isEnough = false
         for offer in answer.offers {
             guard let trust = try? VaultTrust.verified(offer.trust), trust.place(of: node) != nil, wish.means(trust),
                 offer.entitlement.key == keys.card(of: name).card.signingKey
             else { continue }
-            let given = VaultOffer.Given(offer, trust, by: node, to: answerKeys, request: sent.hash)
+            let given = VaultOffer.Given(offer, trust, by: node, to: answerKeys, request: request)
             let isComplete = found.offers.withLock { $0.take(given, trust, offer.entitlement) }
             isEnough = isEnough || isComplete || wish.wish != .take
         }

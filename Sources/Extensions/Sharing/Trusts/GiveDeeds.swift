@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudOwner
+import QuloudRuntime
 
 /// Gives trustees the deeds that the custody log tells of, and hears who came to them for a key.
 package struct GiveDeeds: Sendable {
@@ -106,25 +107,11 @@ package struct GiveDeeds: Sendable {
     private func put(
         _ content: DeedPut.Content?, _ vault: String, of name: String, at node: NodeID
     ) async throws -> DeedHeld? {
-        let (context, sent) = (context, Captured())
-        do {
-            return try await sent.checked { () throws(FabricError) in
-                try await context.fabric.ask(node, .trust, timeout: context.settings.placement.headPatience) {
-                    address in
-                    let request = RequestContext.fresh(
-                        for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                    let owner = context.keys.contact.card(of: name).card
-                    return sent.keep {
-                        DeedPut(context: request, owner: owner, vault: vault, content: content).signed(
-                            by: context.keys.contact)
-                    }
-                } accept: {
-                    try? DeedHeld.verified(Array($0), from: node, request: sent.hash)
-                }
-            }
-        } catch let error as FabricError where !error.isOfBroker && error.kind != .unsuitable {
-            try Task.checkCancellation()
-            return nil
+        let keys = context.keys.contact
+        return try await context.peers.answer(from: node, .trust, timeout: context.settings.placement.headPatience) {
+            DeedPut(context: $0, owner: keys.card(of: name).card, vault: vault, content: content).signed(by: keys)
+        } accept: {
+            try? DeedHeld.verified(Array($0), from: node, request: $1)
         }
     }
 }

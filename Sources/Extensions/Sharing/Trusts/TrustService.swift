@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -12,7 +13,7 @@ package struct TrustService: Sendable {
 
     package init(_ service: OwnerService) throws(Failure) {
         self.service = service
-        trusts = try service.extensions.required(SharingExtension.self).trusts
+        trusts = try service.extensions.required(.sharing, as: (any TrustWatcher).self).trusts
     }
 
     /// Nobody gives the key to a vault any more. Who had it sees nothing new.

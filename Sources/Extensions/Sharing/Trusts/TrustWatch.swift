@@ -82,3 +82,7 @@ final class TrustWatch: Sendable {
         state.withLock { $0.requests.updateValue(request.askedAt, forKey: request.entitlement.id) != request.askedAt }
     }
 }
+
+protocol TrustWatcher {
+    var trusts: TrustWatch { get }
+}

@@ -16,6 +16,10 @@ extension NodeEvent {
         case .configurationApplied: .init(.info, "The configuration was reloaded.")
         case .configurationRefused:
             .init(.error, "The new configuration cannot be used, so the old one stays in effect.", [.error])
+        case .componentFailed: .init(.error, "A part of the node has failed, and will be started again.", [.subject])
+        case .componentRecovered: .init(.info, "A part of the node that had failed is running again.", [.subject])
+        case .stateDamaged: .init(.warning, "A file in the data directory is damaged.", [.subject])
+        case .operationCancelled: .init(.info, "A running operation was cancelled.", [.subject])
         case .databaseChecked:
             .init(.info, "One of the node's databases was checked after an unclean shutdown.", [.subject])
         case .keyUnlocked: .init(.warning, "The owner key is no longer protected by a passphrase.", [.subject])

@@ -1,4 +1,3 @@
-import QuloudCrypto
 import Synchronization
 
 /// A value that comes later, awaited by any number of tasks. Cancelling a waiter ends its wait.
@@ -52,4 +51,16 @@ extension Promise where Value == Void {
     package func wait(atMost patience: Duration, _ time: any TimeSource) async throws {
         try await time.limit(patience) { try await self.value() }
     }
+}
+
+/// For work that cannot be interrupted, such as a connection attempt: a cancelled caller leaves it to end by itself.
+package func withoutAwaitingCancellation<Value: Sendable>(
+    _ work: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+    let result = Promise<Value>()
+    let task = Task {
+        do { result.fulfil(.success(try await work())) } catch { result.fulfil(.failure(error)) }
+    }
+    defer { task.cancel() }
+    return try await result.value()
 }

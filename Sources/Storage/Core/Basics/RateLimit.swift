@@ -3,7 +3,7 @@ import Synchronization
 /// Lets bytes pass at a rate, in the order in which they come; whoever is too early waits.
 package final class RateLimit: Sendable {
     private let time: any TimeSource
-    private let rate: @Sendable () -> Double?
+    package let rate: @Sendable () -> Double?
     /// When all that was let through has passed.
     private let free = Mutex(Duration.zero)
 

@@ -30,6 +30,9 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
 
     package static let firstRelease = FabricError(.firstRelease, Failure.firstRelease("the broker").message)
 
+    /// The broker worked, and the node that was asked did not answer.
+    package var isSilence: Bool { kind == .timeout || kind == .nobody }
+
     /// The broker is to blame, not what was asked for or who was asked: the same may succeed later.
     package var isOfBroker: Bool {
         switch kind {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Cosigns checkpoints of owners' logs, each only if it extends the last one that this witness saw: whoever signs two histories
 /// with one key gets this witness's signature under one of them.
@@ -11,11 +12,9 @@ struct BearWitness: Sendable {
 
     init(_ context: HolderContext) { self.context = context }
 
-    func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+    func answer(_ question: Question) async throws -> [UInt8]? {
         let request = try WitnessRequest.verified(question.request)
-        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
-        try replays.admit(
-            request.context, by: [HoldingKey(request.owner.value)], from: question.sender, now: context.time.now)
+        try context.router.admit(request.context, in: question, from: request.owner.value)
         guard let store = context.witnessing, let member = question.sender.map(context.keys.memberTag) else {
             return respond(to: question, key: nil)
         }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Keeps the newest catalog head of each owner that has a chunk here, and hands it to whoever asks: it is sealed and signed,
 /// and tells a stranger no more than how often it changed.
@@ -16,7 +17,7 @@ struct KeepHeads: Sendable {
     /// Answers a `head_get`.
     func answer(_ question: Question) async throws -> [UInt8]? {
         let request = try OpenRequest.parse(question.request, as: .headGet)
-        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        try context.router.requireFresh(request.context, in: question)
         guard let key = Bytes32(request.body.prefix(Bytes32.count)), request.body.count <= Bytes32.count + 1 else {
             throw MessageError.malformed
         }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Answers storage challenges: reads every byte of every chunk asked for.
 struct ProveStorage: Sendable {
@@ -10,13 +11,13 @@ struct ProveStorage: Sendable {
 
     init(_ context: HolderContext) { self.context = context }
 
-    func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+    func answer(_ question: Question) async throws -> [UInt8]? {
         let (request, tags) = try ProofRequest.parse(question.request)
-        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        try context.router.requireFresh(request.context, in: question)
         guard !context.ignoresChallenges() else { return nil }
         let claims = try await claims(request, tags)
         let proved = claims.compactMap(\.?.holding.key)
-        if !proved.isEmpty { try replays.admit(request.context, by: proved, now: context.time.now) }
+        try context.router.admit(request.context, proving: proved)
         let start = context.time.uptime
         var answers: [ProofAnswer] = []
         var sums = request.wantsSums ? ProofSums() : nil

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Goes through all that this node keeps for a member, window by window, and proves it by sums that grow from one to the next. How far it came
 /// is kept, so that neither a restart nor an answer that was lost costs more than a window.
@@ -11,13 +12,13 @@ struct TakeStock: Sendable {
 
     init(_ context: HolderContext) { self.context = context }
 
-    func answer(_ question: Question, replays: ReplayCache) async throws -> [UInt8]? {
+    func answer(_ question: Question) async throws -> [UInt8]? {
         let request = try StockRequest.parse(question.request)
-        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        try context.router.requireFresh(request.context, in: question)
         guard !context.ignoresChallenges() else { return nil }
         guard let member = question.sender else { return nil }
         let turn = HoldingKey(member.value)
-        try replays.admit(request.context, by: [turn], from: question.sender, now: context.time.now)
+        try context.router.admit(request.context, in: question, from: member.value)
         let tag = context.keys.memberTag(member)
         // One after the other: who asks again waits for what was asked before, and hears the same.
         let content = try await context.changes.changing([turn]) { () async throws -> StockResponse.Content in

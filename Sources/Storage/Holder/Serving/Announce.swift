@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 import Synchronization
 
 /// Answers an announce request. Owners listen for less than a second, and a sleeping disk takes ten, so a holder whose
@@ -19,7 +20,7 @@ struct Announce: Sendable {
         if let sender = question.sender { context.lanes.heard(sender) }
         // A question that somebody repeats later must not pass for a sign of life. That it cannot be written down is no reason to stay silent.
         if let sender = question.sender, sender != context.keys.id,
-            (try? request.context.check(at: context.keys.id, question: question, now: context.time.now)) != nil
+            (try? context.router.requireFresh(request.context, in: question)) != nil
         {
             try? context.absences.heard(sender, within: missedAfter, at: context.time.now)
         }

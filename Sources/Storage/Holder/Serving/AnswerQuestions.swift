@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Answers what owners ask of this node: return chunks, prove storage, renew, release, locate, announce, keep heads, bear witness.
 ///
@@ -7,15 +8,9 @@ import QuloudCrypto
 /// in silence and counted; nothing tells a stranger whether a chunk is here.
 package struct AnswerQuestions: Sendable {
     package let context: HolderContext
-    private let replays = ReplayCache()
     private let startedAt: Duration
     private let presence: Presence?
     private let space = LastSpace()
-    private let turns = FairTurns<NodeID>(width: Self.atOnce, waitingMax: Self.waitingMax)
-    /// Answers worked on at the same time, and how many questions of one member may wait for that. An owner that restores asks for
-    /// twenty chunks at a time.
-    private static let atOnce = 8
-    private static let waitingMax = 48
 
     /// - Parameter presence: while it does not serve, nothing but its own question is answered.
     package init(_ context: HolderContext, presence: Presence? = nil) {
@@ -26,62 +21,48 @@ package struct AnswerQuestions: Sendable {
 
     /// Runs until cancelled or the fabric closes.
     package func run() async throws(FabricError) {
-        try await context.fabric.serve(as: context.keys.id) { await answer($0) }
+        try await context.router.routing(routes) { () async throws(FabricError) in
+            try await context.router.listen(on: context.fabric)
+        }
     }
 
     /// The answer, or `nil` for silence.
-    package func answer(_ question: Question) async -> [UInt8]? {
-        if question.kind != .presence, presence?.serves == false { return nil }
-        guard let sender = question.sender else {
-            context.counters.drop(.badSignature)
-            return nil
+    package func answer(_ question: Question) async -> [UInt8]? { await context.router.answer(question, by: routes) }
+
+    package var routes: RequestRouter.Routes {
+        var routes = RequestRouter.Routes { kind in
+            guard kind == .presence || presence?.serves != false else { return nil }
+            return { try await work(on: $0) }
         }
-        // Who is there is said at once, whatever else there is to do.
-        if [.announce, .presence, .hello].contains(question.kind) { return await work(on: question) }
-        guard await turns.enter(sender) else {
-            context.counters.drop(.tooMany)
-            return nil
-        }
-        defer { turns.leave(sender) }
-        return await work(on: question)
+        routes.dropped = { context.counters.drop($0) }
+        return routes
     }
 
-    private func work(on question: Question) async -> [UInt8]? {
-        do {
-            switch question.kind {
-            case .retrieve: return try await retrieve(question)
-            case .prove:
-                let isOfStock = (try? WireReader(question.request, expecting: .stockRequest)) != nil
-                return isOfStock
-                    ? try await TakeStock(context).answer(question, replays: replays)
-                    : try await ProveStorage(context).answer(question, replays: replays)
-            case .renew: return try await change(question, .renewRequest)
-            case .release:
-                let isDiscard = (try? WireReader(question.request, expecting: .discardRequest)) != nil
-                return try await change(question, isDiscard ? .discardRequest : .releaseRequest)
-            case .commit: return try await change(question, .storeCommit)
-            case .locate: return try await locate(question)
-            case .announce:
-                return try await Announce(context: context, startedAt: startedAt, space: space).answer(question)
-            case .hello: return try hello(question)
-            case .chain: return try await ForwardChunk(context).answer(question)
-            // The links answer it before it gets here; without them, silence tells the peer to use the relay.
-            case .link: return nil
-            case .head: return try await KeepHeads(context).answer(question)
-            case .keep: return try await keepHead(question)
-            case .witness: return try await BearWitness(context).answer(question, replays: replays)
-            case .trust, .job, .room, .table, .repair:
-                return try await context.requestHandlers[question.kind]?(question, context, replays)
-            case .presence:
-                if let presence { return try presence.answer(question) }
-                _ = try OpenRequest.parse(question.request, as: .presenceRequest)
-                return nil
-            }
-        } catch let reason as MessageError {
-            context.counters.drop(reason)
-            return nil
-        } catch {
-            context.note(Note(.questionFailed, "could not answer a peer's \(question.kind.rawValue) request: \(error)"))
+    private func work(on question: Question) async throws -> [UInt8]? {
+        switch question.kind {
+        case .retrieve: return try await retrieve(question)
+        case .prove:
+            let isOfStock = (try? WireReader(question.request, expecting: .stockRequest)) != nil
+            return try await isOfStock ? TakeStock(context).answer(question) : ProveStorage(context).answer(question)
+        case .renew: return try await change(question, .renewRequest)
+        case .release:
+            let isDiscard = (try? WireReader(question.request, expecting: .discardRequest)) != nil
+            return try await change(question, isDiscard ? .discardRequest : .releaseRequest)
+        case .commit: return try await change(question, .storeCommit)
+        case .locate: return try await locate(question)
+        case .announce: return try await Announce(context: context, startedAt: startedAt, space: space).answer(question)
+        case .hello: return try hello(question)
+        case .chain: return try await ForwardChunk(context).answer(question)
+        // The links answer it before it gets here; without them, silence tells the peer to use the relay.
+        case .link: return nil
+        case .head: return try await KeepHeads(context).answer(question)
+        case .keep: return try await keepHead(question)
+        case .witness: return try await BearWitness(context).answer(question)
+        case .trust, .job, .room, .table, .repair:
+            return try await context.requestHandlers()[question.kind]?(question, context.router, context)
+        case .presence:
+            if let presence { return try presence.answer(question) }
+            _ = try OpenRequest.parse(question.request, as: .presenceRequest)
             return nil
         }
     }
@@ -97,7 +78,7 @@ package struct AnswerQuestions: Sendable {
         _ question: Question, _ kind: MessageKind
     ) throws(MessageError) -> (request: OwnershipRequest, proofs: OwnershipRequest.OwnershipProofs) {
         let (request, proofs) = try OwnershipRequest.parse(question.request, as: kind)
-        try request.context.check(at: context.keys.id, question: question, now: context.time.now)
+        try context.router.requireFresh(request.context, in: question)
         return (request, proofs)
     }
 
@@ -125,7 +106,7 @@ package struct AnswerQuestions: Sendable {
             budget.note(matched: match != nil)
         }
         let proved = claims.compactMap(\.?.holding.key)
-        if !proved.isEmpty { try replays.admit(request.context, by: proved, now: context.time.now) }
+        try context.router.admit(request.context, proving: proved)
         return claims
     }
 
@@ -298,5 +279,27 @@ package struct AnswerQuestions: Sendable {
         // Of a copy that is damaged or gone, nothing is held any more.
         let held = try await claims(request, proofs, by: \.ownershipKey).compactMap(\.?.holding).filter(\.state.isWhole)
         return try await KeepHeads(context).keep(put, head, vouchedBy: held.map(\.key), question)
+    }
+}
+
+extension AnswerQuestions {
+    func hello(_ question: Question) throws(MessageError) -> [UInt8] {
+        let request = try HelloRequest.parse(question.request)
+        // The time is not checked: a wrong clock must not hide a version.
+        try request.context.checkAddressee(context.keys.id, question: question)
+        if let sender = question.sender {
+            context.owners.note(request.profile, of: sender)
+            // An owner whose other requests cannot be read is not a friend who has fallen silent.
+            if !request.profile.worksWith(context.settings.profile),
+                (try? context.router.requireFresh(request.context, in: question)) != nil
+            {
+                try? context.absences.heard(sender, within: nil, at: context.time.now)
+            }
+        }
+        var profile = context.settings.profile
+        profile.store = context.watch.storeState(isReadable: (context.blobs as? any MeteredStore)?.isReadable == true)
+        profile.store.bucketMachine = context.settings.profile.store.bucketMachine
+        return Hello(node: context.keys.id, profile: profile)
+            .signed(by: context.keys.identity, request: SHA256.hash(question.request))
     }
 }

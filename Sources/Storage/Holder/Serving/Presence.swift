@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 import Synchronization
 
 /// Notices another process that works with this node's key, on whatever machine: the two would answer for each other, and
@@ -77,14 +78,14 @@ package final class Presence: Sendable {
     }
 
     private func look(patience: Duration) async -> PresenceClaim? {
-        let sent = Captured()
+        let sent = SentRequest(clock: context.time, entropy: context.entropy)
         let node = context.keys.id
         let found: PresenceClaim?
         do throws(FabricError) {
-            found = try await context.fabric.call(node, patience: patience) { [context, incarnation] address in
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.time, entropy: context.entropy)
-                return sent.keep { OpenRequest(.presenceRequest, context: head, body: incarnation.bytes).encoded }
+            found = try await context.fabric.call(node, patience: patience) { [incarnation] address in
+                sent.make(
+                    { OpenRequest(.presenceRequest, context: $0, body: incarnation.bytes).encoded }, for: node,
+                    at: address)
             } accept: { [incarnation] answer in
                 guard let claim = try? PresenceClaim.verified(answer, from: node, request: sent.hash),
                     claim.incarnation != incarnation

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// What a holder does with a store request: pure.
 package enum TicketRule {
@@ -109,8 +110,8 @@ package enum TicketRule {
     package static func settlement(leaving facts: Facts, draw: Double) -> Settlement {
         if case .node = facts.address { return .done }
         guard facts.attempt < attemptsMax else { return .done }
-        let milliseconds = min(10_000, 100 << min(facts.attempt, 7))
-        return .later(.milliseconds(Int64(Double(milliseconds) * (0.5 + draw))))
+        let pause = Backoff(.milliseconds(100), upTo: .seconds(10)).pause(after: facts.attempt + 1)
+        return .later(.milliseconds(Int64(Double(pause.wholeMilliseconds) * (0.5 + draw))))
     }
 }
 

@@ -132,7 +132,7 @@ extension LinkedHolderFabric {
     ) async throws(FabricError) -> Value? {
         let passage: LinkPace.Passage
         do {
-            if links.settings.relayLimits == nil { try await limits.down.pass(size) }
+            if links.settings.relayLimits() == nil { try await limits.down.pass(size) }
             passage = try await relayGate.enter(size)
         } catch { throw FabricError(.failed, "cancelled") }
         let value: Value?

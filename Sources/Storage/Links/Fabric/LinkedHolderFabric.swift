@@ -92,7 +92,7 @@ package final class LinkedHolderFabric: CheckingFabric {
                 switch question.kind {
                 case .link: links.answer(linkRequest: question)
                 case .chain: nil
-                default: await answer(links.settings.relayLimits == nil ? question : Self.asLocal(question))
+                default: await answer(links.settings.relayLimits() == nil ? question : Self.asLocal(question))
                 }
             }
         } catch { failure = error }

@@ -58,7 +58,7 @@ extension LinkedOwnerFabric {
         defer { turn.leave(1) }
         guard let offer = offers[place], !offer.isOnRelay else { return }
         do {
-            try await pass(offer.sealed.count, in: place.mailbox, except: links.settings.relayLimits?.up)
+            try await pass(offer.sealed.count, in: place.mailbox, except: links.settings.relayLimits()?.up)
         } catch { throw FabricError(.failed, "cancelled") }
         offers.change(place) { $0.wasRelayed = true }
         do throws(FabricError) {

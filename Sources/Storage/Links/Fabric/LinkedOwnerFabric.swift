@@ -90,7 +90,7 @@ extension LinkedOwnerFabric: DirectLinks {
 
     /// A broker that meters the relay runs on this machine, so the way to it is local too.
     package func isLocal(_ node: NodeID) -> Bool {
-        links.holderSession(node)?.isLocal ?? (links.settings.relayLimits != nil)
+        links.holderSession(node)?.isLocal ?? (links.settings.relayLimits() != nil)
     }
 
     package func isAbsent(_ node: NodeID) -> Bool { links.isAbsent(node) }

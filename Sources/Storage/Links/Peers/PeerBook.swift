@@ -1,4 +1,4 @@
-import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// The address book of a running node.
@@ -39,5 +39,18 @@ package final class PeerBook: Sendable {
             }
             if before.isUnsaved { try save(before.book) }
         }
+    }
+}
+
+extension PeerBook {
+    /// The addresses come back over the relay, so a damaged file stops nothing.
+    package convenience init(in directory: StateDirectory) {
+        var file = StateFile("peers", in: directory, remedy: "admit any guest again with `quloud friends admit`") {
+            try AddressBook(encoded: $0)
+        } encode: {
+            $0.encoded
+        }
+        file.sizeMax = AddressBook.sizeMax
+        self.init(file.readOrDiscard() ?? AddressBook()) { [file] in try file.write($0) }
     }
 }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// How one attempt to link goes.
@@ -44,13 +45,11 @@ extension PeerLinks {
     /// nil if the peer does not respond.
     func exchangeAddresses(with peer: NodeID, patience: Duration) async throws(FabricError) -> [LinkAddress]? {
         guard let exchange = state.withLock(\.exchange) else { return nil }
-        let (sent, told, hello) = (Captured(), Latest<[LinkAddress]?>(nil), hello)
+        let sent = SentRequest(clock: time, entropy: entropy)
+        let (told, hello) = (Latest<[LinkAddress]?>(nil), hello)
         _ = try await exchange(
             peer, patience,
-            { [time, entropy] address in
-                let context = RequestContext.fresh(for: peer, returnAddress: address, time: time, entropy: entropy)
-                return sent.keep { LinkRequest(context: context, hello: hello).encoded }
-            },
+            { sent.make({ LinkRequest(context: $0, hello: hello).encoded }, for: peer, at: $0) },
             { bytes in
                 guard let response = try? LinkResponse.verified(bytes, from: peer, request: sent.hash)
                 else { return false }

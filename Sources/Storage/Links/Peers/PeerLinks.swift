@@ -9,13 +9,13 @@ package typealias AddressExchange =
 
 package struct LinkSettings: Sendable {
     /// This process is a holder.
-    package var serves = false
+    package var serves: @Sendable () -> Bool = { false }
     /// This process is a command, and the node's daemon is running.
     package var isBesideDaemon = false
     /// As in `DialPlan`.
     package var allowsLoopback = false
     /// The limits that this node's own broker applies. Its chunks on the relay must not count against them twice.
-    package var relayLimits: LinkLimits?
+    package var relayLimits: @Sendable () -> LinkLimits? = { nil }
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
     /// Host names of a peer besides those that it tells: the broker host may not know its own public address.
     package var knownHosts: @Sendable (NodeID) -> [String] = { _ in [] }
@@ -90,7 +90,7 @@ package final class PeerLinks: Sendable {
     var node: NodeID { NodeID(identity.publicKey) }
 
     var hello: LinkHello {
-        LinkHello(incarnation: incarnation, serves: settings.serves, addresses: settings.network().addresses)
+        LinkHello(incarnation: incarnation, serves: settings.serves(), addresses: settings.network().addresses)
     }
 
     package func use(_ exchange: @escaping AddressExchange) { state.withLock { $0.exchange = exchange } }
@@ -122,6 +122,11 @@ package final class PeerLinks: Sendable {
         }
         closeStrangers()
         wake()
+    }
+
+    /// Call it when `settings.serves` changes, which peers learn only when a link opens.
+    package func reopen() {
+        for session in allSessions { session.close(LinkError(.closed, "this node's roles have changed")) }
     }
 
     /// Call it after withdrawing a guest.

@@ -1,3 +1,5 @@
+import QuloudRuntime
+
 /// When a peer without a link is tried again.
 package struct RedialRule: Sendable, Equatable {
     /// After so many attempts in a row, only work that needs the peer makes another.
@@ -28,6 +30,6 @@ package struct RedialRule: Sendable, Equatable {
     }
 
     private func next(pauseMax: Duration) -> Duration {
-        failures == 0 ? .zero : last + min(.seconds(1 << min(failures, 12)), pauseMax)
+        failures == 0 ? .zero : last + Backoff(.seconds(2), upTo: pauseMax).pause(after: failures)
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Nodes that keep much are not asked for one list of chunks after another: they go through all they have at their own pace, and prove it by
 /// sums that grow from window to window (`TakeStock`). What does not agree with the owner's books is challenged chunk by chunk.
@@ -311,26 +312,19 @@ extension Audit {
     }
 
     private func request(_ node: NodeID, _ wish: StockRequest.Wish, _ run: StockRun) async throws -> StockAnswer {
-        let (context, sent) = (context, Captured())
         let start = context.time.uptime
         do {
-            let response = try await context.fabric.ask(node, .prove, timeout: Self.stockPatience) { address in
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                return sent.keep {
-                    StockRequest(wish, context: head, seed: run.seed, after: run.position).encoded
-                }
+            let response = try await context.peers.answer(from: node, .prove, timeout: Self.stockPatience) {
+                StockRequest(wish, context: $0, seed: run.seed, after: run.position).encoded
             } accept: {
-                try? StockResponse.verified(Array($0), from: node, request: sent.hash)
+                try? StockResponse.verified(Array($0), from: node, request: $1)
             }
-            return .content(response.content)
-        } catch {
-            try Task.checkCancellation()
-            if context.isOutOfReach(error, askedAt: start) { return .outOfReach }
-            guard !error.isOfBroker else { throw error }
-            return .nothing
+            return response.map { .content($0.content) } ?? .nothing
+        } catch  where context.isOutOfReach(error, askedAt: start) {
+            return .outOfReach
         }
     }
+
     /// A window, and the last chunk of it.
     private static let stockPatience: Duration = .seconds(220)
 }

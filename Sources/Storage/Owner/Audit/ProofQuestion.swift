@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// One question to one node for proofs of many chunks, under a fresh seed: the owner asks so, and whoever has its card.
 struct ProofQuestion: Sendable {
@@ -28,29 +29,16 @@ struct ProofQuestion: Sendable {
 
     /// `nil` when the node does not answer.
     func ask(by context: OwnerContext) async throws -> Answer? {
-        let (sent, expires) = (Captured(), Latest(Timestamp(milliseconds: 0)))
-        do {
-            let response = try await context.fabric.ask(node, .prove, timeout: patience) { address in
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                expires.set(head.expires)
-                return sent.keep {
-                    ProofRequest(context: head, seed: seed, chunks: chunks, wantsSums: wantsSums).tagged {
-                        keys[$0, default: []]
-                    }
-                }
-            } accept: {
-                try? ProofResponse.verified(
-                    Array($0), from: node, request: sent.hash, count: chunks.count, withSums: wantsSums)
-            }
-            return Answer(
-                given: Dictionary(zip(chunks, response.answers), uniquingKeysWith: { first, _ in first }),
-                sums: response.sums, expires: expires.value)
-        } catch {
-            try Task.checkCancellation()
-            // Our own broker is away: that says nothing about the node.
-            guard !error.isOfBroker else { throw error }
-            return nil
+        let expires = Latest(Timestamp(milliseconds: 0))
+        let response = try await context.peers.answer(from: node, .prove, timeout: patience) { head in
+            expires.set(head.expires)
+            let request = ProofRequest(context: head, seed: seed, chunks: chunks, wantsSums: wantsSums)
+            return request.tagged { keys[$0, default: []] }
+        } accept: {
+            try? ProofResponse.verified(Array($0), from: node, request: $1, count: chunks.count, withSums: wantsSums)
         }
+        guard let response else { return nil }
+        let given = Dictionary(zip(chunks, response.answers), uniquingKeysWith: { first, _ in first })
+        return Answer(given: given, sums: response.sums, expires: expires.value)
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 import Synchronization
 
 /// Finds out which heads of this owner nodes keep. Everybody is asked; those that are expected and stay silent are asked
@@ -100,29 +101,24 @@ package final class HeadSurvey: Sendable {
     }
 
     private func ask(_ node: NodeID) async throws {
-        let (context, sent) = (context, Captured())
         do {
             let held = try await context.askWhileConnected(node) { (timeout) throws(FabricError) in
-                try await context.fabric.ask(node, .keep, timeout: timeout) {
-                    request(for: node, at: $0, sent)
-                } accept: {
-                    try? HeadHeld.verified(Array($0), from: node, request: sent.hash)
+                try await context.peers(readingFrom: node).ask(node, .keep, timeout: timeout, request: request) {
+                    try? HeadHeld.verified(Array($0), from: node, request: $1)
                 }
             }
             _ = note(held)
         } catch {
             try Task.checkCancellation()
-            if error.kind == .unreachable, context.waitingForBroker == nil { throw error }
+            if error.kind == .unreachable, !context.bypassesBroker { throw error }
             if error.kind == .timeout { state.withLock { _ = $0.silent.insert(node) } }
         }
     }
 
     private func listen(within patience: Duration, _ each: @escaping @Sendable () -> Void) async throws(FabricError) {
-        let (context, sent) = (context, Captured())
-        _ = try await context.fabric.askAll(.head, patience: patience, limit: 1024) {
-            request(for: nil, at: $0, sent)
-        } accept: { [self] answer -> Void? in
-            guard let held = try? HeadHeld.verified(answer, from: nil, request: sent.hash) else { return nil }
+        let peers = context.peers(readingFrom: nil)
+        try await peers.askAll(.head, patience: patience, request: request) { [self] answer, request -> Void? in
+            guard let held = try? HeadHeld.verified(answer, from: nil, request: request) else { return nil }
             // Node ids are free: only what brings a head that is new uses up an answer.
             let isNews = note(held)
             each()
@@ -130,11 +126,8 @@ package final class HeadSurvey: Sendable {
         }
     }
 
-    private func request(for node: NodeID?, at address: ReturnAddress, _ sent: Captured) -> [UInt8] {
-        let head = RequestContext.fresh(
-            for: node, returnAddress: address, time: context.clock.reading(from: node), entropy: context.entropy)
-        let body = key.value.bytes + (wantsEarlier ? [1] : [])
-        return sent.keep { OpenRequest(.headGet, context: head, body: body).encoded }
+    @Sendable private func request(_ head: RequestContext) -> [UInt8] {
+        OpenRequest(.headGet, context: head, body: key.value.bytes + (wantsEarlier ? [1] : [])).encoded
     }
 
     /// True when it brings a head that was not known.

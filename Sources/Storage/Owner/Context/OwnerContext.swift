@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// What the owner's services work with. It is immutable, and a class so that each service holds one reference to it.
 package final class OwnerContext: Sendable {
@@ -11,7 +12,7 @@ package final class OwnerContext: Sendable {
     package let fabric: any OwnerFabric
     /// nil where everything goes through the broker.
     let links: (any DirectLinks)?
-    private let bypass: BypassFabric?
+    let bypass: BrokerBypass?
     /// Tells of a broker that is waited for.
     package let broker: BrokerWatch
     /// What is known of the links of nodes.
@@ -69,12 +70,10 @@ package final class OwnerContext: Sendable {
         broker = BrokerWatch()
         self.attendance = attendance
         self.links = links
-        let patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
-        let relinking =
-            settings.linkPatience > settings.brokerPatience
-            ? PatientFabric(fabric, watch: broker, time: time, patience: settings.linkPatience) : patient
-        bypass = links.map { BypassFabric(base: fabric, patient: patient, relinking: relinking, links: $0, time: time) }
-        self.fabric = if let bypass, !settings.hasBroker { bypass } else { patient }
+        bypass = links.map { BrokerBypass($0, settings) }
+        var patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
+        if !settings.hasBroker { patient.bypass = bypass }
+        self.fabric = patient
     }
 
     /// - Parameter scratch: of one that reads what somebody else shares.
@@ -156,19 +155,26 @@ package final class OwnerContext: Sendable {
         return with(settings)
     }
 
-    /// For work that goes on with the linked holders while the broker is away; see `BypassFabric`.
-    package var withoutWaiting: OwnerContext {
-        bypass.map { OwnerContext(self, settings, silence: silence, fabric: $0) } ?? self
+    func bypassingBroker(_ bypasses: Bool) -> OwnerContext {
+        guard var patient = fabric as? PatientFabric else { return self }
+        patient.bypass = bypasses ? bypass : nil
+        return OwnerContext(self, settings, silence: silence, fabric: patient)
     }
 
-    /// The opposite, for what none of the linked holders could do. nil if this context waits anyway.
-    var waitingForBroker: OwnerContext? {
-        guard let bypass, fabric is BypassFabric else { return nil }
-        return OwnerContext(self, settings, silence: silence, fabric: bypass.patient)
+    /// For a running node whose configuration has changed. Unlike `with`, it also waits for the broker by `settings`.
+    package func reconfigured(_ settings: OwnerSettings) -> OwnerContext {
+        guard let old = fabric as? PatientFabric else { return with(settings) }
+        var patient = PatientFabric(old.base, watch: broker, time: time, patience: settings.brokerPatience)
+        patient.bypass = old.bypass
+        return OwnerContext(self, settings, silence: silence, fabric: patient)
     }
 
-    /// Rises with each broadcast that reached only the linked holders.
-    package var partialBroadcasts: Int { bypass?.gaps.count ?? 0 }
+    package var peers: PeerClient { PeerClient(fabric, clock: clock, entropy: entropy) }
+
+    /// For requests that only read, which go by the clock of the node that is asked.
+    func peers(readingFrom node: NodeID?) -> PeerClient {
+        PeerClient(fabric, clock: clock.reading(from: node), entropy: entropy)
+    }
 
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
     package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// What came of showing the log to the witnesses.
 package struct WitnessRound: Sendable, Equatable {
@@ -124,18 +125,11 @@ package struct AskWitnesses: Sendable {
     /// `nil` when nothing came that is an answer.
     private func ask(_ node: NodeID, _ note: SignedNote, from size: UInt64, proof: [Bytes32]) async -> WitnessResponse?
     {
-        let (context, sent) = (context, Captured())
-        return try? await context.fabric.ask(node, .witness, timeout: context.settings.placement.headPatience) {
-            address in
-            let request = RequestContext.fresh(
-                for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-            return sent.keep {
-                WitnessRequest(
-                    context: request, owner: context.keys.headKey, note: note.encoded, from: size, proof: proof
-                ).signed(by: context.keys.head)
-            }
+        try? await context.peers.ask(node, .witness, timeout: context.settings.placement.headPatience) {
+            WitnessRequest(context: $0, owner: context.keys.headKey, note: note.encoded, from: size, proof: proof)
+                .signed(by: context.keys.head)
         } accept: {
-            try? WitnessResponse.verified(Array($0), from: node, request: sent.hash)
+            try? WitnessResponse.verified(Array($0), from: node, request: $1)
         }
     }
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// What became of giving a head to the holders.
 package struct HeadCopies: Sendable, Equatable {
@@ -199,21 +200,14 @@ package struct HeadKeeper: Sendable {
     package func offer(
         _ head: HeadRecord, replacing replaced: Bytes32, at node: NodeID, _ vouchers: [ChunkHandle]
     ) async throws -> (head: CatalogHead, bytes: [UInt8])? {
-        let (context, sent, chunks, signing) = (context, Captured(), vouchers.map(\.id), signing)
+        let chunks = vouchers.map(\.id)
         let right = try await context.vaults.claims(to: vouchers)
-        let held = try await sent.checked { () throws(FabricError) in
-            try await context.fabric.ask(node, .keep, timeout: context.settings.placement.headPatience) { address in
-                let request = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                return sent.keep {
-                    let put = HeadPut.signed(
-                        head.bytes, replacing: replaced, context: request, chunks: chunks, by: signing)
-                    return try OwnershipRequest(.keepHead(put), context: request, chunks: chunks).signed(
-                        with: right.keys, entropy: context.entropy)
-                }
-            } accept: {
-                try? HeadHeld.verified(Array($0), from: node, request: sent.hash)
-            }
+        let held = try await context.peers.ask(node, .keep, timeout: context.settings.placement.headPatience) {
+            let put = HeadPut.signed(head.bytes, replacing: replaced, context: $0, chunks: chunks, by: signing)
+            return try OwnershipRequest(.keepHead(put), context: $0, chunks: chunks)
+                .signed(with: right.keys, entropy: context.entropy)
+        } accept: {
+            try? HeadHeld.verified(Array($0), from: node, request: $1)
         }
         guard let kept = try? CatalogHead.verified(held.head), kept.key == HeadKey(signing.publicKey) else {
             return nil

@@ -79,6 +79,9 @@ extension Finding {
         case holderStoreFailed = "holder_store_failed"
         case recoveryNeedsMachine = "recovery_needs_machine"
         case notChecked = "not_checked"
+        case componentFailed = "component_failed"
+        case stateDamaged = "state_damaged"
+        case restartNeeded = "restart_needed"
     }
 }
 
@@ -116,7 +119,7 @@ extension Finding.Name {
         case .holderAvoided:
             ("holders", "A holder has lost too much data or been offline too often, so new data goes to others first.")
         case .clockOff: ("clock", "This machine's clock is wrong.")
-        case .paused: ("pause", "Background work is paused.")
+        case .paused: ("pause", "Background work, or a single operation, is paused.")
         case .volumeMissing: ("disk", "The node runs in a container, and one of its folders is not on a volume.")
         case .brokerAway: ("broker", "The broker is unreachable.")
         case .brokerRefuses: ("broker", "The broker rejects this node's login.")
@@ -128,7 +131,7 @@ extension Finding.Name {
         case .certificateEnds: ("certificate", "A certificate expires soon, or has expired.")
         case .diskFull: ("disk", "The disk with the data directory is nearly full.")
         case .nodeStopped: ("node", "The daemon is not running.")
-        case .nodeWaits: ("node", "The node is waiting for its broker before it can start.")
+        case .nodeWaits: ("node", "The node is waiting for its broker, or a part of it is slow to start.")
         case .nodeLeaving: ("store", "This node is being drained, and still stores data for peers.")
         case .storeTroubled: ("store", "The store for peers' data cannot be used.")
         case .storeFull: ("store", "This node has no space for more data from peers.")
@@ -173,6 +176,9 @@ extension Finding.Name {
         case .drillDiffers: ("drill", "A file differs from its backup, although its size and times are unchanged.")
         case .holderStoreFailed: ("holders", "A holder reports that its store is unusable or read-only.")
         case .recoveryNeedsMachine: ("restore", "Some data is only in a bucket that the recovery phrase cannot open.")
+        case .componentFailed: ("node", "A part of the node cannot run. The node keeps trying, and the rest works.")
+        case .stateDamaged: ("node", "A file in the data directory is damaged.")
+        case .restartNeeded: ("node", "A changed setting takes effect only when the daemon is restarted.")
         case .notChecked: ("holders", "The node has not asked its holders since it started.")
         case .portUnmapped: ("network", "`[links] map_ports` is on, but the router does not forward a port.")
         }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 
 /// How this node reaches each peer, and how peers can reach it.
 package struct LinksStatus: Codable, Sendable, Equatable {

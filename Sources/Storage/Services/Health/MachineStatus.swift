@@ -1,3 +1,7 @@
+import QuloudCore
+import QuloudMembership
+import QuloudRuntime
+
 /// What a node depends on, and does not make itself.
 package struct MachineStatus: Codable, Sendable, Equatable {
     package struct Certificate: Codable, Sendable, Equatable {
@@ -35,6 +39,27 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var links: LinksStatus?
     /// The broker's hosts; nil unless the daemon is running, in a network whose broker Quloud manages.
     package var hub: HubStatus?
+
+    /// The components that cannot run; nil if there are none.
+    package var failures: [ComponentFailure]?
+    /// The components that are taking long to start; nil if there are none.
+    package var starting: [ComponentName]?
+    /// nil if there are none.
+    package var damagedFiles: [DamagedFile]?
+    /// Changed keys that take effect only when the daemon is restarted; nil if there are none.
+    package var needsRestart: [String]?
+
+    package struct ComponentFailure: Codable, Sendable, Equatable {
+        package var component: ComponentName
+        package var problem: String
+        package var hint: String
+
+        package init(_ component: ComponentName, _ failure: Failure) {
+            self.component = component
+            problem = failure.message
+            hint = failure.hint ?? ""
+        }
+    }
 
     package struct Rival: Codable, Sendable, Equatable {
         package var name: String

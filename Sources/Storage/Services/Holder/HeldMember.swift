@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 
 /// One member's use of this holder.
 package struct HeldMember: Codable, Sendable, Equatable {

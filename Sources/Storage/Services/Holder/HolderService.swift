@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudRuntime
 import QuloudSystem
 
 /// Everything that a holder does while its node runs: answers, takes chunks, removes what has ended, and reads back what it keeps. The
@@ -73,7 +74,11 @@ package struct HolderService: Sendable {
 
     private func answer(_ presence: Presence) async -> PresenceClaim? {
         let answers = AnswerQuestions(context, presence: presence)
-        await repeating("serving questions", "answering requests", every: .seconds(1)) { try await answers.run() }
+        await context.router.routing(answers.routes) {
+            await repeating("serving questions", "answering requests", every: .seconds(1)) {
+                try await context.router.listen(on: context.fabric)
+            }
+        }
         return nil
     }
 
@@ -113,13 +118,7 @@ package struct HolderService: Sendable {
         _ what: String, _ title: String, every pause: Duration, _ work: () async throws -> Void
     ) async {
         while !Task.isCancelled {
-            do {
-                try await work()
-            } catch {
-                if !Task.isCancelled {
-                    logger.tell(.workFailed, "\(title) failed", [.work: .string(what), .error: .string("\(error)")])
-                }
-            }
+            do { try await work() } catch { logger.tellFailure(of: what, error, saying: "\(title) failed") }
             try? await context.time.sleep(for: pause)
         }
     }

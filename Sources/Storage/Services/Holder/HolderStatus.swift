@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 
 package struct HolderStatus: Codable, Sendable, Equatable {
     /// A problem that affects the whole store; nil if there is none.

@@ -1,5 +1,7 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
+import QuloudRuntime
 import QuloudSystem
 
 /// Runs a command for every owner that wants to be missed and of whom nothing is heard: once for each absence.

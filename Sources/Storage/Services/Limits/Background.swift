@@ -1,54 +1,70 @@
 import QuloudCore
-import QuloudSystem
+import QuloudRuntime
 import Synchronization
 
-/// Whether the owner's node may do anything by itself now. Whatever somebody asks for is done all the same.
+/// Whether the node may start work by itself now. What a command asks for is done all the same.
 package final class Background: Sendable {
-    private struct State {
-        var pausedUntil: Timestamp?
-        /// What the configured command said.
+    private struct Condition {
+        /// Says no by failing; empty for none.
+        var command: String
         var isRefused = false
         var askedAt: Duration?
     }
 
     private let time: any TimeSource
     private let commands: any CommandRunner
-    /// Says no by failing; empty for none.
-    private let onlyIf: String
-    private let state = Mutex(State())
+    private let pausedUntil = Latest<Timestamp?>(nil)
+    private let condition: Mutex<Condition>
 
     private static let askEvery: Duration = .seconds(60)
 
-    package init(_ time: any TimeSource, onlyIf: String, commands: any CommandRunner) {
+    package init(_ time: any TimeSource, onlyIf: String = "", commands: any CommandRunner) {
         self.time = time
-        self.onlyIf = onlyIf
         self.commands = commands
+        condition = Mutex(Condition(command: onlyIf))
     }
 
-    package func pause(until end: Timestamp) { state.withLock { $0.pausedUntil = end } }
-    package func resume() { state.withLock { $0.pausedUntil = nil } }
+    package func pause(until end: Timestamp) { pausedUntil.set(end) }
+    package func resume() { pausedUntil.set(nil) }
 
-    /// Why nothing is done by itself, as last known.
+    package func require(_ onlyIf: String) {
+        condition.withLock { if $0.command != onlyIf { $0 = Condition(command: onlyIf) } }
+    }
+
+    /// Why the node starts nothing, as last known.
     package var hold: BackgroundHold? {
-        state.withLock { state in
-            if let end = state.pausedUntil, end > time.now { return BackgroundHold(until: end.milliseconds) }
-            return state.isRefused ? BackgroundHold(command: onlyIf) : nil
-        }
+        if let end = pausedUntil.value, end > time.now { return BackgroundHold(until: end.milliseconds) }
+        return condition.withLock { $0.isRefused ? BackgroundHold(command: $0.command) : nil }
     }
 
-    /// The same, and asks the command again when its word is old.
-    func isHeld() async -> Bool {
+    /// The same, and runs the command again when its answer is old.
+    package func isHeld() async -> Bool {
         let now = time.uptime
-        let mustAsk = state.withLock { state in
-            guard !onlyIf.isEmpty, state.askedAt.map({ now - $0 >= Self.askEvery }) ?? true else { return false }
-            state.askedAt = now
-            return true
+        let command: String? = condition.withLock { condition in
+            guard !condition.command.isEmpty, condition.askedAt.map({ now - $0 >= Self.askEvery }) ?? true else {
+                return nil
+            }
+            condition.askedAt = now
+            return condition.command
         }
-        if mustAsk {
-            let report = try? await commands.run(onlyIf, variables: [:], timeout: .seconds(30))
-            state.withLock { $0.isRefused = report?.hasFailed ?? true }
+        if let command {
+            let report = try? await commands.run(command, variables: [:], timeout: .seconds(30))
+            condition.withLock { if $0.command == command { $0.isRefused = report?.hasFailed ?? true } }
         }
         return hold != nil
+    }
+
+    /// Makes each pause cover the work that runs from the web UI, except restores. Runs until cancelled.
+    func extendPauses(to operations: OperationTable) async {
+        for await _ in pausedUntil.changes() where hold?.until != nil {
+            var paused: [Int] = []
+            for operation in operations.all where operation.origin == .page && !operation.isPaused {
+                guard operation.name != "restore", (try? await operations.pause(operation.id)) != nil else { continue }
+                paused.append(operation.id)
+            }
+            while hold?.until != nil, (try? await time.sleep(for: .seconds(1))) != nil {}
+            for id in paused { _ = try? operations.resume(id) }
+        }
     }
 }
 

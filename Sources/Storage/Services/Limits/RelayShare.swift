@@ -3,25 +3,22 @@ import QuloudCore
 /// Fits what a broker relays into one of its host's rate limits, beside the host's own chunks.
 package struct RelayShare: Sendable {
     private let limit: RateLimit
-    private let rule: RateRule
     private let time: any TimeSource
 
-    /// - Parameter limit: follows `rule`.
-    package init(sharing limit: RateLimit, by rule: RateRule, time: any TimeSource) {
+    package init(sharing limit: RateLimit, time: any TimeSource) {
         self.limit = limit
-        self.rule = rule
         self.time = time
     }
 
     /// The bytes of a twentieth of a second; nil at an hour without a limit.
-    package var allowance: Int? { rule.rate(at: time.now).map { Int(min($0 / 20, 1e9)) } }
+    package var allowance: Int? { limit.rate().map { Int(min($0 / 20, 1e9)) } }
 
     /// Charges bytes that have passed, and returns when more may follow.
     ///
     /// The host books whole chunks, and waiting behind those would look like a dead broker. The relay therefore never
     /// falls below half the rate, and the host's next chunks wait for what it took.
     package func pay(_ bytes: Int) async {
-        guard let rate = rule.rate(at: time.now) else { return }
+        guard let rate = limit.rate() else { return }
         let atHalfRate: Duration = .seconds(2 * Double(bytes) / rate)
         await withTaskGroup(of: Void.self) { [limit, time] group in
             group.addTask { try? await limit.pass(bytes) }

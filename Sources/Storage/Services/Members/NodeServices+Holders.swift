@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 extension NodeServices {
@@ -18,7 +19,7 @@ extension NodeServices {
     }
 
     /// The holders that a member's name, a label or the beginning of a node id stands for.
-    func holders(called name: String) async throws -> Set<NodeID> {
+    package func holders(called name: String) async throws -> Set<NodeID> {
         if let member = friends.node(called: name) { return [member] }
         let known = try await owner().context.catalog.nodes()
         let labelled = known.filter { !name.isEmpty && $0.label == name }

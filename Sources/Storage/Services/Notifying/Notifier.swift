@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import QuloudSystem
 import Synchronization
 

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// Messages that are to be delivered, in their order, again and again until they are. A message that the
 /// receiver refuses waits on its own, and lets later ones pass.
@@ -21,7 +22,6 @@ package struct Outbox: Codable, Sendable, Equatable {
 
     private static let messagesMax = 100
     private static let refusalsMax = 5
-    private static let firstPause: Int64 = 30_000
     private static let longestPause: Int64 = 3_600_000
 
     package init() {}
@@ -97,7 +97,7 @@ package struct Outbox: Codable, Sendable, Equatable {
     }
 
     private static func pause(after failures: Int) -> Int64 {
-        min(firstPause << Int64(min(failures, 8)), longestPause)
+        Backoff(.seconds(30), upTo: .milliseconds(longestPause)).pause(after: failures + 1).wholeMilliseconds
     }
 
     /// A clock that was set back must not hold anything up for longer than a pause lasts.

@@ -1,28 +1,34 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 
 /// The node that is here, as operations find it.
 package struct NodeServices: Sendable {
+    /// Each gives its role as it runs now, or throws why it does not. nil: the node does not have the role.
+    package struct Roles: Sendable {
+        package var owner: @Sendable () throws(Failure) -> OwnerService
+        package var holder: @Sendable () throws(Failure) -> HolderService? = { nil }
+        package var hub: @Sendable () throws(Failure) -> HubService? = { nil }
+        package var hosting: @Sendable () throws(Failure) -> Hosting? = { nil }
+    }
+
     package let node: NodeID
     package let dataDirectory: String
     /// The daemon carries the operation out, and not a command of its own.
     package let isRunning: Bool
     /// What the daemon waits for before it serves, in words; nil when it does not.
     package var waiting: String?
-    /// Has the daemon begin anew with its configuration as it is by now; nil where none runs.
-    package var reload: (@Sendable () async throws -> Void)?
+    /// Has the daemon apply its configuration as it is now; nil where none runs.
+    package var reload: (@Sendable () async throws -> ReloadReport)?
+    /// nil where no daemon runs.
+    package var operations: OperationTable?
+    package var board: WorkBoard?
     /// Lets somebody in at the page; nil where none is served.
     package var openPage: (@Sendable () -> PageInvitation)?
-    /// nil where the node has no holder role, or does not run.
-    package var holder: HolderService?
-    /// nil where the node runs no broker for others, or does not run.
-    package var hub: HubService?
-    /// nil unless the node runs, in a network whose broker Quloud manages.
-    package var hosting: (any Hosting)?
-    /// Whom it knows in its fabric.
-    package var friends = FriendBook() {
-        didSet { if case .success(let owner) = ownerRole { owner.peerNames.use(friends) } }
-    }
+    package var roles: Roles
+    /// The members of its network.
+    package var friends = FriendBook()
     /// Has whoever runs the broker tell who is in the fabric now.
     package var askForFriends: @Sendable () async -> Void = {}
     package var cards = CardFiles.none
@@ -38,6 +44,10 @@ package struct NodeServices: Sendable {
         throw Failure(.failed, "cannot create a temporary catalog", hint: "start the daemon with `quloud node`")
     }
     package var extensions = ExtensionList()
+    /// The sets that wait for a restore after a recovery.
+    package var restoreHold: RestoreHold?
+    /// A warning about a restore into this folder, given whether some files failed; nil for none.
+    package var restoreAdvice: @Sendable (_ target: RawText, _ hasFailed: Bool) -> String? = { _, _ in nil }
     /// Opens the holder in a folder that `quloud export` has prepared.
     package var openDisk:
         @Sendable (RawText, _ note: @escaping @Sendable (Note) -> Void) async throws
@@ -54,8 +64,6 @@ package struct NodeServices: Sendable {
     package var admitGuest: (@Sendable (NodeID, _ until: Timestamp?) throws -> Void)?
     /// The admitted nodes, each with the end of its admission.
     package var guests: (@Sendable () -> [NodeID: Timestamp])?
-    /// Or why there is none.
-    private var ownerRole: Result<OwnerService, Failure>
     /// Opens a folder to restore into, made where it is missing; true: what is there is replaced.
     package let openTarget: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree
     /// A folder beside the place of a file that is to be restored there; true: what is there is replaced.
@@ -69,7 +77,8 @@ package struct NodeServices: Sendable {
     package var machineStatus: @Sendable () async -> MachineStatus
 
     package init(
-        node: NodeID, dataDirectory: String, isRunning: Bool, owner: Result<OwnerService, Failure>,
+        node: NodeID, dataDirectory: String, isRunning: Bool,
+        owner: @escaping @Sendable () throws(Failure) -> OwnerService,
         openTarget: @escaping @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree,
         openScratch: @escaping @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreScratch,
         openStream: @escaping @Sendable (BackupStream) -> any SourceTree,
@@ -80,7 +89,7 @@ package struct NodeServices: Sendable {
         self.node = node
         self.dataDirectory = dataDirectory
         self.isRunning = isRunning
-        ownerRole = owner
+        roles = Roles(owner: owner)
         self.openTarget = openTarget
         self.openScratch = openScratch
         self.openStream = openStream
@@ -89,19 +98,25 @@ package struct NodeServices: Sendable {
         self.machineStatus = machineStatus
     }
 
-    package func owner() throws(Failure) -> OwnerService { try ownerRole.get() }
+    package func owner() throws(Failure) -> OwnerService { try roles.owner() }
+
+    /// These are nil also while the role cannot run.
+    package var holder: HolderService? { try? roles.holder() }
+    package var hub: HubService? { try? roles.hub() }
+    package var hosting: Hosting? { try? roles.hosting() }
 
     func with(_ owner: OwnerService) -> NodeServices {
         var services = self
-        services.ownerRole = .success(owner)
+        services.roles.owner = { owner }
         return services
     }
 
     func requiredHub() throws(Failure) -> HubService {
-        if let hub { return hub }
+        if let hub = try roles.hub() { return hub }
         guard isRunning else {
             throw Failure(
-                .notFound, "this command needs the daemon, which is not running", hint: "start it with `quloud node`")
+                .notFound, "this command needs the daemon, which is not running",
+                hint: "start it with `systemctl start quloud`, or in the foreground with `quloud node`")
         }
         if let host = friends.roster, host.host != node {
             throw Failure(
@@ -120,8 +135,8 @@ extension NodeServices: OperationRunner {
     package func perform<Wanted: Operation>(
         _ operation: Wanted, emit: @escaping Emit
     ) async throws -> Wanted.Report {
-        // Whatever is asked for says so while the broker is waited for.
-        let broker = (try? owner())?.context.broker
+        // An operation that uses the broker says so while it is waited for.
+        let broker = Wanted.fabricNeed == .never ? nil : (try? owner())?.context.broker
         let listening = broker?.listen { emit(OperationEvent($0)) }
         defer { if let listening { broker?.stop(listening) } }
         do {

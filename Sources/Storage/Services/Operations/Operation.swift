@@ -1,5 +1,3 @@
-import QuloudCore
-
 /// One thing that can be asked of a node. A command asks it of the running daemon over the control socket, or carries it out itself
 /// when none runs. A new one is a type like this, named in `StorageOperations.all` or by its extension.
 package protocol Operation: Codable, Sendable, Equatable {
@@ -8,6 +6,12 @@ package protocol Operation: Codable, Sendable, Equatable {
     /// Names it on the control socket.
     static var name: String { get }
     static var fabricNeed: FabricNeed { get }
+    /// False for what only looks at the node, and is asked all the time.
+    static var isListed: Bool { get }
+    /// The backup set that it is about; empty for none.
+    var subject: String { get }
+    /// It can be stopped and run again, and then continues from what it had stored.
+    var canPause: Bool { get }
 
     /// - Throws: any error; `Failure(explaining:)` says what it means.
     func run(in node: NodeServices, emit: @escaping Emit) async throws -> Report
@@ -17,6 +21,10 @@ package protocol Operation: Codable, Sendable, Equatable {
 }
 
 extension Operation {
+    package static var isListed: Bool { true }
+    package var subject: String { "" }
+    package var canPause: Bool { false }
+
     package func check(in node: NodeServices) async throws {}
 }
 
@@ -26,9 +34,6 @@ package enum FabricNeed: Sendable {
     /// What it reads may not all be on this machine.
     case ifIncomplete
 }
-
-/// Takes what is to be told while an operation runs.
-package typealias Emit = @Sendable (OperationEvent) -> Void
 
 /// Carries operations out: in the daemon, or in a command's own process.
 package protocol OperationRunner: Sendable {

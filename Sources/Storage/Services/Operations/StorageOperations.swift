@@ -13,8 +13,6 @@ package enum StorageOperations {
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self,
-        // Delegation
-        DelegatesRequest.self, AddDelegateRequest.self, RevokeDelegateRequest.self, DeclineTokenRequest.self,
         // History
         SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
         ApplyPolicyRequest.self, PinRequest.self,
@@ -30,6 +28,6 @@ package enum StorageOperations {
         HubStatusRequest.self, OfferHostRequest.self, ChangeHostsRequest.self,
         // Node
         StatusRequest.self, EventsRequest.self, PauseRequest.self, ReloadRequest.self, OpenPageRequest.self,
-        NotifyTestRequest.self, WorkRequest.self,
+        NotifyTestRequest.self, OperationsRequest.self, ControlOperationRequest.self,
     ]
 }

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 /// What the owner does by itself: audits when replicas are due, a daily sample, healing, renewing leases, releasing what was pruned,
@@ -15,7 +16,9 @@ package actor OwnerSchedule {
         package init() {}
     }
 
-    private let owner: OwnerService
+    private let current: Latest<OwnerService>
+    private let operations: OperationTable
+    private nonisolated var owner: OwnerService { current.value }
     private var plan: Plan { owner.plan }
     private var context: OwnerContext { owner.context }
     private nonisolated var logger: Logger { owner.logger }
@@ -24,6 +27,8 @@ package actor OwnerSchedule {
     private var nextSample: Duration
     private var nextDueAudit: Duration = .zero
     private var prunedAt: Timestamp?
+    /// Work that was cancelled, by its name, with the uptime at which it may start again.
+    private var postponed: [String: Duration] = [:]
     /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
     private let delay: Duration
 
@@ -33,11 +38,19 @@ package actor OwnerSchedule {
     /// The sets whose schedules wait, given all snapshots.
     private let heldSets: @Sendable ([Snapshot]) throws -> Set<String>
 
+    package init(_ owner: OwnerService) {
+        self.init(following: Latest(owner), operations: OperationTable(owner.context.time))
+    }
+
+    /// - Parameter current: changes with the configuration.
     package init(
-        _ owner: OwnerService, heldSets: @escaping @Sendable ([Snapshot]) throws -> Set<String> = { _ in [] }
+        following current: Latest<OwnerService>, operations: OperationTable,
+        heldSets: @escaping @Sendable ([Snapshot]) throws -> Set<String> = { _ in [] }
     ) {
+        let owner = current.value
         self.heldSets = heldSets
-        self.owner = owner
+        self.current = current
+        self.operations = operations
         nextSample = owner.context.time.uptime + Self.hour * owner.context.entropy.unit()
         delay = .seconds(120) * owner.context.entropy.unit()
     }
@@ -57,6 +70,7 @@ package actor OwnerSchedule {
             group.addTask { await self.keepAlive() }
             group.addTask { await self.owner.runInterruptedCommands() }
             group.addTask { await self.workWhileFree() }
+            group.addTask { await self.owner.background.extendPauses(to: self.operations) }
         }
     }
 
@@ -92,9 +106,15 @@ package actor OwnerSchedule {
                     try await self.owner.askWitnesses()
                 }
             }
-            for task in owner.extensions.all.flatMap({ $0.periodicTasks(of: owner) }) {
-                group.addTask { await self.run(task) }
+            await current.follow { owner in
+                await owner.extensions.running.follow { await self.run($0.flatMap { $0.periodicTasks(of: owner) }) }
             }
+        }
+    }
+
+    private func run(_ tasks: [PeriodicTask]) async {
+        await withTaskGroup(of: Void.self) { group in
+            for task in tasks { group.addTask { await self.run(task) } }
         }
     }
 
@@ -122,35 +142,23 @@ package actor OwnerSchedule {
 
     private func work() async {
         await withTaskGroup(of: Void.self) { group in
-            if plan.audits {
-                group.addTask {
-                    await self.repeating("scheduled audit", "a scheduled audit", every: Self.tick) {
-                        try await self.auditDue()
-                    }
+            group.addTask {
+                await self.repeating("scheduled audit", "a scheduled audit", every: Self.tick) {
+                    try await self.auditDue()
                 }
             }
-            if plan.heals {
-                group.addTask {
-                    await self.repeating("scheduled healing", "a scheduled repair", every: Self.tick) {
-                        try await self.heal()
-                    }
+            group.addTask {
+                await self.repeating("scheduled healing", "a scheduled repair", every: Self.tick) {
+                    try await self.heal()
                 }
             }
-            if context.settings.drillWithin > .zero {
-                group.addTask {
-                    try? await self.context.time.sleep(for: .seconds(600))
-                    await self.repeating("drills", "a scheduled drill", every: Self.hour) { try await self.drill() }
-                }
+            group.addTask {
+                try? await self.context.time.sleep(for: .seconds(600))
+                await self.repeating("drills", "a scheduled drill", every: Self.hour) { try await self.drill() }
             }
-            if !owner.sets.all.isEmpty {
-                group.addTask {
-                    await self.repeating("scheduled backups", "the backup scheduler", every: Self.tick) {
-                        try await self.backUpDue()
-                    }
-                }
-                group.addTask {
-                    await self.repeating("pruning", "a scheduled prune", every: Self.hour) { try await self.prune() }
-                }
+            group.addTask { await self.backUpBySchedule() }
+            group.addTask {
+                await self.repeating("pruning", "a scheduled prune", every: Self.hour) { try await self.prune() }
             }
             group.addTask {
                 try? await self.context.time.sleep(for: .seconds(120))
@@ -195,31 +203,80 @@ package actor OwnerSchedule {
         }
     }
 
-    /// One after the other: what was missed while the machine slept is made up for once.
-    private func backUpDue() async throws {
-        var snapshots = try await context.catalog.snapshots()
-        let held = try heldSets(snapshots)
-        for set in owner.sets.all where !held.contains(set.name) {
-            let now = context.time.now
-            let isFirst = !snapshots.contains { $0.notes.set == set.name }
-            guard let next = owner.sets.next(set, among: snapshots, now: now),
-                next.advanced(by: isFirst ? .zero : delay) <= now
-            else { continue }
-            do {
-                _ = try await owner.backUp(set, forcesReading: false, label: "") { [logger] event in
-                    guard case .note(let note) = event, let event = note.event else { return }
-                    logger.noting(Note(event, subject: note.subject, note.text))
-                }
-                snapshots = try await context.catalog.snapshots()
-            } catch {
-                // Told already, or somebody backs it up by hand.
-                try Task.checkCancellation()
+    /// Runs work as an operation that can be paused and cancelled. nil if it was cancelled, now or in the last hour.
+    private func perform<Value: Sendable>(
+        _ name: String, of subject: String = "", _ work: @escaping @Sendable (OwnerService) async throws -> Value
+    ) async throws -> Value? {
+        guard context.time.uptime >= postponed[name] ?? .zero else { return nil }
+        do {
+            return try await operations.run(RunningOperation(name, of: subject, from: .schedule, canPause: true)) {
+                try await work(self.owner)
             }
+        } catch  where error as? Failure == .cancelled {
+            postponed[name] = context.time.uptime + Self.hour
+            return nil
+        }
+    }
+
+    /// One after the other, except that a paused backup lets the next one go ahead.
+    private func backUpBySchedule() async {
+        let started = Latest<Set<String>>([])
+        await withDiscardingTaskGroup { group in
+            await repeating("scheduled backups", "the backup scheduler", every: Self.tick) {
+                while let set = try await dueSet(besides: started.value) {
+                    started.update { $0.insert(set.name) }
+                    group.addTask {
+                        await self.backUp(set)
+                        started.update { $0.remove(set.name) }
+                    }
+                    while started.value.contains(set.name), !isPaused(set.name) {
+                        try await context.time.limit(Self.tick) { try await started.wait { !$0.contains(set.name) } }
+                    }
+                }
+            }
+        }
+    }
+
+    private func isPaused(_ set: String) -> Bool {
+        operations.all.contains { $0.name == "backup" && $0.subject == set && $0.isPaused }
+    }
+
+    /// What was missed while the machine slept is made up for once.
+    private func dueSet(besides started: Set<String>) async throws -> BackupSet? {
+        try Task.checkCancellation()
+        let sets = owner.sets
+        guard !sets.all.isEmpty else { return nil }
+        let snapshots = try await context.catalog.snapshots()
+        let held = try heldSets(snapshots).union(started)
+        let now = context.time.now
+        return sets.all.first { set in
+            guard !held.contains(set.name), !isPaused(set.name), !sets.isRunning(set),
+                let next = sets.next(set, among: snapshots, now: now)
+            else { return false }
+            let isFirst = !snapshots.contains { $0.notes.set == set.name }
+            return next.advanced(by: isFirst ? .zero : delay) <= now
+        }
+    }
+
+    /// A failure has been logged, and the set's record decides when it is tried again.
+    private func backUp(_ set: BackupSet) async {
+        do {
+            try await operations.run(RunningOperation("backup", of: set.name, from: .schedule, canPause: true)) {
+                let owner = self.owner
+                guard let set = owner.sets.current(set) else { return }
+                _ = try await owner.backUp(set, forcesReading: false, label: "") { event in
+                    guard case .note(let note) = event, let event = note.event else { return }
+                    owner.logger.noting(Note(event, subject: note.subject, note.text))
+                }
+            }
+        } catch {
+            if error as? Failure == .cancelled { owner.sets.skip(set, at: context.time.now) }
         }
     }
 
     /// In good time, so that one that fails can be done again.
     private func drill() async throws {
+        guard context.settings.drillWithin > .zero else { return }
         let last = Dictionary(
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
@@ -229,7 +286,9 @@ package actor OwnerSchedule {
             {
                 continue
             }
-            _ = try await owner.drill(snapshot, files: OwnerService.filesPerDrill, observer: observer)
+            _ = try await perform("drill", of: snapshot.notes.set) {
+                try await $0.drill(snapshot, files: OwnerService.filesPerDrill, observer: self.observer)
+            }
         }
         try await owner.announce(.setsDrilled(observer))
     }
@@ -241,11 +300,12 @@ package actor OwnerSchedule {
         if let prunedAt, now.since(prunedAt) < Self.hour * 24 { return }
         let newest = try await context.catalog.forgotten().map(\.at).max()
         guard let newest, newest > prunedAt ?? Timestamp(milliseconds: .min) else { return }
-        _ = try await owner.prune(isDry: false, observer: observer)
-        prunedAt = now
+        let result = try await perform("prune") { try await $0.prune(isDry: false, observer: self.observer) }
+        if result != nil { prunedAt = now }
     }
 
     private func auditDue() async throws {
+        guard plan.audits else { return }
         let now = context.time.uptime
         if plan.samplePerDay > 0, now >= nextSample {
             nextSample = now + Self.hour * 24
@@ -261,7 +321,8 @@ package actor OwnerSchedule {
     /// Returns how many replicas were challenged.
     @discardableResult
     private func audit(_ scope: Audit.Scope) async throws -> Int {
-        let result = try await owner.audit(scope, observer: observer)
+        let result = try await perform("audit") { try await $0.audit(scope, observer: self.observer) }
+        guard let result else { return 0 }
         // Replicas at a holder that cannot be asked stay due, and would start an audit at every tick.
         if !result.unasked.isEmpty, result.challenged == 0, result.provenBytes == 0 {
             nextDueAudit = context.time.uptime + RetryRule.longestPause
@@ -271,6 +332,7 @@ package actor OwnerSchedule {
 
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
+        guard plan.heals else { return }
         try await owner.raiseRedundancy()
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
         let isLogLearnt = try await context.catalog.custody().isLearnt
@@ -283,18 +345,18 @@ package actor OwnerSchedule {
         guard !holders.isEmpty || moves, holders != holdersAtLastHeal || now >= nextHeal else { return }
         holdersAtLastHeal = holders
         nextHeal = now + .seconds(600)
-        let result = try await owner.heal(observer: observer)
+        guard let result = try await perform("heal", { try await $0.heal(observer: self.observer) }) else { return }
         if result.stillBelow == 0, result.unrecoverable.isEmpty, !moves { holdersAtLastHeal = [] }
     }
 
     /// Goes on with moves that were interrupted.
     private func reseal() async throws {
         for epoch in try await context.vaults.all().epochs where epoch.takesEarlier {
-            _ = try await owner.reseal(epoch.name, observer: observer)
+            _ = try await perform("reseal") { try await $0.reseal(epoch.name, observer: self.observer) }
         }
     }
 
-    private var observer: Observer {
+    private nonisolated var observer: Observer {
         { [logger] activity in if case .note(let note) = activity { logger.noting(note) } }
     }
 }

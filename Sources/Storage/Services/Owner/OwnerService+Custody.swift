@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 /// What this node has the custody log say.

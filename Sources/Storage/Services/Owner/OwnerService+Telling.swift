@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 /// What came of work, for log and journal.

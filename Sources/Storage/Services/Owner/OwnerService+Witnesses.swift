@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 extension OwnerService {

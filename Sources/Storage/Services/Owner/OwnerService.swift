@@ -1,27 +1,29 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 /// What an owner's node does, over whatever ports it is given: `Turnstile` decides what waits for what. Commands, the schedule and the
 /// simulation all come through here.
 package struct OwnerService: Sendable {
     package internal(set) var context: OwnerContext
-    package let tree: any SourceTree
-    package let folders: OwnFolders
+    package private(set) var tree: any SourceTree
+    package private(set) var folders: OwnFolders
     package let sets: BackupSets
-    package let browser: SnapshotBrowser
+    package private(set) var browser: SnapshotBrowser
     package let background: Background
     package let board: WorkBoard
     /// Told what came of all work, whoever asked for it.
     package let logger: Logger
     package let extensions: ExtensionList
     /// What it does by itself while the node runs.
-    package let plan: OwnerSchedule.Plan
+    package private(set) var plan: OwnerSchedule.Plan
     private let turnstile = Turnstile()
     package let history = HistoryWatch()
     let witnesses = WitnessWatch()
-    let peerNames = PeerNames()
-    let redundancy = RedundancyWatch()
+    let friends: FriendBook
+    private(set) var redundancy = RedundancyWatch()
     let startedAt: Duration
 
     /// What is the same for every backup of this machine.
@@ -39,13 +41,12 @@ package struct OwnerService: Sendable {
 
     package init(
         _ context: OwnerContext, tree: any SourceTree, folders: OwnFolders = OwnFolders(),
-        sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), onlyIf: String = "",
-        extensions: ExtensionList = ExtensionList(), logger: Logger = .silent,
-        resting: @escaping @Sendable () -> Void = {}
+        sets: BackupSets = BackupSets(), plan: OwnerSchedule.Plan = .init(), background: Background? = nil,
+        board: WorkBoard? = nil, friends: FriendBook = FriendBook(), extensions: ExtensionList = ExtensionList(),
+        logger: Logger = .silent
     ) {
-        var settings = context.settings
-        settings.strongestCopies = sets.all.map { $0.placing(settings).copies }.max() ?? 0
-        self.context = context.with(settings)
+        self.context = context.with(context.settings.covering(sets.all))
+        self.friends = friends
         self.tree = tree
         self.folders = folders
         self.sets = sets
@@ -54,9 +55,23 @@ package struct OwnerService: Sendable {
         context.attendance.expectReconnects(until: context.time.uptime + plan.reconnectTime)
         self.extensions = extensions
         browser = SnapshotBrowser(context)
-        board = WorkBoard(context.time, resting: resting)
+        self.board = board ?? WorkBoard(context.time)
         self.logger = logger
-        background = Background(context.time, onlyIf: onlyIf, commands: sets.commands)
+        self.background = background ?? Background(context.time, commands: sets.commands)
+    }
+
+    /// The same service with another configuration. Work that has begun goes on with this one.
+    package func reconfigured(
+        _ settings: OwnerSettings, tree: any SourceTree, folders: OwnFolders, plan: OwnerSchedule.Plan
+    ) -> OwnerService {
+        var service = self
+        service.context = context.reconfigured(settings.covering(sets.all))
+        service.browser = SnapshotBrowser(service.context)
+        service.tree = tree
+        service.folders = folders
+        service.plan = plan
+        service.redundancy = RedundancyWatch()
+        return service
     }
 
     // MARK: What changes replicas

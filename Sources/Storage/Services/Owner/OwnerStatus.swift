@@ -287,3 +287,21 @@ extension OwnerStatus {
             }, drillWithinSeconds: drillWithin > .zero ? drillWithin.inSeconds : nil, hold: hold)
     }
 }
+
+extension OwnerStatus {
+    /// What a process that has just started does not know by itself. The last snapshot may be protected by now, whatever it was when it was made.
+    mutating func learn(ofSet index: Int, from journal: EventJournal) {
+        let name = sets[index].name
+        let failure = journal.newest(.backupFailed) { $0[.set]?.text == name }
+        let success = journal.newest(.backupFinished) { $0[.set]?.text == name }
+        if let failure, failure.number > success?.number ?? 0 {
+            sets[index].problem = sets[index].problem ?? failure[.error]?.text
+        }
+        if let item = recoverability?.item(ofSet: name), item.isProtected {
+            sets[index].lastProtectedAt = item.shrunk.isEmpty ? sets[index].lastAt : item.wholeAt
+            return
+        }
+        let known = journal.newest(.backupFinished) { $0[.protected]?.isTrue == true && $0[.set]?.text == name }
+        sets[index].lastProtectedAt = known?.time
+    }
+}

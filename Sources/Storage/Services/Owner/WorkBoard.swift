@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// What an owner's node works at now, whoever asked for it, and how far it is.
@@ -45,7 +46,8 @@ package final class WorkBoard: Sendable {
     ) async throws -> Value {
         let number = state.withLock { state in
             defer { state.next += 1 }
-            let report = WorkReport(number: state.next, kind: kind, set: set, startedAt: time.now.milliseconds)
+            var report = WorkReport(number: state.next, kind: kind, set: set, startedAt: time.now.milliseconds)
+            report.operation = OperationTable.current
             state.entries.append(Entry(report: report))
             return state.next
         }
@@ -109,6 +111,8 @@ package struct WorkReport: Codable, Sendable, Equatable {
     }
     /// Identifies the work; unique since the daemon started.
     package var number: Int
+    /// The id of the operation that it is part of, for `quloud operations`.
+    package var operation: Int?
     package var kind: Kind
     /// The backup set; empty if there is none.
     package var set: String

@@ -1,5 +1,5 @@
 import QuloudCore
-import QuloudSystem
+import QuloudRuntime
 import Synchronization
 
 /// The sets whose `after` command is still owed, or has failed. It outlives the process: `after` often restarts a
@@ -9,12 +9,18 @@ package final class AfterCommands: Sendable {
     package typealias State = [String: String]
 
     private let state: Mutex<State>
-    private let save: @Sendable (State) throws -> Void
+    private let file: StateFile<State>?
 
-    /// - Parameter save: makes the state durable.
-    package init(_ state: State = [:], save: @escaping @Sendable (State) throws -> Void = { _ in }) {
-        self.state = Mutex(state)
-        self.save = save
+    /// - Parameters:
+    ///   - directory: nil keeps nothing.
+    ///   - sets: if the file is damaged, each of them is reported.
+    package init(in directory: StateDirectory? = nil, for sets: [BackupSet] = []) {
+        file = directory.map { StateFile(json: "after-commands.json", in: $0, remedy: "delete it") }
+        var known = State()
+        do { known = try file?.read() ?? [:] } catch {
+            for set in sets where !set.after.isEmpty { known[set.name] = "may not have run: \(error.message)" }
+        }
+        state = Mutex(known.filter { name, _ in sets.contains { $0.name == name } })
     }
 
     subscript(set: String) -> String? { state.withLock { $0[set] } }
@@ -26,37 +32,7 @@ package final class AfterCommands: Sendable {
     private func update(_ set: String, to value: String?) throws {
         try state.withLock { state in
             state[set] = value
-            try save(state)
-        }
-    }
-}
-
-extension OwnerService {
-    /// In a task of its own: it may undo what the command before did, also when the backup is broken off.
-    func runAfter(_ set: BackupSet, _ result: String, snapshot: String) async throws -> CommandReport? {
-        guard !set.after.isEmpty else { return nil }
-        let outcome = await Task {
-            try await run(set.after, of: set, ["QULOUD_RESULT": result, "QULOUD_SNAPSHOT": snapshot])
-        }.result
-        let problem: String? =
-            switch outcome {
-            case .success(let report): report.hasFailed ? report.ending : nil
-            case .failure(let error): "could not be started: \(Failure(explaining: error).message)"
-            }
-        if let problem {
-            logger.tell(
-                .commandFailed, "the `after` command of backup set \(set.name) failed",
-                [.set: .string(set.name), .error: .string(problem)])
-        }
-        try sets.afterCommands.finish(set.name, problem: problem)
-        return try outcome.get()
-    }
-
-    /// Runs the `after` commands that a crash or a power cut prevented.
-    func runInterruptedCommands() async {
-        for set in sets.all where sets.afterCommands[set.name] == "" {
-            // A backup that has begun meanwhile runs the command itself. Failures are recorded by `runAfter`.
-            await sets.whileIdle(set) { _ = try? await runAfter(set, "failed", snapshot: "") }
+            try file?.write(state.isEmpty ? nil : state)
         }
     }
 }

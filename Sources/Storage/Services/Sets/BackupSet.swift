@@ -46,3 +46,12 @@ extension BackupSet {
         return settings
     }
 }
+
+extension OwnerSettings {
+    /// With enough copies of the history for the recovery of any of the sets.
+    func covering(_ sets: [BackupSet]) -> OwnerSettings {
+        var settings = self
+        settings.strongestCopies = sets.map { $0.placing(self).copies }.max() ?? 0
+        return settings
+    }
+}

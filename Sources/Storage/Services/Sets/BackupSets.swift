@@ -8,9 +8,10 @@ package final class BackupSets: Sendable {
         var failures = 0
         var lastFailure: Timestamp?
         var problem: String?
+        var skippedAt: Timestamp?
     }
 
-    package let all: [BackupSet]
+    private let configured: Latest<[BackupSet]>
     package let commands: any CommandRunner
     let afterCommands: AfterCommands
     let failedFiles: FailedFiles
@@ -22,12 +23,28 @@ package final class BackupSets: Sendable {
     ) {
         self.failedFiles = failedFiles
         self.afterCommands = afterCommands
-        self.all = all
+        configured = Latest(all)
         self.commands = commands
     }
 
     /// For a node that runs no commands.
     package convenience init(_ all: [BackupSet] = []) { self.init(all, commands: NoCommands()) }
+
+    /// A backup that is running follows a change of its set's rate limit and retention policy.
+    package var all: [BackupSet] {
+        get { configured.value }
+        set { configured.set(newValue) }
+    }
+
+    /// The set as it is configured now; nil if it has been removed.
+    func current(_ set: BackupSet) -> BackupSet? { all.first { $0.name == set.name } }
+
+    func isRunning(_ set: BackupSet) -> Bool { records.withLock { $0[set.name]?.isRunning == true } }
+
+    /// Its schedule goes on as if it had been backed up now.
+    func skip(_ set: BackupSet, at now: Timestamp) {
+        records.withLock { $0[set.name, default: Record()].skippedAt = now }
+    }
 
     package func named(_ name: String) throws(Failure) -> BackupSet {
         if let set = all.first(where: { $0.name == name }) { return set }
@@ -57,7 +74,7 @@ package final class BackupSets: Sendable {
             records.withLock { records in
                 var record = records[set.name] ?? Record()
                 record.isRunning = false
-                if !(error is CancellationError) {
+                if !Task.isCancelled, !(error is CancellationError) {
                     record.failures += 1
                     record.lastFailure = moment
                     record.problem = Failure(explaining: error).message
@@ -96,7 +113,8 @@ package final class BackupSets: Sendable {
     package func next(_ set: BackupSet, among snapshots: [Snapshot], now: Timestamp) -> Timestamp? {
         guard let schedule = set.schedule else { return nil }
         let record = records.withLock { $0[set.name] } ?? Record()
-        let newest = snapshots.last { $0.notes.set == set.name }?.createdAt
+        let made = snapshots.last { $0.notes.set == set.name }?.createdAt
+        let newest = [made, record.skippedAt].compactMap(\.self).max()
         return DueRule(newest: newest, failures: record.failures, lastFailure: record.lastFailure).next(
             schedule, now: now)
     }

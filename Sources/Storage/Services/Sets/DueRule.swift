@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// When a set is to be backed up by itself: what was missed is made up for once, and what failed is tried again, less and less often.
 package struct DueRule: Sendable, Equatable {
@@ -14,7 +15,7 @@ package struct DueRule: Sendable, Equatable {
         // A snapshot from the future would put the next one off for as long as the clock was wrong.
         let due = newest.map { schedule.next(after: min($0, now)) } ?? now
         guard failures > 0, let lastFailure else { return due }
-        let pause = min(Self.firstRetry * (1 << min(failures - 1, 8)), Self.longestRetry)
+        let pause = Backoff(Self.firstRetry, upTo: Self.longestRetry).pause(after: failures)
         return max(due, min(lastFailure, now).advanced(by: pause))
     }
 }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// The files that the last backup of each set could not save. Nobody watches a scheduled backup, so they are kept.
@@ -6,12 +7,14 @@ package final class FailedFiles: Sendable {
     package typealias State = [String: FailedFilesReport]
 
     private let state: Mutex<State>
-    private let save: @Sendable (State) throws -> Void
+    private let file: StateFile<State>?
 
-    /// - Parameter save: makes the state durable.
-    package init(_ state: State = [:], save: @escaping @Sendable (State) throws -> Void = { _ in }) {
-        self.state = Mutex(state)
-        self.save = save
+    /// - Parameter directory: nil keeps nothing.
+    package init(in directory: StateDirectory? = nil) {
+        file = directory.map {
+            StateFile(json: "failed-files.json", in: $0, remedy: "the next backup lists the files that fail again")
+        }
+        state = Mutex(file?.readOrDiscard() ?? [:])
     }
 
     subscript(set: String) -> FailedFilesReport? { state.withLock { $0[set] } }
@@ -21,7 +24,7 @@ package final class FailedFiles: Sendable {
         try state.withLock { state in
             guard state[set] != value else { return }
             state[set] = value
-            try save(state)
+            try file?.write(state.isEmpty ? nil : state)
         }
     }
 }
@@ -42,20 +45,5 @@ package struct FailedFilesReport: Codable, Sendable, Equatable {
         guard case .note(let note) = event, note.event == .fileUnread else { return }
         guard files.count < Self.listedMax else { return unlisted += 1 }
         files.append(File(path: note.subject, reason: note.text))
-    }
-}
-
-/// The files that the last backup of a set could not save, with the reasons.
-package struct FailedFilesRequest: Operation {
-    package static let name = "failed-files"
-    package static let fabricNeed = FabricNeed.never
-
-    package var set: String
-
-    package init(set: String) { self.set = set }
-
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FailedFilesReport {
-        let sets = try node.owner().sets
-        return sets.failedFiles[try sets.named(set).name] ?? FailedFilesReport()
     }
 }

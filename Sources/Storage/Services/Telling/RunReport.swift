@@ -21,21 +21,3 @@ package struct RunReport: Codable, Sendable, Equatable {
         return runs.sorted { ($0.kind, $0.set) < ($1.kind, $1.set) }
     }
 }
-
-extension OwnerStatus {
-    /// What a process that has just started does not know by itself. The last snapshot may be protected by now, whatever it was when it was made.
-    mutating func learn(ofSet index: Int, from journal: EventJournal) {
-        let name = sets[index].name
-        let failure = journal.newest(.backupFailed) { $0[.set]?.text == name }
-        let success = journal.newest(.backupFinished) { $0[.set]?.text == name }
-        if let failure, failure.number > success?.number ?? 0 {
-            sets[index].problem = sets[index].problem ?? failure[.error]?.text
-        }
-        if let item = recoverability?.item(ofSet: name), item.isProtected {
-            sets[index].lastProtectedAt = item.shrunk.isEmpty ? sets[index].lastAt : item.wholeAt
-            return
-        }
-        let known = journal.newest(.backupFinished) { $0[.protected]?.isTrue == true && $0[.set]?.text == name }
-        sets[index].lastProtectedAt = known?.time
-    }
-}

@@ -1,9 +1,10 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudDaemon
+import QuloudDelegation
 import QuloudHolder
 import QuloudLinks
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 import QuloudSystem
@@ -55,22 +56,18 @@ struct GreenHolder: Sendable {
         var settings = HolderSettings()
         if fabric is LinkedHolderFabric { settings.desks = HolderSettings.desksWithLinks }
         (settings.reserveFreeBytes, settings.label, settings.trash) = (0, label, stage.plan.trash)
-        var extensions = NodeExtensions()
-        if isTrustee {
-            extensions.sharing = SharingExtension(trustee: Trustee(keys, over: InMemoryDeedStore()) { _ in })
-        }
-        if stage.plan.hasDelegate {
-            extensions.repair = RepairExtension(keys, store: InMemoryRepairStore(), canBeDelegate: true)
-        }
-        repair = extensions.repair
+        let trustee = isTrustee ? Trustee(keys, over: InMemoryDeedStore()) { _ in } : nil
+        let extensions = ExtensionList([SharingExtension(trustee: trustee)])
+        repair = stage.plan.hasDelegate ? RepairExtension(keys, store: InMemoryRepairStore(), canBeDelegate: true) : nil
+        extensions.set(repair, as: .delegation)
         let context = HolderContext(
             keys: keys, index: disk.index, heads: disk.index, blobs: disk.blobs, fabric: fabric, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
             witnessing: InMemoryWitnessStore(),
-            requestHandlers: extensions.list.requestHandlers, note: { _ in })
+            requestHandlers: { extensions.requestHandlers }, note: { _ in })
         let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: stage.logger(member.name))
         var services = stage.services(of: keys.id, owner: nil)
-        services.holder = service
+        services.roles.holder = { service }
         self.services = services
         work = Task { _ = await service.run {} }
         machine?.run()

@@ -1,9 +1,11 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudDaemon
+import QuloudDelegation
 import QuloudEventLogs
 import QuloudLinks
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 import QuloudSystem
@@ -65,21 +67,22 @@ struct GreenMachine: Sendable {
         let context = OwnerContext(
             keys: try Self.keys(words), catalog: disk.catalog, fabric: fabric, time: stage.clock,
             entropy: stage.freshEntropy(), settings: stage.plan.settings, ownNode: disk.node, links: linked)
-        var extensions = NodeExtensions()
-        extensions.eventLogs = EventLogExtension(.success(EventLogs(disk.spool, LogRules(), time: stage.clock)))
-        extensions.sharing.resume(disk.confirmations.withLock { $0 }) { saved in
+        let sharing = SharingExtension()
+        sharing.resume(disk.confirmations.withLock { $0 }) { saved in
             disk.confirmations.withLock { $0 = saved }
         }
-        if stage.plan.hasDelegate {
-            extensions.repair = RepairExtension(disk.keys, store: disk.repairStore, canBeDelegate: false)
-        }
-        repair = extensions.repair
+        let logs = EventLogExtension(EventLogs(disk.spool, LogRules(), time: stage.clock))
+        let extensions = ExtensionList([sharing, logs])
+        repair =
+            stage.plan.hasDelegate
+            ? RepairExtension(disk.keys, store: disk.repairStore, canBeDelegate: false, friends: stage.friends) : nil
+        extensions.set(repair, as: .delegation)
         let service = OwnerService(
-            context, tree: tree, sets: BackupSets(sets, commands: SilentCommands()), extensions: extensions.list,
+            context, tree: tree, sets: BackupSets(sets, commands: SilentCommands()), extensions: extensions,
             logger: stage.logger(name).recording(disk.journal.record))
         self.service = service
         services = stage.services(of: disk.node, owner: service, target: target)
-        (services.journal, services.host, services.extensions) = (disk.journal, name, extensions.list)
+        (services.journal, services.host, services.extensions) = (disk.journal, name, extensions)
     }
 
     /// A machine that has nothing but recovery words.
@@ -92,8 +95,8 @@ struct GreenMachine: Sendable {
     }
 
     mutating func join(_ hub: HubService, asHost isHost: Bool) {
-        (services.hub, services.friends) = (isHost ? hub : nil, hub.friends)
-        repair?.use(hub.friends)
+        services.roles.hub = { isHost ? hub : nil }
+        services.friends = hub.friends
     }
 
     @discardableResult

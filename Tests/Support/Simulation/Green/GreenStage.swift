@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -53,6 +54,9 @@ final class GreenStage: Sendable {
     /// Lets a backup overtake the requests to release chunks.
     func setReleasesSlow(_ areSlow: Bool) { slowReleases.store(areSlow, ordering: .relaxed) }
 
+    /// The owner's view of the members.
+    let friends = FriendBook()
+
     func freshEntropy() -> SeededEntropy { SeededEntropy(seed: draw { $0.next() }) }
 
     func log(_ text: @autoclosure () -> String) {
@@ -68,7 +72,11 @@ final class GreenStage: Sendable {
     func services(of node: NodeID, owner: OwnerService?, target: InMemoryTree = InMemoryTree()) -> NodeServices {
         let unused = Failure(.notFound, "this simulated node has no such part")
         var services = NodeServices(
-            node: node, dataDirectory: "/data", isRunning: true, owner: owner.map { .success($0) } ?? .failure(unused),
+            node: node, dataDirectory: "/data", isRunning: true,
+            owner: { () throws(Failure) in
+                guard let owner else { throw unused }
+                return owner
+            },
             openTarget: { (folder, overwrite) throws(TreeError) in
                 target.restoring(into: String(decoding: folder, as: UTF8.self), overwrite: overwrite)
             },

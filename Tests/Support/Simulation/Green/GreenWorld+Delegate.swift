@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudDelegation
 import QuloudOwner
 import QuloudServices
 import QuloudTestKit

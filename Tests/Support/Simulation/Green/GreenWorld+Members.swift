@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudMembership
 import QuloudServices
 import QuloudTestKit
 
@@ -28,8 +29,8 @@ extension GreenWorld {
         let signing = try Ed25519.KeyPair(seed: SecretBytes(copying: World.nodeSecret(0)))
         let fabricHost = FabricHost(
             node: host, name: name, signing: signing, address: "host:4222", channel: JoinChannel(authority: host.value))
-        let book = HubService.Book(MemberList(holders.map(\.member), number: 1))
-        return HubService(fabricHost, book: book, time: stage.clock) { _ in
+        let book = HostRecord(MemberList(holders.map(\.member), number: 1))
+        return HubService(fabricHost, book: book, friends: stage.friends, time: stage.clock) { _ in
         } admit: { members, _ in
             for holder in holders where !members.contains(holder.member) {
                 holder.connection.setCut(true)

@@ -1,3 +1,4 @@
+import Glibc
 import QuloudCore
 import QuloudLinks
 import QuloudTestKit
@@ -95,7 +96,7 @@ final class LinkMachine: Sendable {
     func start(over connection: SimulatedConnection, clock: NodeClock) -> PeerLinks {
         stop()
         var settings = LinkSettings()
-        settings.serves = traits.role == .holder
+        settings.serves = { [serves = traits.role == .holder] in serves }
         settings.network = { [self] in ownNetwork }
         let book = PeerBook(state.withLock(\.book)) { [self] saved in state.withLock { $0.book = saved } }
         let carrier = WatchedCarrier(attach(), oracle: world.oracle)

@@ -132,8 +132,3 @@ final class LinkWorld: Sendable {
         network.close()
     }
 }
-
-extension Simulation {
-    /// Whether the nodes of this seed have direct links, in both kinds of world.
-    package static func hasLinks(_ seed: UInt64) -> Bool { LinkWorld.exists(for: seed) }
-}

@@ -34,6 +34,10 @@ enum Invariant: String, Sendable, CaseIterable {
     case restoreLinked = "restore-linked"
     /// 17: ordinary life raises no alarm.
     case quietWhenWell = "quiet-when-well"
+    /// 18: all members end up with the host's roster, retire those that are gone, and let nobody else in.
+    case membersAgree = "members-agree"
+    /// 19: a change of settings, or a component that fails, disturbs only what depends on it.
+    case reloadInPlace = "reload-in-place"
     /// Nothing waits for ever.
     case terminates
 }

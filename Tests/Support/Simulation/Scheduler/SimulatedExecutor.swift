@@ -12,16 +12,3 @@ final class SimulatedExecutor: SerialExecutor {
 
     func asUnownedSerialExecutor() -> UnownedSerialExecutor { UnownedSerialExecutor(ordinary: self) }
 }
-
-extension World {
-    /// Stands in for the threads that calls block on: each call is a task, now and then after a while.
-    var blockingRunner: BlockingPool.Runner {
-        { [scheduler, plot] job in
-            let pause = plot { draw in draw.chance(0.15) ? draw.milliseconds(1...200) : .zero }
-            Task {
-                if pause > .zero { try? await scheduler.sleep(for: pause) }
-                job()
-            }
-        }
-    }
-}

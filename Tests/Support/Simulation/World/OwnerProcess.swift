@@ -1,10 +1,11 @@
+import Glibc
 import QuloudCore
 import QuloudCrypto
-import QuloudDaemon
 import QuloudEventLogs
 import QuloudLinks
 import QuloudOwner
 import QuloudServices
+import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
 import Synchronization
@@ -91,10 +92,10 @@ final class OwnerProcess: Sendable {
                 let logger = Logger(level: .info, style: .text(time: false)) { [world, name] in
                     world.log("\(name): \($0)")
                 }
-                var extensions = NodeExtensions()
-                extensions.eventLogs = EventLogExtension(.success(EventLogs(spool, Self.logRules, time: clock)))
+                let logs = EventLogExtension(EventLogs(spool, Self.logRules, time: clock))
                 let made = OwnerService(
-                    context(connection, linked), tree: tree, extensions: extensions.list, logger: logger)
+                    context(connection, linked), tree: tree, extensions: ExtensionList([SharingExtension(), logs]),
+                    logger: logger)
                 let isCurrent = state.withLock { state in
                     guard state.life == life else { return false }
                     state.service = made
@@ -240,6 +241,3 @@ final class OwnerProcess: Sendable {
     /// Its network is down, or up again.
     func setCut(_ cut: Bool) { state.withLock(\.connection)?.setCut(cut) }
 }
-
-/// The process was killed in the middle of it.
-struct Crashed: Error {}

@@ -1,10 +1,10 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudDaemon
 import QuloudHolder
 import QuloudOwner
 import QuloudSQLite
 import QuloudServices
+import QuloudSharing
 import QuloudSystem
 import QuloudTestKit
 
@@ -69,7 +69,7 @@ struct YearOwner: Sendable {
             settings: Self.settings, ownNode: nil)
         service = OwnerService(
             context, tree: household.tree, sets: BackupSets(try Household.sets.map(Self.set)),
-            extensions: NodeExtensions().list)
+            extensions: ExtensionList([SharingExtension()]))
     }
 
     private static var settings: OwnerSettings {

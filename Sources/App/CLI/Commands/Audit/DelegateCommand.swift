@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudDaemon
+import QuloudDelegation
 import QuloudPresentation
 import QuloudServices
 

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudOwner
@@ -206,7 +207,7 @@ extension BackupCommand {
     /// Those of the files come first, so that one on the command line overrides them.
     private func patterns(_ session: Session) throws -> [RawText] {
         let read = try excludeFiles.flatMap { file in
-            let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: ExcludeFile.sizeMax)
+            let bytes = try BoundedFile.read(session.absolute(file).text, sizeMax: ExcludeFile.sizeMax)
             return try ExcludeFile.patterns(in: bytes, of: file.text).map { RawText(bytes: $0) }
         }
         return (read + excludes).map(session.expanded)

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudEventLogs
@@ -37,7 +38,7 @@ struct LogCheckCommand: Command {
     var worksAsNode: Bool { false }
 
     func run(_ session: Session) async throws {
-        let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: EventProof.sizeMax)
+        let bytes = try BoundedFile.read(session.absolute(file).text, sizeMax: EventProof.sizeMax)
         let report = ProvenEventReport(
             try EventProof(parsing: TextFile.utf8(bytes).filter { $0 != UInt8(ascii: "\r") }).check(
                 by: owner, witnesses: witnesses))

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudJobs
@@ -77,7 +78,7 @@ struct VerifyJobCommand: Command {
 
     func run(_ session: Session) async throws {
         let card = try owner.map { try ContactCard(text: session.text(in: $0)) }
-        let proof = try JobProof(parsing: SmallFile.read(session.absolute(file).text, sizeMax: JobProof.sizeMax))
+        let proof = try JobProof(parsing: BoundedFile.read(session.absolute(file).text, sizeMax: JobProof.sizeMax))
         var proven = try proof.check(owner: card)
         // In this process, because the service may not start a sandbox.
         if reruns { proven.isRerun = try await session.performBeside(RerunJobRequest(proof)).get() }

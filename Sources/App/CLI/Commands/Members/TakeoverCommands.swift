@@ -1,5 +1,7 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
+import QuloudMembership
 import QuloudPresentation
 import QuloudServices
 
@@ -10,7 +12,8 @@ struct TakeoverCommand: Command {
     var isForced = false
 
     func run(_ session: Session) async throws {
-        let succession = try Succession(try session.existingNode().configuration)
+        let configuration = try session.existingNode().configuration
+        let succession = try Succession(configuration)
         if !isForced {
             try await succession.requireSilentHost()
             if let other = await session.hubStatus()?.successors.first?.name {
@@ -20,7 +23,8 @@ struct TakeoverCommand: Command {
             }
         }
         var report = try await succession.takeOver(
-            listen: listen ?? "0.0.0.0:\(address?.port ?? HostAndPort.brokerPort)", publicHost: address?.description
+            configuration, listen: listen ?? "0.0.0.0:\(address?.port ?? HostAndPort.brokerPort)",
+            publicHost: address?.description
         ) { settings in
             do {
                 _ = try await session.edit { try $0.set(settings) }
@@ -60,8 +64,11 @@ struct FollowCommand: Command {
                 hint: "give its broker's address: `quloud hub follow \(Wording.argument(name)) ADDRESS`")
         }
         let report = try await succession.follow(
-            name, at: typed + heard.filter { !typed.contains($0) }, isForced: isForced,
-            configurationFile: try session.existingFile())
+            name, at: typed + heard.filter { !typed.contains($0) }, isForced: isForced
+        ) { address in
+            let broker = ConfigurationOverride(key: "fabric.broker", value: "tls://\(address)", flag: "follow")
+            try ConfigurationEdit.set([broker], in: try session.existingFile())
+        }
         try await session.reload()
         let text = try report.text([report.summary(host: report.host)], session)
         session.output.result(report, text: text)

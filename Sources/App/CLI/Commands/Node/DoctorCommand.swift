@@ -1,6 +1,6 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
-import QuloudJobs
 import QuloudPresentation
 import QuloudServices
 
@@ -37,7 +37,9 @@ extension DoctorCommand {
         do {
             let loaded = try session.existingNode()
             var findings = await QuloudNode.examine(loaded.configuration, configurationFile: loaded.file)
-            if !loaded.configuration.worker.runtime.isEmpty { findings += await worker(session, besides: findings) }
+            for one in CommandExtensions.all {
+                findings += await one.examine(loaded.configuration, after: findings, session)
+            }
             let reported = await status(session, besides: findings)
             guard QuloudNode.isRescued(loaded.configuration) else { return findings + reported }
             // `findings` has the one reason why such a node has no broker and accepts no links.
@@ -47,19 +49,6 @@ extension DoctorCommand {
             let failure = Failure(explaining: error)
             return failure.messages.map { Finding(.attention, "configuration", $0, hint: failure.hint ?? "") }
         }
-    }
-
-    /// A node that cannot be asked is reported by `status`.
-    private func worker(_ session: Session, besides findings: [Finding]) async -> [Finding] {
-        guard findings.filter({ ["tpm", "sandbox", "runtime"].contains($0.subject) }).worst == .good,
-            case .failed(let error)? = try? await session.perform(CheckWorkerRequest())
-        else { return [] }
-        return [
-            Finding(
-                .attention, "worker",
-                "the running node cannot run jobs, although this command can: \(error.failure.message)",
-                hint: "check the restrictions of its service with `systemctl cat quloud-worker`")
-        ]
     }
 
     /// What the node itself can tell. If it cannot be asked, mostly something was found already that explains it.

@@ -1,7 +1,9 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -91,29 +93,22 @@ extension NodeCommand {
     ) async throws {
         let configuration = try session.existingNode().configuration
         for warning in configuration.warnings { session.output.side("warning: \(warning)") }
-        ProcessPriority.set(nice: configuration.limits.nice, disk: configuration.limits.disk.priority)
-        // As service managers ask for it.
-        let reload = SignalHandler(SIGHUP) {
-            Task {
-                do {
-                    _ = try await QuloudNode.perform(ReloadRequest(), configuration: configuration, logger: logger) {
-                        _ in
-                    }
-                } catch {
-                    logger.tell(
-                        .configurationRefused, "cannot reload the configuration",
-                        [.error: .string(Failure(explaining: error).message)])
-                }
-            }
+        var daemon = Daemon(logger: logger) { try session.existingNode().configuration }
+        daemon.file = try session.existingFile()
+        daemon.setup = handover
+        daemon.requiresBroker = requiresBroker
+        daemon.configureProcess = { configuration in
+            logger.adoptFormat(of: session.nodeLogger(configuration.log))
+            ProcessPriority.set(nice: configuration.limits.nice, disk: configuration.limits.disk.priority)
         }
-        defer { withExtendedLifetime(reload) {} }
-        try await QuloudNode.run(
-            configuration, file: try session.existingFile(), after: handover, requiresBroker: requiresBroker,
-            logger: logger
-        ) {
+        // Before the broker starts, which inherits the priority.
+        daemon.configureProcess(configuration)
+        let (reloads, hangUps) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        daemon.reloads = reloads
+        let handler = SignalHandler(SIGHUP) { hangUps.yield() }
+        defer { withExtendedLifetime(handler) {} }
+        try await daemon.run(configuration) {
             _ = try? await stopped.value()
-        } load: {
-            try session.existingNode().configuration
         } ready: { lines in
             session.showReady(lines, logger)
         }

@@ -1,8 +1,5 @@
-import QuloudCore
-import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
-import QuloudSystem
 
 /// `quloud pause` and `quloud resume`: whether the running node does anything by itself.
 struct PauseCommand: Command {
@@ -15,9 +12,10 @@ struct PauseCommand: Command {
         help: """
             Usage: quloud pause DURATION [options]
 
-            Stops the running node from starting backups, audits, drills and repairs for DURATION. Work in
-            progress is interrupted and resumes later. The node still runs your commands, stores and serves its
-            peers' data, and renews your leases. `quloud resume` or a restart ends the pause.
+            Stops the running node from starting backups, audits, drills and repairs for DURATION. Such work that
+            is running is interrupted and resumes later, also if it was started in the web UI. The node still
+            runs your commands and restores, stores and serves its peers' data, and renews your leases.
+            `quloud resume` or a restart ends the pause. To pause one operation, see `quloud help operations`.
 
             Examples:
               quloud pause 2h

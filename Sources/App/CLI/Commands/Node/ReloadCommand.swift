@@ -1,5 +1,3 @@
-import QuloudCore
-import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 
@@ -11,9 +9,10 @@ struct ReloadCommand: Command {
         help: """
             Usage: quloud reload [options]
 
-            Makes the running node reread its configuration and restart its services, which takes a moment. Work
-            in progress is interrupted and then resumes. If the new configuration is invalid, the node reports
-            the error and keeps the old one.
+            Makes the running node reread its configuration, and returns once it is in effect. Most settings
+            apply to running work. Others restart only the part of the node that they belong to, and the
+            command names it. If the new configuration is invalid, or a part cannot start with it, the node
+            keeps the old one.
 
             Examples:
               quloud reload
@@ -26,6 +25,7 @@ extension ReloadCommand {
         try session.showConfigurationWarnings()
         let report = try await session.perform(ReloadRequest())
         let file = try session.existingFile()
-        try session.conclude(report, text: "configuration reloaded from \(file)", nil)
+        try session.conclude(
+            report, text: report.text.replacing("reloaded", with: "reloaded from \(file)", maxReplacements: 1), nil)
     }
 }

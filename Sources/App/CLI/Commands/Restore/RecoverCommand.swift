@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -122,7 +123,7 @@ struct RecoverCommand: Command {
         (command.isReadOnly, command.wait) = (arguments.flag("read-only"), wait)
         command.oldWordsFile = arguments.value("old-words-file")
         command.rescuers = try arguments.values("from").map { value throws(UsageError) in
-            guard let address = HostAndPort(value.text, defaultPort: QuloudNode.linkPort) else {
+            guard let address = HostAndPort(value.text, defaultPort: HostAndPort.linkPort) else {
                 throw UsageError(
                     "--from: \(value) is not an address", hint: "use a value such as garden.example or 192.0.2.7:4223")
             }

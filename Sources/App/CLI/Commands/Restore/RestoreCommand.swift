@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 
@@ -98,15 +97,6 @@ extension RestoreCommand {
             } else {
                 try await session.performWithRightsOfRoot(FilteredRestoreRequest(selection))
             }
-        if request.target == "/", let sets = report.wholeSets {
-            try await QuloudNode.noteRestored(sets: sets, session.existingNode().configuration)
-        }
-        if request.target != "/", Container.wouldLose(request.target.text) {
-            session.output.warning("\(to) is not on a volume: replacing the container deletes what was restored there")
-        }
-        if request.target == "/", Container.isHere, report.problems > 0 {
-            session.output.warning("to restore a mounted folder in place, mount it without :ro")
-        }
         try session.conclude(report, text: report.text(.current), report.shortfall)
     }
 

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -17,7 +18,7 @@ struct AnswerRoomCommand: Command {
 
     func run(_ session: Session) async throws {
         let target = try receipt.map(session.newFile)
-        let bytes = try file.map { try SmallFile.read(session.absolute($0).text, sizeMax: 1 << 20) }
+        let bytes = try file.map { try BoundedFile.read(session.absolute($0).text, sizeMax: 1 << 20) }
         if let bytes, let file { try AnswerFile.check(bytes, named: file.text) }
         var report = try await step(.consider, in: room, session)
         if printsTemplate {

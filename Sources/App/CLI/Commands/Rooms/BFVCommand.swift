@@ -1,4 +1,4 @@
-import QuloudCore
+import QuloudConfiguration
 import QuloudDaemon
 import QuloudPresentation
 import QuloudRooms
@@ -44,7 +44,7 @@ enum BFVCommand: String, Command {
             let report = try await session.perform(CheckBFVRequest()).get()
             return try session.conclude(report, text: report.text, nil)
         }
-        let (folder, version) = try await QuloudNode.installEngine(for: configuration(session))
+        let (folder, version) = try await RoomExtension.installEngine(for: configuration(session))
         try session.conclude(
             BFVSetupReport(folder: folder, engine: version), text: "installed \(version) in \(folder)", nil)
     }

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -18,7 +19,7 @@ struct CreateRoomCommand: Command {
 
     func run(_ session: Session) async throws {
         let plan = try DefinitionFile.plan(
-            in: SmallFile.read(session.absolute(file).text, sizeMax: 1 << 20), named: file.text,
+            in: BoundedFile.read(session.absolute(file).text, sizeMax: 1 << 20), named: file.text,
             now: Timestamp(milliseconds: TimeText.current.now))
         let report = try await session.perform(CreateRoomRequest(plan, talliers: talliers)).get()
         try session.conclude(report, text: report.text(.current), nil)
@@ -89,7 +90,7 @@ struct VerifyRoomCommand: Command {
         let card = try organiser.map { try ContactCard(text: session.text(in: $0)) }
         let receipts = try receipts.map { try RoomProof.receipt(in: Array(session.text(in: $0).utf8)) }
         let transcript = try RoomProof.transcript(
-            in: SmallFile.read(session.absolute(file).text, sizeMax: RoomProof.sizeMax))
+            in: BoundedFile.read(session.absolute(file).text, sizeMax: RoomProof.sizeMax))
         if let card, card.signingKey != transcript.proposal.organiser.signingKey {
             throw RoomError(
                 .signatureInvalid, .nobody,

@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -114,11 +115,11 @@ enum TableCommand: Command {
     private static func table(in file: RawText, _ reading: TableReading, _ session: Session) async throws -> PlainTable
     {
         let configuration = try session.existingNode().configuration
-        let bytes = try SmallFile.read(session.absolute(file).text, sizeMax: CSVFile.sizeMax)
+        let bytes = try BoundedFile.read(session.absolute(file).text, sizeMax: CSVFile.sizeMax)
         do {
             let csv = try CSVFile(bytes)
             if csv.isWindows1252 { session.warn("\(file) is not UTF-8, and is read as Windows-1252") }
-            let table = try await QuloudNode.table(in: csv, reading, configuration)
+            let table = try await RoomExtension.table(in: csv, reading, configuration)
             for doubt in table.doubts { session.warn("\(file): \(doubt)") }
             return table
         } catch let failure as Failure {

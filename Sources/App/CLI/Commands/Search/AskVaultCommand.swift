@@ -1,3 +1,4 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
@@ -13,7 +14,7 @@ struct IndexVaultCommand: Command {
         do {
             try await index(session)
         } catch let failure as Failure where failure.kind == .notFound {
-            throw await session.jobsOnly(name, of: owner.map(session.card)) ?? failure
+            throw await session.refusal(ofVault: name, of: owner.map(session.card)) ?? failure
         }
     }
 
@@ -94,6 +95,26 @@ struct VaultHistoryCommand: Command {
 
 extension Session {
     fileprivate func search(_ vault: String, of owner: RawText?) throws -> VaultSearch {
-        try QuloudNode.search(vault, of: owner.map(card), existingNode().configuration)
+        try SearchExtension.search(vault, of: owner.map(card), existingNode().configuration)
+    }
+}
+
+enum SearchCommands: CommandExtension {
+    static func vaultAction(_ action: String, _ arguments: inout Arguments) throws(UsageError) -> (any Command)? {
+        switch action {
+        case "index": return IndexVaultCommand(name: try arguments.next("NAME"), owner: arguments.values("of").first)
+        case "history":
+            return VaultHistoryCommand(
+                name: try arguments.next("NAME"), owner: arguments.values("of").first, clears: arguments.flag("clear"))
+        case "ask":
+            let name = try arguments.next("NAME")
+            var words = [try arguments.next("QUESTION")]
+            while let word = try arguments.nextIfAny("QUESTION") { words.append(word) }
+            return AskVaultCommand(
+                name: name, question: words.joined(separator: " "), program: arguments.value("with"),
+                owner: arguments.values("of").first, continues: arguments.flag("continue"),
+                showsPassages: arguments.flag("no-answer"))
+        default: return nil
+        }
     }
 }

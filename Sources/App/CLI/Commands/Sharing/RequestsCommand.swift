@@ -1,7 +1,5 @@
 import QuloudCore
-import QuloudJobs
 import QuloudPresentation
-import QuloudServices
 import QuloudSharing
 
 /// `quloud requests`: who asks trustees for keys to this owner's vaults.
@@ -70,17 +68,17 @@ struct ReleasesCommand: Command {
     ) { _ throws(UsageError) in ReleasesCommand() }
 
     func run(_ session: Session) async throws {
-        let gap = try await askTrustees(session)
+        var gap = try await askTrustees(session)
         let releases = try await session.perform(KeyReleasesRequest())
-        let (jobs, jobGap) = try await session.jobs()
-        if releases.isEmpty, jobs.releases.isEmpty {
-            session.output.note(gap ?? jobGap == nil ? "no keys have been disclosed" : "no known key disclosures")
+        var hasAny = !releases.isEmpty
+        if hasAny { session.output.list(releases, text: releases.text(.current)) }
+        for one in CommandExtensions.all {
+            let shown = try await one.showReleases(afterOthers: hasAny, session)
+            hasAny = hasAny || shown.hasAny
+            gap = gap ?? shown.gap
         }
-        if !releases.isEmpty { session.output.list(releases, text: releases.text(.current)) }
-        if !jobs.releases.isEmpty {
-            session.output.list(jobs.releases, text: (releases.isEmpty ? "" : "\n") + jobs.releases.text(.current))
-        }
-        try session.conclude(gap ?? jobGap)
+        if !hasAny { session.output.note(gap == nil ? "no keys have been disclosed" : "no known key disclosures") }
+        try session.conclude(gap)
     }
 
     /// Returns why the custody log may lack releases. What it has is listed even without a broker.

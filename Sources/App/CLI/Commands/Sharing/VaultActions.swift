@@ -1,10 +1,8 @@
 import QuloudCore
 import QuloudDaemon
-import QuloudJobs
 import QuloudPresentation
 import QuloudServices
 import QuloudSharing
-import QuloudSystem
 
 struct CreateVaultCommand: Command {
     var name: String
@@ -100,14 +98,12 @@ struct VaultRequestCommand: Command {
         do {
             offers = try await session.perform(request)
         } catch let failure as Failure where failure.kind == .notFound && passphrase == nil && successor == nil {
-            let access = try await session.perform(JobAccessRequest(name, of: request.owner, asks: true))
-            guard !access.isEmpty else { throw failure }
-            return session.output.list(access, text: access.map { $0.text + "\n" }.joined())
+            guard try await showsOtherAccess(request, asks: true, session) else { throw failure }
+            return
         }
         if name.isEmpty, !session.options.json, trustee == nil {
-            let access = try await session.perform(JobAccessRequest("", of: request.owner, asks: false))
-            session.output.text(access.map { $0.text + "\n" }.joined())
-            if offers.isEmpty, !access.isEmpty { return }
+            let hasOtherAccess = try await showsOtherAccess(request, asks: false, session)
+            if offers.isEmpty, hasOtherAccess { return }
         }
         guard !offers.isEmpty || session.options.json else {
             return session.output.note("none of the peers that responded holds a vault key for you")
@@ -122,6 +118,13 @@ struct VaultRequestCommand: Command {
             session.output.text(offers.map { $0.text(.current) + "\n" }.joined())
             if passphrase != nil { session.output.note(VaultPassphrase.reminder) }
         }
+    }
+
+    private func showsOtherAccess(_ request: AskForVaultRequest, asks: Bool, _ session: Session) async throws -> Bool {
+        for one in CommandExtensions.all where try await one.showVaultAccess(request, asks: asks, session) {
+            return true
+        }
+        return false
     }
 }
 
@@ -143,7 +146,7 @@ struct OpenVaultCommand: Command {
         do {
             report = try await session.performWithRightsOfRoot(request)
         } catch let failure as Failure where failure.kind == .notFound && passphrase == nil {
-            throw await session.jobsOnly(name, of: request.owner) ?? failure
+            throw await session.refusal(ofVault: name, of: request.owner) ?? failure
         }
         guard let restore = report.restore else {
             if passphrase != nil { session.output.note(VaultPassphrase.reminder) }
@@ -154,14 +157,12 @@ struct OpenVaultCommand: Command {
 }
 
 extension Session {
-    /// Why there is no key, if the reason is that this owner may only run jobs.
-    func jobsOnly(_ vault: String, of owner: String?) async -> Failure? {
-        guard (try? await perform(JobAccessRequest(vault, of: owner, asks: false)))?.isEmpty == false else {
-            return nil
+    /// Why this owner gets no key to a vault, if an extension knows.
+    func refusal(ofVault vault: String, of owner: String?) async -> Failure? {
+        for one in CommandExtensions.all {
+            if let reason = await one.refusal(ofVault: vault, of: owner, self) { return reason }
         }
-        return Failure(
-            .failed, "your access to vault \(vault) is for jobs only, so its trustees do not give you the key",
-            hint: "ask questions with `quloud job run \(Wording.argument(vault)) QUESTION`")
+        return nil
     }
 
     /// The text of a file with somebody's card, or what was typed.

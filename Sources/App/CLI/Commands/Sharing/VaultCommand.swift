@@ -115,19 +115,11 @@ enum VaultCommand {
                 trustee: arguments.value("via"), snapshot: arguments.value("snapshot"),
                 target: try arguments.required("to", called: "DIR"), overwrite: arguments.flag("overwrite"),
                 passphrase: arguments.passphrase)
-        case "index": return IndexVaultCommand(name: try arguments.next("NAME"), owner: arguments.values("of").first)
-        case "history":
-            return VaultHistoryCommand(
-                name: try arguments.next("NAME"), owner: arguments.values("of").first, clears: arguments.flag("clear"))
-        case "ask":
-            let name = try arguments.next("NAME")
-            var words = [try arguments.next("QUESTION")]
-            while let word = try arguments.nextIfAny("QUESTION") { words.append(word) }
-            return AskVaultCommand(
-                name: name, question: words.joined(separator: " "), program: arguments.value("with"),
-                owner: arguments.values("of").first, continues: arguments.flag("continue"),
-                showsPassages: arguments.flag("no-answer"))
-        default: throw UsageError("vault: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default:
+            for one in CommandExtensions.all {
+                if let command = try one.vaultAction(action, &arguments) { return command }
+            }
+            throw UsageError("vault: unknown action \"\(action)\"", hint: arguments.helpHint)
         }
     }
 

@@ -3,7 +3,7 @@ import QuloudJobs
 import QuloudSharing
 import QuloudSystem
 
-extension JobError {
+extension JobError: DetailedError {
     /// What an error in JSON has besides its message.
     package var fields: [JSONValue.Field] {
         [

@@ -1,4 +1,3 @@
-import QuloudCore
 import QuloudServices
 
 extension WorkReport {
@@ -6,6 +5,8 @@ extension WorkReport {
     package var line: String {
         let name = kind == .healing ? "repair" : kind.rawValue
         let title = set.isEmpty ? name : "\(name) of \(SafeText.line(set))"
-        return "\(title): \(waitsFor.map { "waiting for \($0) to finish" } ?? ProgressText(self).line)"
+        return "\(title): \(state)"
     }
+
+    var state: String { waitsFor.map { "waiting for \($0) to finish" } ?? ProgressText(self).line }
 }

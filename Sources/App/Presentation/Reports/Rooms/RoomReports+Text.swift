@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudRooms
 import QuloudSystem
 
-extension RoomError {
+extension RoomError: DetailedError {
     /// What an error in JSON has besides its message.
     package var fields: [JSONValue.Field] {
         [.init("name", .string(name.rawValue)), .init("party", .string(party.rawValue))]

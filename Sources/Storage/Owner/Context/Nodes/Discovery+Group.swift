@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// Requests by name, which take the direct links and leave the rest of a large network alone.
 extension Discovery {
@@ -60,7 +61,7 @@ extension Discovery {
                 tasks.addTask {
                     do throws(FabricError) { return try await ask(node, missedAfter: nil).node } catch {
                         try Task.checkCancellation()
-                        guard error.kind == .timeout || error.kind == .nobody else { throw error }
+                        guard error.isSilence else { throw error }
                         return nil
                     }
                 }
@@ -70,12 +71,11 @@ extension Discovery {
     }
 
     private func ask(_ node: NodeID, missedAfter span: Duration?) async throws(FabricError) -> Announcement {
-        let sent = Captured()
         // Longer than for a broadcast, because a node that is offline does not use this time up.
-        return try await context.fabric.ask(node, .announce, timeout: patience * 4) { address in
-            sent.keep { request(for: node, at: address, missedAfter: span) }
-        } accept: { bytes -> Announcement? in
-            let answer = try? Announcement.verified(Array(bytes), request: sent.hash)
+        try await context.peers.ask(node, .announce, timeout: patience * 4) {
+            request($0, missedAfter: span)
+        } accept: { bytes, request -> Announcement? in
+            let answer = try? Announcement.verified(Array(bytes), request: request)
             return answer?.node == node ? answer : nil
         }
     }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// Finds out which holders are there, and compares its clock with theirs. There is no list of peers: every node that hears
 /// the question may answer.
@@ -131,20 +132,18 @@ package struct Discovery: Sendable {
     }
 
     /// - Parameter span: nil leaves the node's alarm for this owner as it is.
-    func request(for node: NodeID?, at address: ReturnAddress, missedAfter span: Duration?) -> [UInt8] {
-        let head = RequestContext.fresh(
-            for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-        return OpenRequest(.announceRequest, context: head, body: span.map(OpenRequest.missed) ?? []).encoded
+    func request(_ head: RequestContext, missedAfter span: Duration?) -> [UInt8] {
+        OpenRequest(.announceRequest, context: head, body: span.map(OpenRequest.missed) ?? []).encoded
     }
 
     private func listen(
         to these: Set<NodeID>?, missedAfter span: Duration?, _ each: @Sendable (Announcement) -> Void
     ) async throws(FabricError) {
-        let (context, sent, ownNode, heard) = (context, Captured(), context.ownNode, Heard<NodeID>())
-        _ = try await context.fabric.askAll(.announce, patience: patience, limit: 1024) { address in
-            sent.keep { request(for: nil, at: address, missedAfter: span) }
-        } accept: { answer -> Announcement? in
-            guard let announcement = try? Announcement.verified(answer, request: sent.hash) else { return nil }
+        let (ownNode, heard) = (context.ownNode, Heard<NodeID>())
+        try await context.peers.askAll(.announce, patience: patience) {
+            request($0, missedAfter: span)
+        } accept: { answer, request -> Announcement? in
+            guard let announcement = try? Announcement.verified(answer, request: request) else { return nil }
             if announcement.node == ownNode { context.attendance.noteOwnHolder() }
             guard announcement.node != ownNode, these?.contains(announcement.node) ?? true,
                 heard.isNew(announcement.node)

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// Exchanges versions with holders, and records theirs in the catalog.
@@ -53,13 +54,10 @@ struct Greeting: Sendable {
     }
 
     private func ask(_ node: NodeID) async throws(FabricError) -> Hello {
-        let (context, sent) = (context, Captured())
-        return try await context.fabric.ask(node, .hello, timeout: Self.patience) { address in
-            let head = RequestContext.fresh(
-                for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-            return sent.keep { HelloRequest(context: head, profile: .own).encoded }
+        try await context.peers.ask(node, .hello, timeout: Self.patience) {
+            HelloRequest(context: $0, profile: .own).encoded
         } accept: {
-            try? Hello.verified(Array($0), from: node, request: sent.hash)
+            try? Hello.verified(Array($0), from: node, request: $1)
         }
     }
 }
@@ -75,7 +73,7 @@ final class GreetingLog: Sendable {
     private let entries = Mutex<[NodeID: Entry]>([:])
     /// A holder that missed the greeting does not say when it is full, so it is repeated soon. The pause doubles, or a
     /// slow line would hold up every backup.
-    private static let (firstPause, longestPause) = (Duration.seconds(10), Duration.seconds(3600))
+    private static let backoff = Backoff(.seconds(10), upTo: .seconds(3600))
     /// An announcement spends some time on the way, and counts whole seconds.
     private static let slack: Duration = .seconds(5)
 
@@ -84,7 +82,7 @@ final class GreetingLog: Sendable {
         // In doubt it has: a second greeting costs one request.
         let hasRestarted = holder.uptime < now - last.at + Self.slack
         guard last.misses > 0, !hasRestarted else { return hasRestarted }
-        return now - last.at > min(Self.firstPause * (1 << min(last.misses - 1, 10)), Self.longestPause)
+        return now - last.at > Self.backoff.pause(after: last.misses)
     }
 
     func note(_ holder: Announcement, isAnswered: Bool, at now: Duration) {

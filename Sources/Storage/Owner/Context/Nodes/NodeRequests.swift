@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// The owner's requests to single nodes, put together, signed and checked.
 package struct NodeRequests: Sendable {
@@ -85,21 +86,11 @@ package struct NodeRequests: Sendable {
         _ keys: @escaping @Sendable (ChunkID) throws(CryptoError) -> ClaimKeys, timeout: Duration,
         accept: @Sendable (_ answer: UnsafeRawBufferPointer, _ request: Bytes32) -> Answer?
     ) async throws -> Answer {
-        let sent = Captured()
-        let context = context
-        return try await sent.checked { () throws(FabricError) in
-            try await context.fabric.ask(node, kind, timeout: timeout) { address in
-                let time: any TimeSource = kind == .retrieve ? context.clock.reading(from: node) : context.clock
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: time, entropy: context.entropy)
-                return sent.keep {
-                    try OwnershipRequest(terms, context: head, chunks: chunks).signed(
-                        with: keys, entropy: context.entropy)
-                }
-            } accept: {
-                accept($0, sent.hash)
-            }
+        let peers = kind == .retrieve ? context.peers(readingFrom: node) : context.peers
+        let request: PeerClient.Request = {
+            try OwnershipRequest(terms, context: $0, chunks: chunks).signed(with: keys, entropy: context.entropy)
         }
+        return try await peers.ask(node, kind, timeout: timeout, request: request, accept: accept)
     }
 }
 

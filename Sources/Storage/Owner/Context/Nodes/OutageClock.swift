@@ -14,10 +14,12 @@ final class OutageClock: Sendable {
     private static let noticing: Duration = .seconds(15)
 
     private let state = Mutex(State())
-    private let unnoticedMax: Duration
+    let patience: Duration
+
+    init(patience: Duration) { self.patience = patience }
 
     /// A call that had merely been waiting for a slow node keeps at least a quarter of `patience`.
-    init(patience: Duration) { unnoticedMax = min(Self.noticing, patience * 3 / 4) }
+    private var unnoticedMax: Duration { min(Self.noticing, patience * 3 / 4) }
 
     func succeeded(at now: Duration) {
         state.withLock { state in

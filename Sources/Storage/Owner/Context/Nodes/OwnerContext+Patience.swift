@@ -13,7 +13,7 @@ extension OwnerContext {
                 return try await ask(timeout)
             } catch {
                 guard let awaited = settings.awaited, awaited.nodes.contains(node), !Task.isCancelled,
-                    error.kind == .timeout || error.kind == .nobody
+                    error.isSilence
                 else { throw error }
                 let waited = time.uptime - start
                 // Members reconnect some seconds after the broker is back.

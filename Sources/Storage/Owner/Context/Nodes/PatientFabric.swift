@@ -1,12 +1,14 @@
 import QuloudCore
+import QuloudRuntime
 
-/// Waits for a broker that is away or cannot work, in one place for every operation: what the owner asks of the fabric is
-/// asked again until it works, or patience is over. What is thrown for a node that does not answer passes at once.
+/// The one place that deals with a broker that is away or cannot work. Calls are repeated until they work or patience is
+/// over; requests may go to the linked holders instead. A node's silence is passed on at once.
 package struct PatientFabric: OwnerFabric {
-    private let base: any OwnerFabric
+    let base: any OwnerFabric
+    let time: any TimeSource
+    /// nil makes requests wait for the broker, as everything else does.
+    var bypass: BrokerBypass?
     private let watch: BrokerWatch
-    private let time: any TimeSource
-    private let patience: Duration
     private let outage: OutageClock
 
     /// - Parameter patience: how long an outage may last before its error counts, also for calls that come late in it.
@@ -14,7 +16,6 @@ package struct PatientFabric: OwnerFabric {
         self.base = base
         self.watch = watch
         self.time = time
-        self.patience = patience
         outage = OutageClock(patience: patience)
     }
 
@@ -55,7 +56,14 @@ package struct PatientFabric: OwnerFabric {
         _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
     ) async throws(FabricError) -> Answer {
-        try await patiently { () throws(FabricError) in
+        if bypass != nil {
+            do throws(FabricError) {
+                return try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            } catch {
+                guard error.isOfBroker, await bypass?.links.reachesAnyHolder() == false else { throw error }
+            }
+        }
+        return try await patiently(by: bypass?.relinking) { () throws(FabricError) in
             try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
         }
     }
@@ -65,17 +73,54 @@ package struct PatientFabric: OwnerFabric {
         _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable ([UInt8]) -> Answer?
     ) async throws(FabricError) -> [Answer] {
+        // `accept` takes each node's answer only once, so those from before a failure have to be kept.
         let heard = Gathered<Answer>()
-        try await patiently { () throws(FabricError) in
+        @Sendable func keep(_ bytes: [UInt8]) -> Answer? {
+            let answer = accept(bytes)
+            if let answer { heard.add(answer) }
+            return answer
+        }
+        @Sendable func askBroker() async throws(FabricError) {
             let left = limit - heard.all.count
-            guard left > 0 else { return }
-            _ = try await base.askAll(kind, patience: patience, limit: left, request: request) { bytes in
-                let answer = accept(bytes)
-                if let answer { heard.add(answer) }
-                return answer
+            if left > 0 {
+                _ = try await base.askAll(kind, patience: patience, limit: left, request: request, accept: keep)
             }
         }
+        guard let bypass else {
+            try await patiently(askBroker)
+            return Array(heard.all.prefix(limit))
+        }
+        // A holder that has lost the broker hears only its link.
+        var asksLinks = kind == .announce
+        do throws(FabricError) { try await askBroker() } catch {
+            guard error.isOfBroker else { throw error }
+            asksLinks = try await isLinkedBeforeBrokerReturns(bypass.links)
+            if asksLinks { bypass.notePartialBroadcast() } else { try await patiently(askBroker) }
+        }
+        if asksLinks, case let left = limit - heard.all.count, left > 0 {
+            _ = await bypass.links.askLinked(kind, patience: patience, limit: left, request: request, accept: keep)
+        }
         return Array(heard.all.prefix(limit))
+    }
+
+    /// Throws when patience with the broker is over.
+    private func isLinkedBeforeBrokerReturns(_ links: any DirectLinks) async throws(FabricError) -> Bool {
+        if await links.reachesAnyHolder() { return true }
+        let first = await withTaskGroup(of: Result<Bool, FabricError>.self) { group in
+            group.addTask {
+                do throws(FabricError) { _ = try await brokerTime() } catch { return .failure(error) }
+                return .success(false)
+            }
+            group.addTask {
+                while (try? await time.sleep(for: .seconds(1))) != nil {
+                    if await links.reachesAnyHolder() { return .success(true) }
+                }
+                return .success(false)
+            }
+            defer { group.cancelAll() }
+            return await group.next()
+        }
+        return try (first ?? .success(false)).get()
     }
 
     package func brokerTime() async throws(FabricError) -> Timestamp {
@@ -83,10 +128,11 @@ package struct PatientFabric: OwnerFabric {
     }
 
     private func patiently<Value: Sendable>(
-        _ work: @Sendable () async throws(FabricError) -> Value
+        by clock: OutageClock? = nil, _ work: @Sendable () async throws(FabricError) -> Value
     ) async throws(FabricError) -> Value {
         var refused: Duration?
-        var pause: Duration = .milliseconds(100)
+        let outage = clock ?? outage
+        var backoff = Backoff(.milliseconds(100), upTo: .seconds(2))
         while true {
             let start = time.uptime
             do throws(FabricError) {
@@ -105,19 +151,18 @@ package struct PatientFabric: OwnerFabric {
                     }
                 }
                 guard let since = refused else { throw error }
-                guard error.isOfBroker, now - since < patience else {
+                guard error.isOfBroker, now - since < outage.patience else {
                     watch.ends(at: now, isMended: !error.isOfBroker)
                     throw error
                 }
                 watch.persists(error, at: now)
             }
             do {
-                try await time.sleep(for: pause)
+                try await time.sleep(for: backoff.next())
             } catch {
                 watch.ends(at: time.uptime, isMended: false)
                 throw FabricError(.failed, "cancelled while waiting for the broker")
             }
-            pause = min(pause * 2, .seconds(2))
         }
     }
 }

@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudCrypto
 
 /// Who answered a look around.
 package struct Roll: Sendable, Equatable {
@@ -75,7 +74,7 @@ package struct RollCall: Sendable {
         context.attendance.space.note(found.filter { !roll.unusable.contains($0.node) })
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
-        guard context.partialBroadcasts == partial || context.waitingForBroker == nil else {
+        guard context.partialBroadcasts == partial || !context.bypassesBroker else {
             roll.unasked = holding.subtracting(roll.present)
             context.attendance.firstCheck.fulfil(.success(()))
             return roll

@@ -1,5 +1,5 @@
 import QuloudCore
-import QuloudCrypto
+import QuloudRuntime
 
 /// Sends requests under one repair token, for its owner or its delegate.
 package struct RepairLine: Sendable {
@@ -10,22 +10,13 @@ package struct RepairLine: Sendable {
 
     /// Returns nil if the node does not respond. Throws if the broker is to blame, which says nothing about the node.
     package func ask(_ node: NodeID, _ action: RepairRequest.Action) async throws -> RepairResponse? {
-        let sent = Captured()
-        do {
-            return try await context.fabric.ask(node, .repair, timeout: Self.timeout(of: action)) { address in
-                let head = RequestContext.fresh(
-                    for: node, returnAddress: address, time: context.clock, entropy: context.entropy)
-                return sent.keep { RepairRequest(action, under: token, context: head).encoded }
-            } accept: { bytes -> RepairResponse? in
-                if case .fetch(let permit) = action, SealedChunk.id(of: bytes) == permit.chunk {
-                    return .chunk(Array(bytes))
-                }
-                return try? RepairResponse.verified(Array(bytes), from: node, request: sent.hash)
+        try await context.peers.answer(from: node, .repair, timeout: Self.timeout(of: action)) {
+            RepairRequest(action, under: token, context: $0).encoded
+        } accept: { bytes, request -> RepairResponse? in
+            if case .fetch(let permit) = action, SealedChunk.id(of: bytes) == permit.chunk {
+                return .chunk(Array(bytes))
             }
-        } catch {
-            try Task.checkCancellation()
-            guard error.kind == .timeout || error.kind == .nobody else { throw error }
-            return nil
+            return try? RepairResponse.verified(Array(bytes), from: node, request: request)
         }
     }
 

@@ -24,14 +24,16 @@ extension ChunkFetcher {
         if !search.isDone { try await gather(sources.bestFirst, .anywhere, &search, spare: sources.count) }
         guard search.isDone, let sealed = cutter.join(search.found) else {
             let found = "found \(search.found.count) of the \(Wording.count(search.needed, "piece")) needed"
-            throw ChunkUnavailable(chunk: chunk, attempts: [found] + Set(search.attempts).sorted())
+            let attempts = Set(search.failures.flatMap(\.attempts)).sorted()
+            let metDamage = search.failures.contains { $0.metDamage }
+            throw ChunkUnavailable(chunk: chunk, attempts: [found] + attempts, metDamage: metDamage)
         }
         return sealed
     }
 
     private enum Event: Sendable {
         case came(Int, [UInt8])
-        case failed(Int, [String])
+        case failed(Int, ChunkUnavailable)
         case late
     }
 
@@ -64,9 +66,9 @@ extension ChunkFetcher {
                 case .came(let number, let bytes):
                     open[number] = nil
                     search.found[number] = bytes
-                case .failed(let number, let attempts):
+                case .failed(let number, let error):
                     open[number] = nil
-                    search.attempts += attempts
+                    search.failures.append(error)
                 case .late:
                     spare += 1
                     watch()
@@ -83,7 +85,7 @@ extension ChunkFetcher {
         do {
             return .came(source.number, try await piece(source.piece, effort))
         } catch let error as ChunkUnavailable {
-            return .failed(source.number, error.attempts)
+            return .failed(source.number, error)
         }
     }
 
@@ -113,6 +115,6 @@ extension [PieceSource] {
 private struct PieceSearch {
     let needed: Int
     var found: [Int: [UInt8]] = [:]
-    var attempts: [String] = []
+    var failures: [ChunkUnavailable] = []
     var isDone: Bool { found.count >= needed }
 }

@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudCrypto
 import Synchronization
 
 package struct ChunkUnavailable: Error, Sendable, Equatable {
@@ -7,10 +6,8 @@ package struct ChunkUnavailable: Error, Sendable, Equatable {
     /// Nodes that were asked, and how they failed.
     package let attempts: [String]
 
-    fileprivate static let (corrupt, damaged) = ("sent corrupt data", "reports that its copy is damaged")
-
     /// A holder had other bytes than the chunk's id stands for.
-    package var metDamage: Bool { attempts.contains { $0.hasSuffix(Self.corrupt) || $0.hasSuffix(Self.damaged) } }
+    package var metDamage = false
 }
 
 /// Gets sealed chunks back from holders. What comes is checked against its id before anything looks at it; what is
@@ -110,7 +107,9 @@ package struct ChunkFetcher: Sendable {
                 }
             }
         }
-        guard effort == .anywhere else { throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts) }
+        guard effort == .anywhere else {
+            throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts, metDamage: search.metDamage)
+        }
         // At first nobody is waited for who did not answer lately; strangers may have used up those answers.
         let answering = context.attendance.answering
         let (usual, nodes) = (Locator(context).patience(for: 1), Set(order.map(\.node)))
@@ -126,13 +125,11 @@ package struct ChunkFetcher: Sendable {
         }
         if let value = try await askBusy(for: chunk, &search, body) { return value }
         // The chunk is not lost because those that could be asked do not have it.
-        if search.isIncomplete || context.partialBroadcasts != partial, context.settings.hasBroker,
-            let patient = context.waitingForBroker
-        {
+        if search.isIncomplete || context.partialBroadcasts != partial, let patient = context.waitingForBroker {
             return try await ChunkFetcher(exactly: patient).copy(of: chunk, size: size, effort, body)
         }
         context.attendance.faults.noteFailure()
-        throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts)
+        throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts, metDamage: search.metDamage)
     }
 
     /// Asks again, for a while, the nodes that could not read it.
@@ -163,6 +160,7 @@ package struct ChunkFetcher: Sendable {
         var refusing: Set<NodeID> = []
         /// A holder without a link could not be asked, because the broker is away.
         var isIncomplete = false
+        var metDamage = false
         let size: Int
     }
 
@@ -179,14 +177,14 @@ package struct ChunkFetcher: Sendable {
         } catch {
             try Task.checkCancellation()
             if let error = error as? FabricError, error.isOfBroker {
-                guard context.waitingForBroker != nil, await context.links?.reachesAnyHolder() == true
-                else { throw error }
+                guard await context.reachesOthersWithoutBroker() else { throw error }
                 search.isIncomplete = true
-            } else if Self.isSilence(error) {
+            } else if (error as? FabricError)?.isSilence == true {
                 context.silence.note(silent: node, after: context.time.uptime - start)
             } else {
                 search.refusing.insert(node)
                 if error as? RetrievalError == .busy { search.busy.insert(node) }
+                if [.wrongBytes, .damaged].contains(error as? RetrievalError) { search.metDamage = true }
             }
             search.attempts.append("\(node.short): \(Self.describe(error))")
             return .failure(error)
@@ -265,17 +263,11 @@ package struct ChunkFetcher: Sendable {
         _ = try? await context.catalog.apply([fault.change(to: replica, context.terms)])
     }
 
-    /// True when nothing came of the node, and the broker was not the reason.
-    private static func isSilence(_ error: any Error) -> Bool {
-        guard let error = error as? FabricError else { return false }
-        return error.kind == .timeout || error.kind == .nobody
-    }
-
     private static func describe(_ error: any Error) -> String {
         switch error {
-        case RetrievalError.wrongBytes: ChunkUnavailable.corrupt
+        case RetrievalError.wrongBytes: "sent corrupt data"
         case RetrievalError.notHeld: "does not have it"
-        case RetrievalError.damaged: ChunkUnavailable.damaged
+        case RetrievalError.damaged: "reports that its copy is damaged"
         case RetrievalError.busy: "could not read it"
         case let error as FabricError: error.description
         default: "failed"

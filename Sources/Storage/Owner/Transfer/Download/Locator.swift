@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Finds holders of chunks without knowing any: asks all, and takes the receipts of those that have them.
 package struct Locator: Sendable {
@@ -56,15 +57,15 @@ package struct Locator: Sendable {
 
     private func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
         let keys = try context.keys.mailbox(number: context.entropy.uint64())
-        let (context, sent, mailbox) = (context, Captured(), MailboxID(keys.publicKey))
+        let mailbox = MailboxID(keys.publicKey)
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
         let expected = try await addressees(ids, right, claims(to: chunks), mailbox)
         do {
             let receipts = try await context.askWhileConnected(node) { (timeout) throws(FabricError) in
-                try await context.fabric.ask(node, .locate, timeout: timeout) { address in
-                    sent.keep { try request(to: node, at: address, for: ids, right, mailbox) }
-                } accept: {
-                    (try? ReceiptEnvelope.open(Array($0), with: keys))?.0
+                try await context.peers(readingFrom: node).ask(node, .locate, timeout: timeout) {
+                    try request($0, for: ids, right, mailbox)
+                } accept: { answer, _ in
+                    (try? ReceiptEnvelope.open(Array(answer), with: keys))?.0
                 }
             }
             let own = receipts.filter {
@@ -72,25 +73,21 @@ package struct Locator: Sendable {
             }
             return Found(receipts: Dictionary(own.map { ($0.receipt.chunk, [$0]) }, uniquingKeysWith: { $1 }))
         } catch {
-            guard !error.isOfBroker else { throw error }
             try Task.checkCancellation()
+            guard error.isSilence else { throw error }
             return Found()
         }
     }
 
     private func request(
-        to node: NodeID?, at address: ReturnAddress, for chunks: [ChunkID], _ right: ReadRight, _ mailbox: MailboxID
+        _ head: RequestContext, for chunks: [ChunkID], _ right: ReadRight, _ mailbox: MailboxID
     ) throws -> [UInt8] {
-        let head = RequestContext.fresh(
-            for: node, returnAddress: address, time: context.clock.reading(from: node), entropy: context.entropy)
-        return try OwnershipRequest(.locate(answerTo: mailbox), context: head, chunks: chunks).signed(
+        try OwnershipRequest(.locate(answerTo: mailbox), context: head, chunks: chunks).signed(
             with: right.keys, entropy: context.entropy)
     }
 
     private func askAll(_ chunks: [ChunkHandle], answers: Int?, within patience: Duration) async throws -> Found {
         let keys = try context.keys.mailbox(number: context.entropy.uint64())
-        let sent = Captured()
-        let context = context
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
         let expected = try await addressees(ids, right, claims(to: chunks), MailboxID(keys.publicKey))
         let (ownNode, heard) = (context.ownNode, Heard<Place>())
@@ -98,24 +95,20 @@ package struct Locator: Sendable {
         let countsOwn = ownNode != nil && context.attendance.hasOwnHolder
         let limit = answers.map { $0 + (countsOwn ? 1 : 0) } ?? 1024
         let (time, start, times) = (context.time, context.time.uptime, Gathered<Duration>())
-        let answers = try await sent.checked { () throws(FabricError) in
-            try await context.fabric.askAll(
-                .locate, patience: patience, limit: limit
-            ) { address in
-                sent.keep { try request(to: nil, at: address, for: ids, right, MailboxID(keys.publicKey)) }
-            } accept: { answer -> [SignedReceipt]? in
-                guard let (genuine, forged) = try? ReceiptEnvelope.open(answer, with: keys) else { return nil }
-                // That a node has none of them is an answer, too, where answers are counted.
-                let isEmpty = genuine.allSatisfy { countsOwn && $0.receipt.node == ownNode }
-                if isEmpty, forged == 0, answers != nil { return [] }
-                let news = genuine.filter {
-                    expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
-                        && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
-                }
-                guard !news.isEmpty else { return nil }
-                times.add(time.uptime - start)
-                return news
+        let answers = try await context.peers(readingFrom: nil).askAll(.locate, patience: patience, limit: limit) {
+            try request($0, for: ids, right, MailboxID(keys.publicKey))
+        } accept: { answer, _ -> [SignedReceipt]? in
+            guard let (genuine, forged) = try? ReceiptEnvelope.open(answer, with: keys) else { return nil }
+            // That a node has none of them is an answer, too, where answers are counted.
+            let isEmpty = genuine.allSatisfy { countsOwn && $0.receipt.node == ownNode }
+            if isEmpty, forged == 0, answers != nil { return [] }
+            let news = genuine.filter {
+                expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
+                    && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
             }
+            guard !news.isEmpty else { return nil }
+            times.add(time.uptime - start)
+            return news
         }
         var found: [ChunkID: [NodeID: SignedReceipt]] = [:]
         for signed in answers.joined() { found[signed.receipt.chunk, default: [:]][signed.receipt.node] = signed }

@@ -1,10 +1,12 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud audit`: holders prove now that they have every byte.
 package struct AuditRequest: Operation {
     package static let name = "audit"
     package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
 
     /// Replicas drawn at random; nil: all.
     package var sample: Int?
@@ -113,15 +115,6 @@ package struct SlowNodeReport: Codable, Sendable, Equatable {
     package var name: String?
 }
 
-package struct ReplicaReport: Codable, Sendable, Equatable {
-    package var chunk: String
-    package var node: String
-    package var label: String
-    /// A description, such as "the holder's proof was wrong".
-    package var reason: String
-    package var name: String?
-}
-
 /// A node that did not answer, or not to challenges.
 package struct SilentNodeReport: Codable, Sendable, Equatable {
     package var node: String
@@ -183,24 +176,6 @@ extension AuditReport {
             if case .suspect = finding.state {} else { replica.reason = "the holder did not answer" }
             return replica
         }
-    }
-}
-
-extension ReplicaReport {
-    init(_ finding: AuditResult.Finding, label: String) {
-        let reason =
-            switch finding.state {
-            case .valid: "valid"
-            case .unproved: "not verified yet"
-            case .suspect(_, let tries): "the holder postponed the proof \(tries == 1 ? "once" : "\(tries) times")"
-            case .lost(.admitted, _): "the holder no longer has it"
-            case .lost(.damaged, _): "the holder reports that its copy is damaged"
-            case .lost(.refuted, _): "the holder's proof was wrong"
-            case .lost(.silent, _): "the holder was offline for the whole grace period"
-            case .lost(.expired, _): "the lease expired, and the holder no longer has it"
-            case .lost(.withheld, _): "the holder postponed the proof for the whole grace period"
-            }
-        self.init(chunk: finding.chunk.description, node: finding.node.description, label: label, reason: reason)
     }
 }
 

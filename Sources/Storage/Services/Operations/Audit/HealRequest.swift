@@ -5,6 +5,7 @@ import QuloudOwner
 package struct HealRequest: Operation {
     package static let name = "heal"
     package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
 
     /// Whatever cannot be healed is missed no more.
     package var acceptsLosses = false

@@ -6,6 +6,7 @@ import QuloudOwner
 package struct ProofAgesRequest: Operation {
     package static let name = "proof-ages"
     package static let fabricNeed = FabricNeed.never
+    package static let isListed = false
     package static let days = 31
     private static let day: Duration = .seconds(86_400)
     /// How many times as long as it takes to count a day the catalog is left to others.

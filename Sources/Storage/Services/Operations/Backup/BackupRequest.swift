@@ -5,6 +5,9 @@ import QuloudOwner
 package struct BackupRequest: Operation {
     package static let name = "backup"
     package static let fabricNeed = FabricNeed.always
+    package var subject: String { self.set ?? "" }
+    /// What was read from a pipe is gone.
+    package var canPause: Bool { stream == nil }
 
     /// Absolute.
     package var paths: [RawText]

@@ -1,10 +1,12 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud prune`: holders let go of what no snapshot needs.
 package struct PruneRequest: Operation {
     package static let name = "prune"
     package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
 
     /// Only tells what would go.
     package var isDry: Bool

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud stats`: what snapshots take, and what they share.

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 
 /// `quloud hub add` and `quloud hub remove`. A change that leaves the broker worse off is taken back.
 package struct ChangeHostsRequest: Operation {
@@ -57,7 +58,7 @@ package struct ChangeHostsRequest: Operation {
     }
 
     private func offer(
-        of member: NodeID, _ name: String, _ hosting: any Hosting, _ cluster: ClusterService
+        of member: NodeID, _ name: String, _ hosting: Hosting, _ cluster: ClusterService
     ) async throws -> HostOffer {
         // A host that has just started hears the offers again within seconds.
         for _ in 0..<8 where await cluster.offers[member] == nil { try await cluster.time.sleep(for: .seconds(1)) }
@@ -75,8 +76,7 @@ package struct ChangeHostsRequest: Operation {
         return offer
     }
 
-    private func confirm(_ change: HostChange, _ hosting: any Hosting, _ time: any TimeSource) async throws -> HubStatus
-    {
+    private func confirm(_ change: HostChange, _ hosting: Hosting, _ time: any TimeSource) async throws -> HubStatus {
         let end = time.uptime + Self.patience
         while true {
             try await time.sleep(for: .seconds(1))

@@ -1,3 +1,5 @@
+import QuloudMembership
+
 /// `quloud hub status`: which machines run the broker, and how they are doing.
 package struct HubStatusRequest: Operation {
     package static let name = "hub-status"

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 
 /// `quloud hub offer`: a member's consent to run a server of the broker.
 package struct OfferHostRequest: Operation {

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud vault list`: the vaults, and since when each has its keys.

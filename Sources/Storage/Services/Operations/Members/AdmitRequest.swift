@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 
 /// `quloud friends admit`: lets a friend's new machine, which is no member yet, read its own backups over a link.
 package struct AdmitRequest: Operation {

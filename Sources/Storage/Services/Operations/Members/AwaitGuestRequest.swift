@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// Waits for whoever comes with an invitation.

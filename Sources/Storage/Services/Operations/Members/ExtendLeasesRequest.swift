@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudRuntime
 import QuloudSystem
 
 /// `quloud holdings extend`: promises to store a member's chunks for longer, without its node asking.

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 
 package struct FriendsReport: Codable, Sendable, Equatable {

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud friends`: who is in the fabric.

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud grant`: how much of this node's disk a friend may fill.

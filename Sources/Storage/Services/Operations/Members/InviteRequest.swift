@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud invite`: makes a code with which one other machine may join.

@@ -15,7 +15,7 @@ package struct LeaveRequest: Operation {
     private static let notice: Duration = .seconds(14 * 86_400)
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LeaveReport {
-        guard node.hub == nil else {
+        guard try node.roles.hub() == nil else {
             throw Failure(
                 .usage, "cannot leave: this node is the broker host",
                 hint: "use `quloud friends remove` to remove a member, or `quloud hub move` to move the broker")
@@ -33,7 +33,7 @@ package struct LeaveRequest: Operation {
         }
         if !isForced {
             try await node.refuseCoHost(node.node, to: "leave")
-            if let holder = node.holder?.context { try await check(holder) }
+            if let holder = try node.roles.holder()?.context { try await check(holder) }
             if let owner = try? node.owner() { try await check(owner) }
         }
         try await sayFarewell()

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud hub move`: tells the friends where the broker will be, before it is there.

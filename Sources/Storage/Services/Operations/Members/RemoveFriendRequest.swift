@@ -1,6 +1,7 @@
 import QuloudCore
-import QuloudHolder
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 
 /// `quloud friends remove`: ends the friend's login, once nothing depends on its copies.
 package struct RemoveFriendRequest: Operation {
@@ -20,6 +21,11 @@ package struct RemoveFriendRequest: Operation {
         if isForced != true, let member = node.friends.node(called: friend) {
             try await node.refuseCoHost(member, to: "remove the member")
         }
+        if isForced != true, await node.machineStatus().failures?.contains(where: { $0.component == .owner }) == true {
+            throw Failure(
+                .partly, "cannot remove \(friend): the owner role is not running, and your data may depend on it",
+                hint: "check `quloud status`, or add --force")
+        }
         if isForced != true, let owner = try? node.owner(), !owner.context.settings.readsOnly,
             let member = await hub.members.first(where: { $0.name == friend })
         {
@@ -36,6 +42,7 @@ package struct RemoveFriendRequest: Operation {
         let member = try await hub.remove(friend)
         var report = FriendReport(member)
         report.copiesGivenUp = try await (try? node.owner())?.giveUp([member.node])
+        try await hub.retire(RetiredNode(member.node, name: member.name))
         await hub.recordMembers()
         return report
     }

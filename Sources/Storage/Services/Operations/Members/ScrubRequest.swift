@@ -5,6 +5,7 @@ import QuloudHolder
 package struct ScrubRequest: Operation {
     package static let name = "scrub"
     package static let fabricNeed = FabricNeed.never
+    package var canPause: Bool { true }
 
     package init() {}
 
@@ -20,7 +21,7 @@ package struct ScrubRequest: Operation {
 
 extension NodeServices {
     func requiredHolder() throws(Failure) -> HolderService {
-        if let holder { return holder }
+        if let holder = try roles.holder() { return holder }
         throw Failure(
             .notFound, "the daemon is not running, or does not have the holder role",
             hint: "check that `[holder] enabled` is true, and start the daemon with `quloud node`")

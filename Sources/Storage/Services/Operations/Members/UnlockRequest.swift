@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudMembership
 import QuloudSystem
 
 /// `quloud holdings unlock`: lets a member free space here without waiting for its deletion lock and the trash.

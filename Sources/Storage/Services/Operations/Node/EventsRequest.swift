@@ -1,9 +1,8 @@
-import QuloudCore
-
 /// `quloud events`: what happened at this node.
 package struct EventsRequest: Operation {
     package static let name = "events"
     package static let fabricNeed = FabricNeed.never
+    package static let isListed = false
 
     /// How many at most.
     package var limit: Int

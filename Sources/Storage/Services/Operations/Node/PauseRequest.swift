@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 import QuloudSystem
 
 /// `quloud pause` and `quloud resume`: whether the running node does anything by itself.

@@ -1,9 +1,11 @@
 import QuloudCore
+import QuloudRuntime
 
-/// `quloud reload`: the running node goes on with the configuration as it is by now.
+/// `quloud reload`: the running node applies the configuration as it is now. It returns once that is done.
 package struct ReloadRequest: Operation {
     package static let name = "reload"
     package static let fabricNeed = FabricNeed.never
+    package static let isListed = false
 
     package init() {}
 
@@ -13,9 +15,22 @@ package struct ReloadRequest: Operation {
                 .notFound, "cannot reload: the daemon is not running",
                 hint: "start it with `quloud node`; it reads the configuration when it starts")
         }
-        try await reload()
-        return ReloadReport()
+        return try await reload()
     }
 }
 
-package struct ReloadReport: Codable, Sendable, Equatable {}
+/// A list is nil where it would be empty.
+package struct ReloadReport: Codable, Sendable, Equatable {
+    /// The keys whose values have changed, such as "limits.up".
+    package var changed: [String]?
+    /// The components that were restarted for them.
+    package var restarted: [ComponentName]?
+    /// The keys that take effect only when the daemon is restarted.
+    package var needsRestart: [String]?
+
+    package init(changed: [String] = [], restarted: [ComponentName] = [], needsRestart: [String] = []) {
+        self.changed = changed.isEmpty ? nil : changed
+        self.restarted = restarted.isEmpty ? nil : restarted
+        self.needsRestart = needsRestart.isEmpty ? nil : needsRestart
+    }
+}

@@ -1,10 +1,13 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 
 /// `quloud status`: what is safe, and what is kept for others.
 package struct StatusRequest: Operation {
     package static let name = "status"
     package static let fabricNeed = FabricNeed.never
+    package static let isListed = false
 
     /// First tries to link to all members, so that their paths are known.
     package var surveysLinks: Bool?
@@ -35,6 +38,8 @@ package struct StatusRequest: Operation {
             waiting: node.waiting, owner: owner,
             holder: holder, machine: machine)
         report.runs = runs
+        let paused = node.operations?.all.filter(\.isPaused) ?? []
+        report.paused = paused.isEmpty ? nil : paused
         report.hookProblems = node.hooks.problems
         return report
     }
@@ -53,6 +58,18 @@ package struct StatusReport: Codable, Sendable, Equatable {
     package var runs: [RunReport] = []
     /// Notification channels that are failing.
     package var hookProblems: [HookProblem] = []
+    /// Operations that wait for `quloud operations resume`; nil if there are none.
+    package var paused: [RunningOperation]?
     /// The findings, most severe first.
     package var findings: [Finding] = []
+}
+
+extension OwnerService {
+    /// Without the broker, only a link leads to a holder. With links, this node's own holder is always within reach.
+    func unreachableHolders(from machine: MachineStatus, of services: NodeServices) async throws -> Set<NodeID> {
+        guard machine.isBrokerAway == true || services.waiting != nil else { return [] }
+        let holders = try await context.catalog.summary().byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
+        guard let links = machine.links else { return Set(holders) }
+        return Set(holders.filter { $0 != services.node && links.peer($0.description)?.path != .direct })
+    }
 }

@@ -1,4 +1,4 @@
-import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud restore --include`. An operation of its own, because an older daemon would skip the patterns and restore
@@ -6,6 +6,7 @@ import QuloudOwner
 package struct FilteredRestoreRequest: Operation {
     package static let name = "filtered-restore"
     package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
 
     package var selection: RestoreSelection
 

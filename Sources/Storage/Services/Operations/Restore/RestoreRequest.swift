@@ -1,10 +1,12 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// `quloud restore`: a snapshot, or paths in it, back into a folder.
 package struct RestoreRequest: Operation {
     package static let name = "restore"
     package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
 
     package var snapshot: String
     /// As they were typed. Empty: everything.
@@ -160,7 +162,9 @@ package struct RestoreRequest: Operation {
                     hint: "free some space in \(target), then run the restore again to resume")
             }
         }
-        let (set, isWhole) = (chosen.snapshot.notes.set, chosen.paths.isEmpty && filter == nil && done.problems == 0)
+        let set = chosen.snapshot.notes.set
+        let hasAllRoots = chosen.paths.isEmpty || Set(chosen.paths).isSuperset(of: chosen.snapshot.roots)
+        let isWhole = hasAllRoots && filter == nil && done.problems == 0
         let shrunk = caveats.shrunk
         var report = RestoreReport(
             snapshot: chosen.snapshot.id.description, takenAt: chosen.snapshot.createdAt.milliseconds,
@@ -170,6 +174,15 @@ package struct RestoreRequest: Operation {
             shrunk: shrunk.isEmpty ? nil : shrunk)
         report.kept = done.kept > 0 ? done.kept : nil
         report.caveats = caveats.isEmpty ? nil : caveats
+        if report.wholeSets != nil, SystemPath.normalised(target.bytes).isEmpty {
+            do { try node.restoreHold?.release(set) } catch {
+                let text = "the schedule of \(set) may stay on hold: \(Failure(explaining: error).message)"
+                emit(.note(NoteReport(isWarning: true, text: text)))
+            }
+        }
+        if let advice = node.restoreAdvice(target, done.problems > 0) {
+            emit(.note(NoteReport(isWarning: true, text: advice)))
+        }
         return report
     }
 

@@ -1,0 +1,62 @@
+import QuloudRuntime
+
+extension ConfigurationKey {
+    /// The components of a running node that get a new value. Each applies it in place, or restarts. There are none for
+    /// `data_dir`, which needs a restart of the daemon, and for the keys that only commands read.
+    package var components: Set<ComponentName> {
+        switch path {
+        case "node.data_dir": []
+        case "node.name": [.owner, .notifications, .hosting]
+        case "node.label": [.owner, .holder]
+        case "node.region": [.holder]
+        case "fabric.patience": [.owner]
+        case "fabric.broker", "broker.listen", "broker.public_host", "broker.tls_cert_file":
+            [.broker, .links, .linkPort, .hosting, .owner]
+        case "broker.server", "broker.memory_max", "broker.store_max": [.broker, .coHost]
+        case "links.enabled": [.links]
+        case "links.map_ports": [.linkPort, .hosting]
+        case "holder.blob_dir": [.holder, .owner]
+        case "holder.trustee", "owner.rotate_after": [.sharing]
+        case "owner.enabled", "owner.read_only": [.owner, .sharing, .eventLogs, .delegation]
+        case "limits.up", "limits.down": [.process, .broker, .coHost]
+        case "log.level", "log.format": [.process]
+        case "search.runtime", "search.threads": [.jobs]
+        default: Self.components[section] ?? []
+        }
+    }
+
+    /// By section.
+    private static let components: [String: Set<ComponentName>] = [
+        "fabric": [.broker], "broker": [.broker], "links": [.linkPort], "holder": [.holder], "owner": [.owner],
+        "audit": [.owner], "heal": [.owner], "drill": [.owner], "limits": [.process], "page": [.page],
+        "log": [.eventLogs], "worker": [.jobs], "attestation": [.jobs], "tables": [.rooms], "bfv": [.rooms],
+        backup: [.owner], notify: [.notifications],
+    ]
+
+    /// It names a file that its component reads only when it starts, so new content counts as a new value.
+    package var namesStartupFile: Bool { name.hasSuffix("_file") && !components.isDisjoint(with: [.broker, .page]) }
+}
+
+extension Configuration {
+    /// The keys whose values differ. A key of a list differs if it does in any entry, or their number does.
+    package func changedKeys(since old: Configuration) -> [ConfigurationKey] {
+        func values(of key: ConfigurationKey, in all: Configuration) -> [ConfigurationValue] {
+            var one = all
+            switch key.section {
+            case ConfigurationKey.backup:
+                return all.backups.map { entry in
+                    one.backup = entry
+                    return key.read(one)
+                }
+            case ConfigurationKey.notify:
+                return all.notifies.map { entry in
+                    one.notify = entry
+                    return key.read(one)
+                }
+            default: return [key.read(all)]
+            }
+        }
+        let keys = ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys)
+        return keys.filter { values(of: $0, in: self) != values(of: $0, in: old) }
+    }
+}

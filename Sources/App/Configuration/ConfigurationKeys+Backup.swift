@@ -1,0 +1,134 @@
+import QuloudServices
+
+extension ConfigurationKey {
+    /// The keys of a `[[backup]]`.
+    package static let backupKeys: [ConfigurationKey] = [
+        .text(
+            backup, "name", \.backup.name,
+            "The set's name, as in `quloud backup NAME` and `quloud restore NAME@latest`.",
+            check: ConfigurationCheck.setName),
+        .paths(backup, "paths", \.backup.paths, "The folders and files to back up."),
+        .text(
+            backup, "schedule", \.backup.schedule,
+            """
+            When the running node backs up the set: \(Schedule.example), or the five fields of a crontab line. After \
+            missed runs, the node runs one backup to catch up. If empty, the set is only backed up manually.
+            """,
+            check: ConfigurationCheck.schedule),
+        .list(
+            backup, "excludes", \.backup.excludes,
+            "Patterns to exclude in addition to [owner] excludes, in the same syntax.",
+            check: ConfigurationCheck.pattern),
+        .path(backup, "exclude_file", \.backup.excludeFile, "A file with more exclude patterns, one per line."),
+        .flag(
+            backup, "exclude_caches", \.backup.excludeCaches,
+            "Whether to exclude the contents of folders that contain a CACHEDIR.TAG file."),
+        .bytes(
+            backup, "exclude_larger_than", \.backup.excludeLargerThan, in: 0...1 << 60,
+            "Exclude files larger than this. 0 means no limit."),
+        .flag(
+            backup, "one_file_system", \.backup.oneFileSystem,
+            "Whether to skip other file systems mounted inside a backed-up folder."),
+        .flag(
+            backup, "databases", \.backup.databases,
+            """
+            Whether to copy SQLite databases between transactions, so that the backup is consistent even if they are \
+            in use. If false, they are read like any other file.
+            """
+        ),
+        .list(backup, "tags", \.backup.tags, "Tags to add to the set's snapshots.", check: ConfigurationCheck.setName),
+        .text(
+            backup, "vault", \.backup.vault, "The vault whose keys encrypt the set; see `quloud help key`.",
+            check: ConfigurationCheck.label
+        ),
+        .number(
+            backup, "quorum", \.backup.quorum, in: 0...8,
+            "The set's replication factor, up to 8. It applies only if it is higher than [owner] quorum."
+        ),
+        .text(
+            backup, "pieces", \.backup.pieces,
+            """
+            Erasure coding for this set, as in [owner] pieces, or "none" for full copies. If empty, [owner] pieces \
+            applies.
+            """,
+            check: ConfigurationCheck.pieces),
+        .text(
+            backup, "before", \.backup.before,
+            """
+            A shell command to run before each backup, for example to dump a database. If it fails, nothing is backed \
+            up. QULOUD_SET contains the set's name.
+            """
+        ),
+        .text(
+            backup, "after", \.backup.after,
+            """
+            A shell command to run after each backup, even a failed one. It gets QULOUD_SET, QULOUD_SNAPSHOT and \
+            QULOUD_RESULT, which is "protected", "partly" or "failed".
+            """
+        ),
+        .duration(
+            backup, "command_timeout", \.backup.commandTimeout, in: .seconds(1)...(.seconds(7 * 86_400)),
+            "The timeout for each of the before and after commands: 1s to 7d."),
+        .rates(
+            backup, "up", \.backup.up,
+            "An upload rate limit for this set, in addition to [limits] up and in the same format."),
+        keep(
+            "last", \.backup.keep.last,
+            """
+            Keep the newest N snapshots. The keep.* keys form the retention policy, which is applied after each \
+            backup. Without any of them, all snapshots are kept.
+            """
+        ),
+        keep(
+            "hourly", \.backup.keep.hourly, "Keep the newest snapshot of each of the last N hours that have one."),
+        keep("daily", \.backup.keep.daily, "Keep the newest snapshot of each of the last N days that have one."),
+        keep(
+            "weekly", \.backup.keep.weekly, "Keep the newest snapshot of each of the last N weeks that have one."),
+        keep(
+            "monthly", \.backup.keep.monthly,
+            "Keep the newest snapshot of each of the last N months that have one."),
+        keep(
+            "yearly", \.backup.keep.yearly, "Keep the newest snapshot of each of the last N years that have one."),
+        keepWithin,
+        .list(
+            backup, "keep.tags", \.backup.keep.tags, "Keep all snapshots that have one of these tags.",
+            check: ConfigurationCheck.setName),
+    ]
+
+    /// What the example file shows instead of the defaults.
+    static let backupExample: [String: ConfigurationValue] = [
+        "name": .text("documents"), "paths": .list(["~/Documents", "~/Pictures"]), "schedule": .text("daily 02:30"),
+        "keep.daily": .number(7), "keep.weekly": .number(4), "keep.monthly": .number(12),
+    ]
+
+    package static let backup = "backup"
+
+    /// Text rather than a duration, because the spelling matters: "6m" is minutes here and months in restic and borg.
+    private static let keepWithin = Self(
+        section: backup, name: "keep.within", kind: .text(check: complaint(aboutKeepingWithin:)),
+        documentation:
+            """
+            Keep all snapshots made within this time of the newest one, such as "90min", "48h", "14d", "8w", "6mo" or \
+            "1y". A month is 30 days. "6m" could mean minutes or months, so a policy that uses it forgets nothing.
+            """
+    ) {
+        let text = DurationText.text($0.backup.keep.within)
+        // An ambiguous value stays ambiguous when it is written and read again.
+        return .text(text.hasSuffix("m") && $0.backup.keep.ambiguity == nil ? text + "in" : text)
+    } write: { configuration, value in
+        guard case .text(let text) = value, let within = try? DurationText.read(text) else { return }
+        configuration.backup.keep.within = within
+        configuration.backup.keep.ambiguity = DurationText.ambiguity(of: text).map { "keep.within = " + $0 }
+    }
+
+    private static func complaint(aboutKeepingWithin text: String) -> String? {
+        ConfigurationCheck.complaint { () throws(InputProblem) in
+            guard try DurationText.read(text) > .seconds(100 * 366 * 86_400) else { return }
+            throw InputProblem("is out of range; use 0s to 36600d")
+        }
+    }
+
+    private static func keep(_ name: String, _ path: SettingPath<Int>, _ documentation: String) -> Self {
+        number(backup, "keep.\(name)", path, in: 0...100_000, documentation)
+    }
+}

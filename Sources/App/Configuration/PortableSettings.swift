@@ -1,0 +1,62 @@
+import QuloudCrypto
+
+/// The part of a configuration that belongs to the owner, not to the machine, and comes back with the recovery words.
+/// Its stored form is TOML with the keys of `node.toml`, without those that have their default.
+package struct PortableSettings: Sendable {
+    private let configuration: Configuration
+
+    package init(_ configuration: Configuration) { self.configuration = configuration }
+
+    package init(stored: [UInt8], paths: ConfigurationPaths) throws(ConfigurationError) {
+        let file = ConfigurationFile(name: "the saved settings", directory: "/", bytes: stored)
+        configuration = try Configuration.resolve(file: file, paths: paths)
+    }
+
+    /// These describe one machine: its files, its addresses, its roles and how it reaches the broker.
+    private static let localSections: Set = ["fabric", "broker", "page", "search", "worker", "attestation", "bfv"]
+    private static let localKeys: Set = [
+        "node.data_dir", "holder.enabled", "holder.blob_dir", "holder.allow_unsafe_filesystem", "owner.enabled",
+        "owner.passphrase_file", "owner.read_only",
+        "holder.store", "holder.s3_endpoint", "holder.s3_region", "holder.s3_credentials_file", "holder.s3_read_limit",
+        // Consent to open ports is for one router. The other [links] keys are privacy choices, which must come back.
+        "links.listen", "links.public_host", "links.map_ports",
+    ]
+    /// Members reach the broker under this name, whichever machine runs it.
+    package static let publicHost = "broker.public_host"
+
+    private static let keys = ConfigurationKey.all.filter {
+        $0.path == publicHost || !localSections.contains($0.section) && !localKeys.contains($0.path)
+    }
+
+    package var values: [(key: ConfigurationKey, value: ConfigurationValue)] {
+        Self.changed(Self.keys, in: configuration)
+    }
+
+    package var backups: [Configuration.Backup] { configuration.backups }
+    package var notifies: [Configuration.Notify] { configuration.notifies }
+
+    package var stored: [UInt8] {
+        let lines = values.map { "\($0.key.path) = \($0.key.text($0.value))\n" }
+        return Array((lines.joined() + backupTables + notifyTables).utf8)
+    }
+
+    package var backupTables: String { Self.tables(backups, at: \.backup, ConfigurationKey.backupKeys) }
+    package var notifyTables: String { Self.tables(notifies, at: \.notify, ConfigurationKey.notifyKeys) }
+
+    private static func tables<Element>(
+        _ elements: [Element], at place: WritableKeyPath<Configuration, Element>, _ keys: [ConfigurationKey]
+    ) -> String {
+        elements.map { element in
+            var one = Configuration()
+            one[keyPath: place] = element
+            let lines = changed(keys, in: one).map { "\($0.key.name) = \($0.key.text($0.value))\n" }
+            return "\n[[\(keys.first?.section ?? "")]]\n" + lines.joined()
+        }.joined()
+    }
+
+    private static func changed(
+        _ keys: [ConfigurationKey], in configuration: Configuration
+    ) -> [(key: ConfigurationKey, value: ConfigurationValue)] {
+        keys.map { (key: $0, value: $0.read(configuration)) }.filter { $0.value != $0.key.defaultValue }
+    }
+}

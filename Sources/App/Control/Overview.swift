@@ -1,0 +1,1 @@
+// The control socket, over which commands have the daemon carry out operations.

@@ -1,0 +1,32 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudMembership
+import QuloudSystem
+
+/// What every part of an open node knows.
+struct NodeEnvironment: Sendable {
+    enum Purpose: Sendable, Equatable {
+        /// - Parameter requiresBroker: ends at once if the broker is away, instead of waiting for it.
+        case daemon(requiresBroker: Bool)
+        /// A command in its own process: the owner role only, with or without the broker.
+        case command(needsFabric: Bool)
+        /// The same with the broker, on an owner that is not whole yet.
+        /// - Parameter isRescue: it links to friends' nodes that the operator named.
+        case recovery(isRescue: Bool)
+    }
+
+    let purpose: Purpose
+    let directory: DataDirectory
+    let keys: NodeKeys
+    let logger: Logger
+    let friends = FriendBook()
+    /// What the node runs with.
+    let configuration: Latest<Configuration>
+
+    var isDaemon: Bool { if case .daemon = purpose { true } else { false } }
+    var isRecovery: Bool { if case .recovery = purpose { true } else { false } }
+
+    func hasOwner(_ configuration: Configuration) -> Bool {
+        configuration.owner.enabled && directory.hasOwner && (isRecovery || !directory.isRecovering)
+    }
+}

@@ -1,0 +1,58 @@
+import QuloudCore
+import QuloudRuntime
+import QuloudSystem
+
+/// The file that names the bucket in which the store was last used. A store on disk has none.
+///
+/// A partial or outdated copy of a store has the right id too, so a store that has moved is compared with the index.
+struct StorePlace: Sendable {
+    private let file: StateFile<String>
+    static let howToMove =
+        "copy the whole store first, as docs/guide/object-storage.md describes under \"Move a store\""
+
+    init(_ directory: DataDirectory) {
+        file = StateFile("store.bucket", in: directory.state, remedy: "the node compares the store with its index") {
+            $0.starts(with: "s3://".utf8) ? TextFile.secret($0) : nil
+        } encode: {
+            Array("\($0)\n".utf8)
+        }
+    }
+
+    func bucket() throws -> String? { file.readOrDiscard() }
+
+    /// Records where the store is now, unless blobs are missing there.
+    /// - Parameter new: nil for the blob directory.
+    func move(to new: String?, _ store: any BlobStore, index: any ChunkIndex) async throws {
+        guard try bucket() != new else { return }
+        let missing = try await Self.missing(in: store, index)
+        guard missing == 0 else { throw try refusal(of: new, "lacks \(Wording.count(missing, "chunk")) of this node") }
+        try await DataDirectory.files.run { try file.write(new) }
+    }
+
+    func refusal(of new: String?, _ reason: String) throws -> Failure {
+        let (old, disk) = (try bucket(), "the blob directory")
+        guard old != new else {
+            return Failure(
+                .notFound, "\(new ?? disk) \(reason)",
+                hint: "if the data is gone for good, move index.sqlite* and store.id out of the data directory and "
+                    + "restart the node")
+        }
+        return Failure(
+            .notFound, "\(new ?? disk) \(reason); the store was last used in \(old ?? disk)",
+            hint: "change [holder] store back, or \(Self.howToMove); if the data is gone for good, move "
+                + "index.sqlite* and store.id out of the data directory")
+    }
+
+    private static func missing(in store: any BlobStore, _ index: any ChunkIndex) async throws -> Int {
+        var missing = 0
+        var position: HoldingKey?
+        while true {
+            let holdings = try await index.holdings(after: position, limit: 1000)
+            guard let lastHeld = holdings.last?.key else { return missing }
+            let names = try await store.names(after: position, limit: 1000)
+            let (end, present) = (min(lastHeld, names.last ?? lastHeld), Set(names))
+            missing += holdings.count { $0.key <= end && $0.state == .stored && !present.contains($0.key) }
+            position = end
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudMembership
+import QuloudNATS
+import QuloudNetwork
+import QuloudRuntime
+
+/// The nats-server of a co-host, and its connection to the broker host's own server.
+actor CoHostServer: CoHostMachine {
+    private let environment: NodeEnvironment
+    private let meter: RelayMeter
+    private let routes: BrokerRoutes?
+    private let host: NATSProvider
+    private let line: StandingConnection
+    private var broker: EmbeddedBroker?
+
+    init(_ environment: NodeEnvironment, provider: NATSProvider, limits: LinkLimits) {
+        let state = environment.directory.state
+        var host = provider
+        host.settings.routes = BrokerRoutes {
+            let coHosts = (try? state.currentOffer())?.verifiedPlan?.coHosts.map(\.address.broker) ?? []
+            let listed = (try? state.roster.read())?.roster?.addresses ?? []
+            return listed.filter { !coHosts.contains($0) }.map { "tls://\($0)" }
+        }
+        self.environment = environment
+        self.host = host
+        meter = RelayMeter(limits: limits)
+        routes = provider.settings.routes
+        line = StandingConnection(to: host.settings)
+    }
+
+    var isServing: Bool { broker != nil }
+
+    func version() async throws -> String {
+        let path = environment.configuration.value.broker.server
+        return try await ServerBinary.find(configured: path.isEmpty ? nil : path).version.description
+    }
+
+    nonisolated func obstacle(to port: UInt16, on host: String) -> String? {
+        ListeningPort.obstacle(to: port, on: host)
+    }
+    nonisolated func ownAddresses() throws -> [IPAddress] { try Interfaces.read().addresses.map(\.ip) }
+
+    func runs(in cluster: String?) async -> Bool {
+        guard let broker else { return false }
+        await broker.tend()
+        // A failure leaves it stopped, and the next start reports the reason.
+        try? await meter.apply(environment.configuration.value.limits, to: broker, log: environment.logger.noting)
+        return await broker.runs(in: cluster)
+    }
+
+    func serve(_ offer: OfferRecord, in plan: ClusterPlan, with own: HostCredentials, for roster: Roster) async throws {
+        let configuration = environment.configuration.value
+        let node = environment.keys.id
+        var config = BrokerConfig(directory: environment.directory.coHost)
+        config.size(by: configuration.broker)
+        config.listenHost = offer.listenHost
+        config.port = plan.address(of: node)?.port
+        config.tls = try own.broker.install(as: "certificate", in: config.directory)
+        config.cluster = try plan.part(of: node, in: config.directory) { own }
+        let logins = NATSProvider.logins(roster.members, host: roster.host.value)
+        if let broker { return try await broker.admit(logins, isDoorOpen: false) }
+        config.members = logins
+        let log = environment.logger.noting
+        let new = EmbeddedBroker(config, log: log, behind: meter.front(for: config, configuration.limits, log: log))
+        try await new.start()
+        broker = new
+        // On its own server, this node does not notice when another host loses power.
+        routes?.reconnect()
+    }
+
+    func stop(isForGood: Bool) async {
+        await broker?.stop()
+        do { if isForGood { try await broker?.discard() } } catch {
+            environment.logger.tell(.clusterFailed, "cannot delete \(environment.directory.coHost)", because: error)
+        }
+        broker = nil
+    }
+
+    func connect() async throws -> String? { try await line.connection().clientIP }
+    func disconnect() async { await line.close() }
+    func returns(after failure: FabricError) async -> Readmission { await host.returns(after: failure) }
+
+    func askHost(_ message: [UInt8]) async throws -> [UInt8] {
+        try await BrokerDoor.ask(message, as: environment.keys.identity, over: line.connection())
+    }
+}

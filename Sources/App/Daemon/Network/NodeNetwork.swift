@@ -1,0 +1,111 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudLinks
+import QuloudReachability
+import QuloudRuntime
+import QuloudServices
+
+/// What the roles reach other nodes through. The broker, links and connection components fill it.
+final class NodeNetwork: Sendable {
+    /// The fabrics that the roles use, over links where the node has them.
+    struct Transport: Sendable {
+        let links: PeerLinks?
+        /// The node was recovered over links and has not joined a network since, so it has no broker.
+        let isRescued: Bool
+        let linkedOwner: LinkedOwnerFabric?
+        let holder: any HolderFabric
+        let limits: LinkLimits
+    }
+
+    let provider = Latest<NATSProvider?>(nil)
+    let transport = Latest<Transport?>(nil)
+    let control = Latest<BrokerControl?>(nil)
+    let owner: RoleConnection<any OwnerFabric>
+    let holder: RoleConnection<any HolderFabric>
+    /// Why the broker cannot be used, while no role is connected to it.
+    let absence = Latest<FabricError?>(nil)
+    /// A command has given up on the broker, and works over links.
+    let isCutOff = Latest(false)
+    let peers: PeerBook
+    let reachability: Reachability
+    let linkPort = Latest<UInt16?>(nil)
+
+    /// The node's limits, as they are configured now.
+    let limits: LinkLimits
+    let rateRules = Latest((up: RateRule(), down: RateRule()))
+    /// The node's own broker applies the limits to all that it relays.
+    let isMetered = Latest(false)
+    /// Links tell peers whether this node is a holder.
+    let serves = Latest(false)
+
+    static let noBroker = FabricError(.unreachable, "not connected to the broker")
+
+    init(_ environment: NodeEnvironment) {
+        owner = RoleConnection(control: control)
+        holder = RoleConnection(control: control)
+        peers = PeerBook(in: environment.directory.state)
+        reachability = Reachability(of: environment.keys.id, logger: environment.logger)
+        rateRules.set(environment.configuration.value.limits.rules)
+        limits = Self.limits(by: rateRules) { true }
+    }
+
+    var links: PeerLinks? { transport.value?.links }
+
+    /// Without links, all that the roles send passes the broker's meter, and must not count twice.
+    var limitsWithoutLinks: LinkLimits { Self.limits(by: rateRules) { [isMetered] in !isMetered.value } }
+
+    /// There were links before, so the node is of use without its broker.
+    var knowsPeers: Bool { links != nil && peers.value.peers.values.contains { $0.linkedOn > 0 } }
+
+    var isLinked: Bool { links?.paths.values.contains { if case .direct = $0 { true } else { false } } ?? false }
+
+    /// nil if the node does not use a broker.
+    var facts: BrokerFacts? {
+        if let control = control.value { return control.facts }
+        return absence.value.map { BrokerFacts(isAway: true, isRefusing: $0.kind == .denied, holes: nil) }
+    }
+
+    var linksStatus: LinksStatus? {
+        guard let paths = links?.paths, let advice = reachability.advice else { return nil }
+        var status = LinksStatus(
+            port: linkPort.value, addresses: reachability.own.addresses, paths: paths, advice: advice)
+        status.dropSourcePorts(of: paths)
+        return status
+    }
+
+    func noteServing(_ isHolder: Bool) {
+        guard serves.value != isHolder else { return }
+        serves.set(isHolder)
+        links?.reopen()
+    }
+
+    /// Ends the roles' connections. Their calls fail with `reason` until there are new ones.
+    func disconnect(because reason: FabricError) async {
+        control.set(nil)
+        absence.set(reason == .notConnected ? nil : reason)
+        await holder.close(because: reason)
+        await owner.close(because: transport.value?.isRescued == true ? RescuedNode.noBroker : reason)
+    }
+
+    private static func limits(
+        by rules: Latest<(up: RateRule, down: RateRule)>, while applies: @escaping @Sendable () -> Bool
+    ) -> LinkLimits {
+        let time = SystemTime()
+        return LinkLimits(
+            up: RateLimit(time) { applies() ? rules.value.up.rate(at: time.now) : nil },
+            down: RateLimit(time) { applies() ? rules.value.down.rate(at: time.now) : nil })
+    }
+}
+
+extension LinksStatus {
+    /// The port from which a peer dialled is arbitrary, and would be mistaken for the one that it listens on.
+    mutating func dropSourcePorts(of paths: [NodeID: PeerPath]) {
+        for (node, path) in paths {
+            guard case .direct(let endpoint, _, let isIncoming) = path, isIncoming,
+                let index = peers.firstIndex(where: { $0.node == node.description })
+            else { continue }
+            peers[index].address = endpoint.ip.description
+        }
+    }
+}

@@ -1,0 +1,127 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// A holder of its own on a disk that is to be carried to where its chunks shall stay.
+package struct DiskNode: Sendable {
+    let directory: DataDirectory
+    private static let pool = BlockingPool(label: "quloud.disk", width: 1)
+
+    /// - Parameter folder: absolute; the node lies in a folder of it.
+    package init(folder: String) { directory = DataDirectory(path: folder + "/quloud") }
+
+    /// The service's user has another number on each machine, so root's command hands the folder over to this one's.
+    package func takeOwnership() async throws {
+        guard ProcessUser.hasRightsOfRoot || ProcessUser.isRoot, isThere,
+            let previous = ProcessUser.owner(of: directory.path), previous != geteuid()
+        else { return }
+        do {
+            try await Self.pool.run { [directory] in
+                try Self.handOver(
+                    FileDescriptor.open(Array(directory.path.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW),
+                    from: previous)
+            }
+        } catch {
+            throw Failure(
+                .failed, "cannot change the owner of \(directory.path) to the node's user: \(error)",
+                hint: "mount the disk read-write; for FAT or NTFS, add `-o uid=\(geteuid()),umask=077`")
+        }
+    }
+
+    /// Opens the holder for an export by `member`.
+    func openForExport(
+        by member: NodeID, besides configuration: Configuration, note: @escaping @Sendable (Note) -> Void
+    ) async throws -> (ExportDisk, close: @Sendable () async -> Void) {
+        let lock = try lock(for: "export")
+        let keys = try directory.nodeKeys()
+        let opening = IndexOpening(directory: directory, log: note)
+        let opened = try await opening.open()
+        let index = opened.index
+        do {
+            let disk = self.configuration(besides: configuration)
+            let blobs = try await StoreOpening(directory: directory, blobs: directory.blobs(disk.holder))
+                .open(for: index)
+            let heads = SavedHeads(index, in: directory.heads)
+            let queues = LocalQueues(member: member, time: SystemTime())
+            let context = HolderContext(
+                keys: keys, index: index, heads: heads, blobs: blobs, fabric: queues, time: SystemTime(),
+                entropy: SystemEntropy(), settings: HolderSettings(disk), isOwn: { _ in false }, note: note)
+            try await opening.complete(opened, in: context)
+            if opened.mayLackRows { try await heads.recall() }
+            let close: @Sendable () async -> Void = { [closed = directory.indexClosed] in
+                await closed.closing { try await index.close() }
+                lock.close()
+            }
+            return (ExportDisk(context, over: queues), close)
+        } catch {
+            try? await index.close()
+            throw error
+        }
+    }
+
+    /// What it kept, for another node to take over.
+    func open() async throws -> ForeignStore {
+        let lock = try lock(for: "import")
+        do {
+            let keys = try directory.nodeKeys()
+            let blobs = try await FileBlobStore.open(Array((directory.path + "/blobs").utf8))
+            return ForeignStore(keys: keys, blobs: blobs) { lock.close() }
+        } catch {
+            lock.close()
+            throw error
+        }
+    }
+
+    var isThere: Bool { ProcessUser.owner(of: directory.nodeKey) != nil }
+
+    private func lock(for command: String) throws -> DirectoryLock {
+        guard isThere else {
+            throw Failure(
+                .notFound, "no export found in \(directory.path)",
+                hint: "specify the folder that was passed to `quloud export`")
+        }
+        do throws(DirectoryLockError) {
+            return try DirectoryLock(Array(directory.path.utf8))
+        } catch {
+            guard case .failed(let reason) = error else { throw error }
+            throw Failure(
+                .failed, reason,
+                hint:
+                    "the node needs write access: mount the disk read-write and outside /home, then run "
+                    + "`sudo quloud \(command)` again"
+            )
+        }
+    }
+
+    func configuration(besides configuration: Configuration) -> Configuration {
+        var disk = Configuration()
+        disk.node.dataDirectory = directory.path
+        disk.node.label = "disk"
+        disk.owner.enabled = false
+        disk.holder.capacity = 1 << 60
+        disk.holder.blobDirectory = directory.path + "/blobs"
+        disk.holder.allowUnsafeFilesystem = configuration.holder.allowUnsafeFilesystem
+        return disk
+    }
+
+    /// Follows no link and touches only what `previous` owns. A folder comes last, so an interrupted run is resumed.
+    private static func handOver(_ folder: FileDescriptor, from previous: UInt32) throws {
+        for name in try folder.names() {
+            let status = try folder.status(of: name)
+            guard status.user == previous, status.kind == .file || status.kind == .directory else { continue }
+            let entry = try folder.open(name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
+            guard try entry.status().user == previous else { continue }
+            if status.kind == .directory {
+                try handOver(entry, from: previous)
+            } else {
+                try entry.setOwner(user: geteuid(), group: getegid())
+            }
+        }
+        try folder.setOwner(user: geteuid(), group: getegid())
+    }
+}

@@ -1,0 +1,181 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudRuntime
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// The holder role, wired to its adapters.
+struct HolderRole: Sendable {
+    let service: HolderService
+    private var context: HolderContext { service.context }
+    private let index: SQLiteChunkIndex
+    private let closed: ClosedMark
+    private let store: Store
+
+    private enum Store {
+        /// The lock keeps the blobs to this node, wherever they lie.
+        case disk(FileBlobStore, SavedHeads, DirectoryLock)
+        case bucket(BucketUpkeep)
+
+        init(_ holder: Configuration.Holder, _ opening: IndexOpening, _ opened: IndexOpening.Opened) async throws {
+            if let bucket = ConfiguredBucket(holder) {
+                self = .bucket(BucketUpkeep(bucket, opening, opened))
+                return
+            }
+            let (directory, place) = (opening.directory, opening.directory.blobs(holder))
+            let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: opened.index)
+            self = .disk(blobs, SavedHeads(opened.index, in: directory.heads), try DirectoryLock(Array(place.utf8)))
+        }
+
+        var ports: (any BlobStore, any HeadStore, (any RemoteStore)?) {
+            switch self {
+            case .disk(let blobs, let heads, _): (blobs, heads, nil)
+            case .bucket(let upkeep): (upkeep.gate, upkeep.heads, upkeep)
+            }
+        }
+    }
+
+    /// - Parameter makeContext: gets the index and the stores.
+    static func open(
+        _ holder: Configuration.Holder, in environment: NodeEnvironment,
+        makeContext: (SQLiteChunkIndex, any BlobStore, any HeadStore) -> HolderContext
+    ) async throws -> HolderRole {
+        let directory = environment.directory
+        let opening = IndexOpening(directory: directory, log: environment.logger.noting)
+        let opened = try await opening.open()
+        let index = opened.index
+        do {
+            try await check(index, belongsTo: environment.keys, directory)
+            let store = try await Store(holder, opening, opened)
+            let (blobs, heads, remote) = store.ports
+            let context = makeContext(index, blobs, heads)
+            if case .disk(_, let saved, _) = store {
+                try await opening.complete(opened, in: context)
+                if opened.mayLackRows { try await saved.recall() }
+                for path in await saved.damagedFiles() {
+                    environment.logger.noting(
+                        Note(.stateDamaged, "\(path) is damaged; its owner's next backup replaces it"))
+                }
+            }
+            let service = HolderService(
+                context, scrubWithin: holder.scrubWithin, remote: remote, logger: environment.logger)
+            return HolderRole(service: service, index: index, closed: directory.indexClosed, store: store)
+        } catch {
+            // With the mark, the next attempt need not check an index that was whole.
+            if opened.mayLackRows {
+                try? await index.close()
+            } else {
+                await directory.indexClosed.closing { try await index.close() }
+            }
+            throw error
+        }
+    }
+
+    func status(isBrokerAway: Bool) async throws -> HolderStatus {
+        let values = context.counters.values
+        // Measuring the room tells whether the store takes anything.
+        let free = try await context.freeBytes()
+        var status = HolderStatus(
+            usage: try await index.usage(), problem: context.watch.problem, unreadable: values.unreadable,
+            capacityBytes: context.settings.capacityBytes, freeBytes: free, leavesAt: context.departure.end,
+            dropped: values.dropped)
+        if case .bucket(let upkeep) = store {
+            status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)
+            if status.problem == nil, upkeep.indexed.current == nil {
+                status.problem = "the holder answers no peers until it has checked its index against the bucket"
+            }
+        }
+        let missed =
+            isBrokerAway
+            ? [:] : context.absences.missed(at: context.time.now, listeningFor: context.time.uptime - context.startedAt)
+        status.missed = missed.sorted { $0.key < $1.key }.map {
+            HolderStatus.Missed(node: $0.key.description, lastHeardAt: $0.value.lastHeard.milliseconds)
+        }
+        let incompatible = context.owners.incompatible(with: context.settings.profile).sorted { $0.key < $1.key }
+        if !incompatible.isEmpty {
+            status.incompatible = incompatible.map { .init(node: $0.key.description, runs: NodeVersion($0.value)) }
+        }
+        status.members = try await MemberHoldings.all(in: context).map(HeldMember.init)
+        return status
+    }
+
+    /// What the index says, without opening anything else.
+    static func offlineStatus(_ configuration: Configuration, directory: DataDirectory) async throws -> HolderStatus {
+        var usage = HolderUsage()
+        // Not to be made here: a missing one is made anew from the blobs when the node starts.
+        if directory.hasIndex {
+            let index = try await SQLiteChunkIndex.open(at: directory.index)
+            usage = try await index.usage()
+            try? await index.close()
+        }
+        let blobs = directory.blobs(configuration.holder)
+        let settings = HolderSettings(configuration)
+        var problem: String?
+        var free: Int64 = 0
+        var bucketStatus: BucketStatus?
+        do {
+            if let bucket = ConfiguredBucket(configuration.holder) {
+                bucketStatus = bucket.status(
+                    ReadsFile(directory).read(limit: bucket.readLimit), storedBytes: usage.storedBytes)
+                free = .max
+            } else {
+                let hasStore = try StoreOpening(directory: directory, blobs: blobs).inspect() != nil
+                let place = try FileDescriptor.open(
+                    Array((hasStore ? blobs : directory.path).utf8), O_RDONLY | O_DIRECTORY)
+                free = try place.room().free - settings.reserveFreeBytes
+            }
+        } catch {
+            problem = Failure(explaining: error).message
+        }
+        var status = HolderStatus(
+            usage: usage, problem: problem, unreadable: 0, capacityBytes: settings.capacityBytes,
+            freeBytes: max(0, min(settings.capacityBytes - usage.storedBytes, free)),
+            leavesAt: Departure(in: directory.state).end, dropped: [:])
+        status.bucket = bucketStatus
+        return status
+    }
+
+    func close() async {
+        if case .bucket(let upkeep) = store {
+            await upkeep.saveReads()
+            // Without the mark, the next start completes the index.
+            guard upkeep.indexed.current != nil else {
+                try? await index.close()
+                return
+            }
+        }
+        await closed.closing { try await index.close() }
+        if case .disk(_, _, let lock) = store { lock.close() }
+    }
+
+    private static func check(
+        _ index: SQLiteChunkIndex, belongsTo keys: NodeKeys, _ directory: DataDirectory
+    ) async throws {
+        // One row may be damaged; the scrub repairs it.
+        let some = try await index.holdings(after: nil, limit: 16)
+        guard !some.isEmpty,
+            some.allSatisfy({ (try? HoldingTerms.open($0.sealedTerms[...], by: keys, key: $0.key)) == nil })
+        else { return }
+        throw Failure(
+            .wrongKey, "\(directory.index) was created with a different node key than \(directory.nodeKey)",
+            hint: "restore the matching node key or index")
+    }
+}
+
+extension HolderSettings {
+    init(_ configuration: Configuration) {
+        self.init()
+        capacityBytes = Int64(configuration.holder.capacity)
+        reserveFreeBytes = Int64(configuration.holder.reserveFree)
+        auditRate = configuration.holder.auditRate > 0 ? Int64(configuration.holder.auditRate) : nil
+        grantBytes = configuration.holder.grant > 0 ? Int64(configuration.holder.grant) : nil
+        trash = configuration.holder.trash
+        label = configuration.node.label
+        profile.region = configuration.node.region
+        if ConfiguredBucket(configuration.holder) != nil { profile.store.bucketMachine = MachineIdentity.current }
+    }
+}

@@ -1,0 +1,119 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudNotifications
+import QuloudOwner
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+
+/// Backs up this machine.
+struct OwnerComponent: Component {
+    let name = ComponentName.owner
+    let environment: NodeEnvironment
+    let network: NodeNetwork
+    let background: Background
+    let board: WorkBoard
+    let extensions: ExtensionList
+    let retirement: NodeRetirement
+    let slot: Latest<OwnerRole?>
+
+    /// A daemon's owner also serves while the broker is away.
+    var needs: [ComponentName] {
+        environment.isDaemon || environment.purpose == .command(needsFabric: false) ? [.links] : [.links, .connection]
+    }
+
+    func run(with configuration: Configuration, _ startup: Startup) async throws {
+        guard environment.hasOwner(configuration), let transport = network.transport.value else { return }
+        if network.control.value != nil, !transport.isRescued { await network.owner.want() }
+        if environment.isDaemon, !transport.isRescued { network.owner.isWanted.set(true) }
+        let role = try await OwnerRole.open(configuration, in: environment) { keys, catalog in
+            await service(configuration, keys, catalog, over: transport)
+        }
+        if environment.isDaemon { _ = role.service.context.broker.listen(environment.logger.noting) }
+        slot.set(role)
+        do { try await retirement.catchUp() } catch {
+            environment.logger.tellFailure(of: "retiring former members", error)
+        }
+        await startup.offer(role, in: slot)
+        await role.close()
+    }
+
+    func apply(_ new: Configuration, replacing old: Configuration) async throws -> Bool {
+        guard let role = slot.value, new.owner.enabled, new.owner.readOnly == old.owner.readOnly else { return false }
+        let service = role.service
+        if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: new.owner.quorum) }
+        service.sets.all = new.backups.map(BackupSet.init)
+        let tree = FileSourceTree(timeout: new.owner.readTimeout)
+        let folders = await folders(new, in: tree)
+        role.current.set(service.reconfigured(settings(new), tree: tree, folders: folders, plan: .init(new)))
+        return true
+    }
+
+    private func service(
+        _ configuration: Configuration, _ keys: OwnerKeys, _ catalog: any OwnerCatalog,
+        over transport: NodeNetwork.Transport
+    ) async -> OwnerService {
+        let directory = environment.directory
+        let context = OwnerContext(
+            keys: keys, catalog: catalog, fabric: transport.linkedOwner ?? network.owner.slot, time: SystemTime(),
+            entropy: SystemEntropy(), settings: settings(configuration), ownNode: environment.keys.id,
+            limits: transport.limits, databases: DatabaseChild(folder: directory.copies), links: transport.linkedOwner,
+            accounts: SystemAccounts())
+        let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
+        let all = configuration.backups.map(BackupSet.init)
+        let sets = BackupSets(
+            all, commands: ShellCommands(), afterCommands: AfterCommands(in: directory.state, for: all),
+            failedFiles: FailedFiles(in: directory.state))
+        return OwnerService(
+            context, tree: tree, folders: await folders(configuration, in: tree), sets: sets,
+            plan: .init(configuration),
+            background: background, board: board, friends: environment.friends, extensions: extensions,
+            logger: environment.logger)
+    }
+
+    private func settings(_ configuration: Configuration) -> OwnerSettings {
+        var settings = OwnerSettings(configuration)
+        let isRescued = network.transport.value?.isRescued == true
+        guard isRescued || network.isCutOff.value else { return settings }
+        // This process will never have a broker, so it must not wait for one.
+        settings.linkPatience = settings.brokerPatience
+        settings.brokerPatience = .zero
+        settings.hasBroker = !environment.isRecovery && !isRescued
+        return settings
+    }
+
+    private func folders(_ configuration: Configuration, in tree: FileSourceTree) async -> OwnerService.OwnFolders {
+        var folders = OwnerService.OwnFolders()
+        for path in [environment.directory.path, environment.directory.blobs(configuration.holder)] {
+            folders.own.append(await tree.resolvePresent(Array(path.utf8)))
+        }
+        folders.excludes = configuration.owner.excludes
+        folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
+        folders.host = configuration.node.shownName
+        folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
+        return folders
+    }
+}
+
+/// What the owner does by itself.
+struct ScheduleComponent: Component {
+    let name = ComponentName.schedule
+    let needs = [ComponentName.owner]
+    let follows = ComponentName.allCases.filter { ![.schedule, .holder, .requests].contains($0) }
+    let environment: NodeEnvironment
+    let operations: OperationTable
+    let owner: Latest<OwnerRole?>
+
+    func run(with configuration: Configuration, _ startup: Startup) async throws {
+        guard let role = owner.value else { return }
+        let hold = RestoreHold(in: environment.directory.state)
+        let schedule = OwnerSchedule(following: role.current, operations: operations) { try hold.heldSets(among: $0) }
+        await RecoveryUpkeep(role.service, environment)?.proposeSettings()
+        startup.ready()
+        await withDiscardingTaskGroup { group in
+            group.addTask { await schedule.run() }
+            await environment.configuration.follow { _ in await RecoveryUpkeep(role.service, environment)?.run() }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+import QuloudRuntime
+import QuloudSQLite
+import QuloudServices
+
+/// The owner role, wired to its adapters.
+struct OwnerRole: Sendable {
+    /// It is replaced when the configuration changes.
+    let current: Latest<OwnerService>
+    private let catalog: SQLiteOwnerCatalog
+    private let closed: ClosedMark
+
+    var service: OwnerService { current.value }
+
+    /// - Parameter makeService: gets the keys and the catalog.
+    static func open(
+        _ configuration: Configuration, in environment: NodeEnvironment,
+        makeService: (OwnerKeys, SQLiteOwnerCatalog) async -> OwnerService
+    ) async throws -> OwnerRole {
+        let directory = environment.directory
+        let log = environment.logger.noting
+        var isWhole = try directory.catalogClosed.take() || !directory.hasCatalog
+        let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)
+        do {
+            if !isWhole { try await ClosedMark.checking(directory.catalog, log) { try await catalog.checkIntegrity() } }
+            isWhole = true
+            try await RootKeys(directory).settle(by: catalog, log)
+            let root = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration)).root
+            let keys = try OwnerKeys(root: root)
+            try await check(catalog, belongsTo: keys, directory)
+            // What the configuration asks for now is what everything is measured by.
+            if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
+            let service = await makeService(keys, catalog)
+            return OwnerRole(current: Latest(service), catalog: catalog, closed: directory.catalogClosed)
+        } catch {
+            // With the mark, the next attempt need not check the catalog again.
+            let isSound = isWhole && !(error is CatalogError)
+            if isSound {
+                await directory.catalogClosed.closing { try await catalog.close() }
+            } else {
+                try? await catalog.close()
+            }
+            throw error
+        }
+    }
+
+    var mailboxes: [MailboxRecord] {
+        get async throws { try await catalog.mailboxes() }
+    }
+
+    func close() async { await closed.closing { try await catalog.close() } }
+
+    /// A catalog made with other keys would mix two owners' histories.
+    private static func check(
+        _ catalog: SQLiteOwnerCatalog, belongsTo keys: OwnerKeys, _ directory: DataDirectory
+    ) async throws {
+        let foreign = Failure(
+            .wrongKey, "\(directory.catalog) was created with a different owner key than \(directory.ownerKey)",
+            hint: "restore the matching owner key or catalog")
+        if let head = try await catalog.head() {
+            guard let known = try? CatalogHead.verified(head.bytes), known.key == keys.headKey else { throw foreign }
+        }
+        // Of a change of keys that was interrupted, one may be the other's.
+        if try await catalog.head() == nil, let mailbox = try await catalog.mailboxes().first {
+            guard try keys.mailbox(number: mailbox.number).publicKey == mailbox.id.value else { throw foreign }
+        }
+    }
+}
+
+extension OwnerSchedule.Plan {
+    init(_ configuration: Configuration) {
+        self.init()
+        audits = configuration.audit.automatic
+        samplePerDay = configuration.audit.samplePerDay
+        heals = configuration.heal.automatic
+        reconnectTime = configuration.runsSharedBroker ? .seconds(15) : .zero
+    }
+}
+
+extension OwnerSettings {
+    init(_ configuration: Configuration) {
+        self.init()
+        let owner = configuration.owner
+        site = configuration.node.label
+        machine = MachineIdentity.current
+        quorum = owner.quorum
+        pieces = PieceCounts(owner.pieces)
+        lease = owner.lease
+        guardFor = owner.guardFor
+        cutting = Cutting(rawValue: owner.chunking.rawValue) ?? .content
+        compressionLevel = owner.compressionLevel
+        memoryMax = owner.memoryMax
+        oneFileSystem = owner.oneFileSystem
+        readsOnly = owner.readOnly
+        coverWithin = configuration.audit.coverWithin
+        retryAfter = configuration.audit.retryAfter
+        grace = configuration.audit.grace
+        auditBatchBytes = configuration.audit.batchBytes
+        brokerPatience = configuration.fabric.patience
+        placement.returnPatience = min(configuration.fabric.patience, .seconds(90))
+        drillWithin = configuration.drill.within
+        missedAfter = configuration.owner.missedAfter
+    }
+}

@@ -1,0 +1,94 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudMembership
+import QuloudOwner
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+
+/// Keeps an owner recoverable, reports where it is not, and finishes what a recovery left to the running node.
+struct RecoveryUpkeep: Sendable {
+    private let owner: OwnerService
+    private let configuration: Configuration
+    private let directory: DataDirectory
+
+    private let logger: Logger
+
+    /// nil without an owner that may write.
+    init?(_ owner: OwnerService?, _ environment: NodeEnvironment) {
+        configuration = environment.configuration.value
+        guard let owner, !configuration.owner.readOnly else { return nil }
+        self.owner = owner
+        directory = environment.directory
+        logger = environment.logger
+    }
+
+    private var settings: [UInt8] { PortableSettings(configuration).stored }
+
+    /// The next catalog head takes them along. Status reports them as unsaved until then, also if this fails.
+    func proposeSettings() async {
+        do { try await owner.propose(settings: settings) } catch {
+            logger.tellFailure(of: "saving the settings", error)
+        }
+    }
+
+    func gaps() async -> [RecoveryGap] {
+        do { return try await knownGaps() } catch {
+            return [RecoveryGap(.unknown, name: Failure(explaining: error).message)]
+        }
+    }
+
+    private func knownGaps() async throws -> [RecoveryGap] {
+        let held = try RestoreHold(in: directory.state).heldSets(among: try await owner.context.catalog.snapshots())
+        let waiting = configuration.backups.filter { !$0.schedule.isEmpty && held.contains($0.name) }
+        return try await owner.recoveryGaps(settings: settings)
+            + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : [])
+            + waiting.map { RecoveryGap(.awaitingRestore, name: $0.name) }
+    }
+
+    private var isBrokerKeyAtRisk: Bool {
+        get throws {
+            guard configuration.runsSharedBroker else { return false }
+            let book = try directory.state.members.read() ?? HostRecord()
+            let keys = owner.context.keys
+            return try !book.list.members.isEmpty && book.escrowKeepers(for: keys.headKey).isEmpty
+                && FabricKeyEscrow.isNeeded(for: SecretFile.fabric.read(directory.fabricKey), under: keys)
+        }
+    }
+
+    /// Runs until cancelled.
+    func run() async {
+        var rebooked: Set<NodeID> = []
+        var backoff = Backoff(.seconds(4), upTo: .seconds(600))
+        repeat {
+            do { try await rebook(besides: &rebooked) } catch {
+                logger.tellFailure(of: "renewing recovered leases", error)
+            }
+            do {
+                // The recovery may be a drill, and a new head would put the original machine behind.
+                let snapshots = try await owner.context.catalog.snapshots()
+                if try !RestoreHold(in: directory.state).isUntouched(among: snapshots) {
+                    try await owner.saveForRecovery()
+                }
+            } catch is HistoryError {
+                // Status reports it, and nothing can be saved until it is resolved.
+            } catch {
+                logger.tellFailure(of: "saving the settings", error)
+            }
+        } while (try? await Task.sleep(for: backoff.next())) != nil
+    }
+
+    /// Not part of the recovery itself: a drill must leave the usage with the machine that is still alive.
+    private func rebook(besides done: inout Set<NodeID>) async throws {
+        guard access(directory.rebookingMark, F_OK) == 0 else { return }
+        let context = owner.context
+        let holders = Set(try await context.catalog.nextAudits().keys)
+        let online = Set(try await Discovery(context).holders().map(\.node))
+        for node in holders.intersection(online).subtracting(done) {
+            if try await RenewLeases(context).renewAll(at: node, in: context.catalog) { done.insert(node) }
+        }
+        if holders.isSubset(of: done) { _ = try AtomicFile.remove(Array(directory.rebookingMark.utf8)) }
+    }
+}

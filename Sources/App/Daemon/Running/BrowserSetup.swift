@@ -1,0 +1,123 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudPage
+import QuloudPresentation
+import QuloudServices
+import QuloudSystem
+import Synchronization
+
+/// Carries out what the setup wizard asks for, through the same entry points as the commands.
+final class BrowserSetup: FirstRun {
+    private struct State {
+        var report = SetupReport()
+        var task: Task<Void, Never>?
+        /// When the node is to start.
+        var endsAt: ContinuousClock.Instant?
+    }
+
+    private let mode: SetupMode
+    private let page: Configuration.Page
+    private let login: PasswordLogin
+    private let logger: Logger
+    private let progress = Mutex(State())
+    /// How long a browser has to fetch the result. The node starts without it, too.
+    private static let patience = Duration.seconds(10)
+
+    init(_ mode: SetupMode, page: Configuration.Page, login: PasswordLogin, logger: Logger) {
+        (self.mode, self.page, self.login, self.logger) = (mode, page, login, logger)
+    }
+
+    /// Whether the configuration that appears is this one's doing.
+    var isBusy: Bool { progress.withLock { [.working, .done].contains($0.report.phase) } }
+    var isOver: Bool { progress.withLock { $0.endsAt.map { $0 <= .now } ?? false } }
+
+    func state() -> SetupReport {
+        var report = progress.withLock { $0.report }
+        report.hasJoined = mode.awaitsRecovery
+        report.isInContainer = Container.isHere
+        report.name = Container.isGenerated(name: mode.defaults.node.shownName) ? "" : mode.defaults.node.shownName
+        var machine = MachineStatus()
+        machine.foldersOutsideVolumes = Container.foldersOutsideVolumes(mode.defaults)
+        let hint = "mount volumes there, and start a new container before you go on"
+        report.warning = machine.volumes.map { .init(Failure(.failed, $0.text, hint: hint)) }
+        return report
+    }
+
+    func begin(_ request: SetupRequest) async throws {
+        let plan = try SetupPlan(request, page: page, hasJoined: mode.awaitsRecovery, environment: mode.environment)
+        let configuration = try mode.configuration(plan.overrides)
+        let isStarted = progress.withLock { state in
+            guard ![.working, .done].contains(state.report.phase) else { return false }
+            state = State()
+            state.report.phase = .working
+            state.task = Task { await run(plan, configuration) }
+            return true
+        }
+        guard isStarted else { throw Failure(.locked, "the setup has already begun", hint: "reload the page") }
+    }
+
+    func cancel() async {
+        let task = progress.withLock { $0.task }
+        task?.cancel()
+        await task?.value
+    }
+
+    func finish() throws {
+        try progress.withLock { state in
+            guard state.report.phase == .done else { throw Failure(.usage, "the setup has not finished") }
+            state.endsAt = .now + .milliseconds(200)
+        }
+    }
+
+    private func run(_ plan: SetupPlan, _ configuration: Configuration) async {
+        var report = SetupReport()
+        do {
+            if let words = try await makeNode(plan, configuration) {
+                try await login.setPhraseUnchecked(true)
+                report.phrase = PhraseReport(words, of: try mode.configuration([]), in: mode.file)
+            }
+            if let words = plan.words { try await recover(words, plan, into: &report) }
+            let next = try mode.configuration([]).page
+            if next.listen != page.listen { report.nextAddress = "http://\(next.listen)/" }
+            report.phase = .done
+        } catch {
+            (report.phase, report.problem) = (.failed, SetupReport.Problem(Failure(explaining: error)))
+        }
+        progress.withLock { [report] state in
+            state.report = report
+            if report.phase == .done, report.commands.isEmpty { state.endsAt = .now + Self.patience }
+        }
+    }
+
+    /// - Returns: the words of a new owner.
+    private func makeNode(_ plan: SetupPlan, _ configuration: Configuration) async throws -> [String]? {
+        guard let invitation = plan.invitation else {
+            guard plan.words == nil else { return nil }
+            return try await QuloudNode.initialise(
+                configuration, overriding: plan.overrides, configurationFile: mode.file, force: false)
+        }
+        guard !configuration.directory.hasNode else { throw mode.keysWithoutFile }
+        // A restart between joining and recovering has to return to the wizard.
+        try mode.setAwaitsRecovery(plan.words != nil)
+        return try await QuloudNode.join(
+            anyOf: invitation.address, with: invitation.code, configuration, overriding: plan.overrides,
+            configurationFile: mode.file, isForRecovery: plan.words != nil
+        ).words
+    }
+
+    private func recover(_ words: [String], _ plan: SetupPlan, into report: inout SetupReport) async throws {
+        let recovered = try await QuloudNode.recover(
+            words: words, configuration: try mode.configuration(plan.overrides), overriding: plan.overrides,
+            configurationFile: mode.file, logger: logger
+        ) { [self] event in
+            guard case .note(let note) = event else { return }
+            let line = note.subject.isEmpty ? note.text : "\(note.subject): \(note.text)"
+            progress.withLock { $0.report.notes = $0.report.notes.suffix(19) + [line] }
+        }
+        try mode.setAwaitsRecovery(false)
+        report.summary = recovered.text(.current)
+        report.problem = recovered.shortfall.map(SetupReport.Problem.init)
+        report.commands = recovered.settings?.commands ?? []
+    }
+}

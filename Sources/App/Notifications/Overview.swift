@@ -1,0 +1,1 @@
+// The channels of `[[notify]]`, and the shell that runs the configuration's commands.

@@ -1,0 +1,102 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudRuntime
+import QuloudServices
+import Synchronization
+
+/// What somebody had the node do from the page. It goes on when the browser is closed, and ends with the node.
+package final class PageJobs: Sendable {
+    struct Job: Sendable {
+        let number: Int
+        let title: String
+        let warnings = WarningList()
+        var note = ""
+        /// The status shows how far it is.
+        var isShownElsewhere = false
+        var outcome: Outcome?
+    }
+    struct Outcome: Sendable {
+        let at: Int64
+        let text: String
+        var hint = ""
+        /// nil if all went well.
+        var problem: Failure.Kind?
+    }
+    private struct State {
+        var jobs: [Job] = []
+        var next = 1
+    }
+
+    private let node: any OperationRunner
+    private let state = Mutex(State())
+    /// More than anybody means to have done at the same time.
+    private static let runningMax = 16
+    private static let keptMax = 8
+
+    package init(_ node: any OperationRunner) { self.node = node }
+
+    var all: [Job] { state.withLock { $0.jobs } }
+
+    /// Has the node do it, and returns at once.
+    /// - Parameter text: what came of it, in one sentence.
+    func begin<Wanted: Operation>(
+        _ title: String, _ operation: Wanted,
+        text: @escaping @Sendable (Wanted.Report) async throws -> (String, shortfall: Failure?)
+    ) throws(Failure) -> Int {
+        let number: Int? = state.withLock { state in
+            guard state.jobs.count(where: { $0.outcome == nil }) < Self.runningMax else { return nil }
+            let number = state.next
+            state.next += 1
+            state.jobs.append(Job(number: number, title: title))
+            Task { [self] in
+                let outcome = await outcome(of: operation, number, text)
+                end(number, outcome)
+            }
+            return number
+        }
+        guard let number else {
+            throw Failure(.locked, "too many jobs are running", hint: "wait for one to finish, then try again")
+        }
+        return number
+    }
+
+    private func outcome<Wanted: Operation>(
+        of operation: Wanted, _ number: Int, _ text: (Wanted.Report) async throws -> (String, shortfall: Failure?)
+    ) async -> Outcome {
+        do {
+            let report = try await node.perform(operation) { [self] in hear($0, of: number) }
+            let (text, shortfall) = try await text(report)
+            guard let shortfall else { return Outcome(at: TimeText.current.now, text: text) }
+            return Outcome(
+                at: TimeText.current.now, text: "\(text); \(shortfall.message)", hint: shortfall.hint ?? "",
+                problem: shortfall.kind)
+        } catch {
+            let failure = Failure(explaining: error)
+            guard failure != .cancelled else {
+                return Outcome(at: TimeText.current.now, text: "cancelled", problem: .partly)
+            }
+            return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", problem: .failed)
+        }
+    }
+
+    private func hear(_ event: OperationEvent, of number: Int) {
+        state.withLock { state in
+            guard let index = state.jobs.firstIndex(where: { $0.number == number }) else { return }
+            state.jobs[index].warnings.add(event)
+            switch event {
+            case .progress: state.jobs[index].isShownElsewhere = true
+            case .note(let note): state.jobs[index].note = note.text
+            case .entries: break
+            }
+        }
+    }
+
+    private func end(_ number: Int, _ outcome: Outcome) {
+        state.withLock { state in
+            if let index = state.jobs.firstIndex(where: { $0.number == number }) { state.jobs[index].outcome = outcome }
+            let done = state.jobs.filter { $0.outcome != nil }
+            let old = Set(done.dropLast(Self.keptMax).map(\.number))
+            state.jobs.removeAll { old.contains($0.number) }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+import QuloudCore
+import QuloudServices
+
+extension Route {
+    /// The configuration file, and the folders that it can name.
+    static let settings: [Route] = [
+        .get("settings", .session) { .json(try await $0.administration.settings()) },
+        .get("folders", .session) { .json(try await $0.administration.folder(at: try $0.parameter("path"))) },
+        .post("settings", .session) { try await apply($0) { .values($0.values ?? [:]) } },
+        .post("sets/add", .session) { try await apply($0) { .addSet(try $0.named(), $0.values ?? [:]) } },
+        .post("sets/edit", .session) { try await apply($0) { .editSet(try $0.named(), $0.values ?? [:]) } },
+        .post("sets/remove", .session) { try await apply($0) { .removeSet(try $0.named()) } },
+        .post("sets/preview", .session, preview),
+        .post("settings/preview", .session, previewUploads),
+        .post("channels/add", .session) { call in
+            try await apply(call) { .addChannel(try $0.named(), $0.values ?? [:], secret: $0.secret) }
+        },
+        .post("channels/remove", .session) { try await apply($0) { .removeChannel(try $0.named()) } },
+        .post("channels/test", .session) { call in
+            try await call.report(NotifyTestRequest(names: [try call.body(Edit.self).named()]))
+        },
+        .post("reload", .session) { call in
+            await (try call.administration).reload()
+            return .empty
+        },
+    ]
+
+    private struct Edit: Decodable {
+        let revision: String?
+        let name: String?
+        let values: SettingValues?
+        let secret: String?
+
+        func named() throws(Failure) -> String {
+            guard let name, !name.isEmpty else { throw Failure(.usage, "the name is missing") }
+            return name
+        }
+    }
+
+    private static func apply(_ call: Call, _ make: (Edit) throws -> SettingsChange) async throws -> HTTPResponse {
+        let edit = try call.body(Edit.self)
+        guard let revision = edit.revision else {
+            throw Failure(.usage, "\"revision\" is missing", hint: "take it from GET /api/v1/settings")
+        }
+        let change = try make(edit)
+        if try await changesRetention(change, call) { try await call.require(.password) }
+        return .json(try await call.administration.apply(change, to: revision))
+    }
+
+    /// A new policy can forget snapshots as surely as `forget` does.
+    private static func changesRetention(_ change: SettingsChange, _ call: Call) async throws -> Bool {
+        switch change {
+        case .addSet(let name, _), .editSet(let name, _):
+            let (old, new) = try await call.administration.retention(of: name, after: change)
+            guard new != old, !new.isEmpty else { return false }
+            return try await call.perform(SnapshotsRequest()).contains { $0.set == name }
+        default: return false
+        }
+    }
+
+    /// What a change of the node's redundancy, or that of the named set, would upload.
+    private static func previewUploads(_ call: Call) async throws -> HTTPResponse {
+        struct Preview: Encodable { let uploads: String? }
+        let edit = try call.body(Edit.self)
+        let change: SettingsChange = edit.name.map { .editSet($0, edit.values ?? [:]) } ?? .values(edit.values ?? [:])
+        let stored = try await call.perform(StatusRequest()).owner?.sealedBytes ?? 0
+        return .json(Preview(uploads: try await call.administration.uploads(after: change, storedBytes: stored)))
+    }
+
+    /// Which snapshots of a set its policy would keep after an edit. A new set adopts those that have its name.
+    private static func preview(_ call: Call) async throws -> HTTPResponse {
+        let edit = try call.body(Edit.self)
+        let name = try edit.named()
+        let values = edit.values ?? [:]
+        let isNew = try await !call.administration.settings().sets.contains { $0.name == name }
+        let change: SettingsChange = isNew ? .addSet(name, values) : .editSet(name, values)
+        let rule = try await call.administration.retention(of: name, after: change).new
+        guard !rule.isEmpty, try await call.perform(SnapshotsRequest()).contains(where: { $0.set == name }) else {
+            return .json([ForgetByRuleReport.Judged]())
+        }
+        return .json(
+            try await call.perform(ApplyPolicyRequest(rule, sets: [name], isDry: true)).sets.flatMap(\.snapshots))
+    }
+}

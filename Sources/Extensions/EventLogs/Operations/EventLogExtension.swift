@@ -1,0 +1,73 @@
+import QuloudCore
+import QuloudOwner
+import QuloudRuntime
+import QuloudServices
+import Synchronization
+
+package struct EventLogExtension: NodeExtension {
+    package static let component = ComponentName.eventLogs
+    package static let operations: [any Operation.Type] = [
+        LogAppendRequest.self, LogSendRequest.self, LogQueryRequest.self, LogsRequest.self, LogVerifyRequest.self,
+        LogProveRequest.self, LogTrimRequest.self,
+    ]
+
+    /// nil on a node without an owner.
+    package let logs: EventLogs?
+
+    package init(_ logs: EventLogs? = nil) { self.logs = logs }
+
+    static func requireOfUser(_ log: String, isTrim: Bool, in node: NodeServices) async throws {
+        for case let keeper as any LogGuard in node.extensions.all {
+            guard let reason = try await keeper.objection(to: log, isTrim: isTrim, in: node) else { continue }
+            throw Failure(
+                .usage, "log \(log) cannot be \(isTrim ? "trimmed" : "appended to"), because \(reason)",
+                hint: "use another log")
+        }
+    }
+
+    /// Events that only this machine has are soon to be elsewhere, whatever else goes on.
+    package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] {
+        guard let logs else { return [] }
+        let context = owner.context
+        let lastSent = Mutex<Duration?>(nil)
+        let sending = PeriodicTask(
+            "sending of event logs", title: "the upload of event logs", every: .seconds(5)
+        ) { observer in
+            let heads = try await context.catalog.head()?.sequence ?? 0
+            if let last = lastSent.withLock({ $0 }), context.time.uptime - last < logs.rules.pause(after: heads) {
+                return
+            }
+            if try await LogService(owner).keepLogs(observer: observer) != nil {
+                lastSent.withLock { $0 = context.time.uptime }
+            }
+        }
+        return [sending]
+    }
+
+    package func add(to status: inout OwnerStatus, of owner: OwnerService) async throws {
+        if status.logProblem == nil { status.logProblem = try await problem(in: owner.context) }
+    }
+
+    package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {
+        guard let logs else { return }
+        let underWay = try await logs.spool.unrecorded(limit: .max).map(\.entry.name)
+        facts.unsentLogs = Set(try await logs.spool.logs().filter { $0.waiting > 0 }.map(\.name.text) + underWay)
+    }
+
+    /// Why events do not reach the holders; nil if they do.
+    private func problem(in context: OwnerContext) async throws -> String? {
+        guard let logs else { return nil }
+        let usual = logs.rules.after + logs.rules.pause(after: try await context.catalog.head()?.sequence ?? 0)
+        let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
+        let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
+        guard !stuck.isEmpty else { return nil }
+        let names = stuck.map(\.name.text).joined(separator: ", ")
+        return "events in \(names) are overdue for upload and exist only on this machine"
+    }
+}
+
+/// An extension that keeps its own records in event logs.
+package protocol LogGuard {
+    /// Why a user may not trim a log, or append to it; nil if nothing is against it.
+    func objection(to log: String, isTrim: Bool, in node: NodeServices) async throws -> String?
+}

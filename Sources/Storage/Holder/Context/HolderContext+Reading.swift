@@ -1,0 +1,214 @@
+import QuloudCore
+
+/// What reading a held chunk back gave.
+enum HeldBytes: Sendable {
+    case sealed([UInt8])
+    /// The store is the right one, and the bytes are not in it.
+    case missing
+    /// The bytes are there, and wrong.
+    case damaged
+    /// The disk did not answer, or the store is not there: nothing is said about the chunk.
+    case unreadable
+}
+
+/// What lies on the disk for a holding, in its place or in quarantine.
+private enum Found: Sendable {
+    case right(sealed: [UInt8], stored: Int, inQuarantine: Bool)
+    case wrong(inQuarantine: Bool)
+    case nothing
+    case unreadable(BlobStoreError)
+
+    /// Whether the index, or the place of the blob, has to change.
+    func isNews(to state: Holding.State) -> Bool {
+        switch self {
+        case .right(_, _, let inQuarantine): !state.isWhole || inQuarantine
+        case .wrong: state != .damaged
+        case .nothing: state != .missing
+        case .unreadable: false
+        }
+    }
+
+    var isGone: Bool { if case .nothing = self { true } else { false } }
+
+    /// Of a store that is there.
+    var failure: BlobStoreError? { if case .unreadable(let error) = self, error.kind != .absent { error } else { nil } }
+
+    var heldBytes: HeldBytes {
+        switch self {
+        case .right(let sealed, _, _): .sealed(sealed)
+        case .wrong: .damaged
+        case .nothing: .missing
+        case .unreadable: .unreadable
+        }
+    }
+}
+
+extension HolderContext {
+    /// Reads, unwraps and checks a held chunk, and records what has changed: damage and loss, and that bytes which were given
+    /// up are right after all. What was judged once is looked at anew each time.
+    func read(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        let found = await find(holding, terms)
+        if holding.state.isWhole { await probe(after: found, at: holding.key) }
+        guard found.isNews(to: holding.state) else { return heard(found) }
+        return await changes.changing([holding.key]) {
+            // It may have been removed or stored anew since it was looked up.
+            guard let known = try? await index.holdings(of: [holding.chunk]) else { return .unreadable }
+            guard let current = known[holding.chunk]?.first(where: { $0.key == holding.key }) else {
+                return heard(found)
+            }
+            return await reconcile(current, terms)
+        }
+    }
+
+    /// One blob is gone or unreadable. Some others tell whether it is the whole store, which owners must learn at once.
+    private func probe(after found: Found, at key: HoldingKey) async {
+        guard found.isGone || found.failure != nil, watch.mayProbe(at: time.uptime) else { return }
+        // Keys are hashes, so those that follow are a random sample.
+        let following = (try? await index.holdings(after: key, limit: Self.probed)) ?? []
+        let first = (try? await index.holdings(after: nil, limit: Self.probed - following.count)) ?? []
+        var others: [Found] = []
+        for other in following + first.filter({ $0.key < key }) where other.state.isWhole {
+            guard let terms = try? HoldingTerms.open(other.sealedTerms[...], by: keys, key: other.key) else { continue }
+            others.append(await find(other, terms))
+        }
+        if found.isGone, others.count(where: \.isGone) * 8 >= others.count { watch.lostMany(at: time.now) }
+        if let failure = found.failure, !others.isEmpty, others.allSatisfy({ $0.failure != nil }) {
+            noting(watch.cannotRead(failure.description))
+        }
+    }
+    private static let probed = 16
+
+    /// The same for a proof: at the pace that the operator allows, and counted.
+    func readToProve(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        guard budget?.allows(.audit) != false else { return .unreadable }
+        try? await reading.pass(holding.size)
+        let held = await read(holding, terms)
+        budget?.count(held, of: holding, for: .audit)
+        guard case .sealed = held else { return held }
+        let now = time.now
+        counters.update {
+            $0.proved += 1
+            $0.lastProved = now
+        }
+        return held
+    }
+
+    /// Examines a holding before it gets another receipt. Its lock must be held.
+    ///
+    /// An owner asks again for replicas that it could not audit, so these reads count as audits, or a limit would save
+    /// nothing. The repeated requests of a running backup are exempt.
+    func settle(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        let budget = time.now.since(holding.storedAt) > .seconds(86_400) ? budget : nil
+        guard budget?.allows(.audit) != false else { return .unreadable }
+        let held = await reconcile(holding, terms)
+        budget?.count(held, of: holding, for: .audit)
+        return held
+    }
+
+    /// Examines a holding, and brings its row in line with the disk. Its lock must be held.
+    private func reconcile(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
+        let found = await find(holding, terms)
+        let held = heard(found)
+        switch found {
+        case .right(_, let stored, let inQuarantine) where !holding.state.isWhole || inQuarantine:
+            return await takeBack(holding, stored: stored, inQuarantine: inQuarantine) ? held : .unreadable
+        case .wrong(let inQuarantine):
+            do throws(BlobStoreError) {
+                if !inQuarantine { try await blobs.quarantine(holding.key) }
+            } catch {
+                // The wrong bytes may have come from whatever is in the store's place.
+                if error.kind == .absent { return heard(.unreadable(error)) }
+            }
+            if holding.state != .damaged { await mark(holding, .damaged) }
+        case .nothing where holding.state != .missing:
+            guard !holding.state.isWhole || mayJudgeGone() else { return .unreadable }
+            await mark(holding, .missing)
+        case .right, .nothing, .unreadable: break
+        }
+        return held
+    }
+
+    /// The node's own seal covers all bytes and the chunk id that they had when it was made: hashing them again would tell
+    /// nothing more.
+    private func find(_ holding: Holding, _ terms: HoldingTerms) async -> Found {
+        func opened(_ blob: [UInt8], inQuarantine: Bool) -> Found {
+            let sealed = try? StoredBlob.unwrap(
+                blob, expecting: holding.chunk, ownershipKey: terms.ownershipKey, keys: keys)
+            guard let sealed else { return .wrong(inQuarantine: inQuarantine) }
+            return .right(sealed: sealed, stored: blob.count, inQuarantine: inQuarantine)
+        }
+        var inQuarantine = false
+        do throws(BlobStoreError) {
+            if let blob = try await blobs.read(holding.key) { return opened(blob, inQuarantine: false) }
+            inQuarantine = true
+            guard let blob = try await blobs.quarantined(holding.key) else { return .nothing }
+            return opened(blob, inQuarantine: true)
+        } catch {
+            // Longer than any blob: bytes are there, and wrong.
+            return error.kind == .tooLarge ? .wrong(inQuarantine: inQuarantine) : .unreadable(error)
+        }
+    }
+
+    /// Tells the watch of the store, and answers.
+    private func heard(_ found: Found) -> HeldBytes {
+        switch found {
+        case .right, .wrong: noting(watch.answered(endsAbsence: budget == nil))
+        case .nothing: break
+        case .unreadable(let error):
+            counters.update { $0.unreadable += 1 }
+            if error.kind == .absent { noting(watch.isAbsent(error.description)) }
+        }
+        return found.heldBytes
+    }
+
+    private func mayJudgeGone() -> Bool {
+        let (mayJudge, change) = watch.isGone()
+        noting(change)
+        return mayJudge
+    }
+
+    func noting(_ change: StoreWatch.Change?) {
+        switch change {
+        case .trouble(let text): note(Note(.storeTroubled, subject: "store", text))
+        case .over: note(Note(.storeReadable, subject: "store", "the store is readable again"))
+        case nil: break
+        }
+    }
+
+    /// False when that could not be done durably.
+    private func takeBack(_ holding: Holding, stored: Int, inQuarantine: Bool) async -> Bool {
+        var right = holding
+        right.storedSize = stored
+        if !holding.state.isWhole { right.state = holding.trashedUntil == nil ? .stored : .trashed }
+        do {
+            // A store that gave up may show a name that a power cut takes back.
+            _ = try await blobs.room()
+            if inQuarantine { try await blobs.takeBack(holding.key) }
+            if right != holding { try await index.commit([right]) }
+        } catch {
+            return false
+        }
+        counters.update { $0.takenBack += 1 }
+        note(
+            Note(
+                .chunkRight, subject: holding.chunk.short,
+                "a chunk that was marked damaged or missing is intact, and was reinstated"))
+        return true
+    }
+
+    /// Marks a holding as lost. Its lock must be held.
+    private func mark(_ holding: Holding, _ state: Holding.State) async {
+        let isMissing = state == .missing
+        counters.update { if isMissing { $0.missing += 1 } else { $0.damaged += 1 } }
+        note(
+            Note(
+                isMissing ? .chunkMissing : .chunkDamaged, subject: holding.chunk.short,
+                isMissing
+                    ? "the chunk's blob is missing from the store"
+                    : "the chunk's blob is damaged, and was moved to quarantine"))
+        var lost = holding
+        lost.state = state
+        if isMissing { lost.storedSize = 0 }
+        try? await index.commit([lost])
+    }
+}

@@ -1,0 +1,154 @@
+import QuloudCore
+import QuloudRuntime
+import Synchronization
+
+/// What the holder's services work with. It is a class so that each service holds one reference to it.
+package final class HolderContext: Sendable {
+    package let keys: NodeKeys
+    package let index: any ChunkIndex
+    package let heads: any HeadStore
+    /// `nil` for a node that is no witness.
+    package let witnessing: (any WitnessStore)?
+    /// For the kinds of request that extensions answer.
+    let requestHandlers: @Sendable () -> [QuestionKind: RequestHandler]
+    package let router: RequestRouter
+    package let blobs: any BlobStore
+    package let fabric: any HolderFabric
+    package let time: any TimeSource
+    package let entropy: any Entropy
+    /// The running node changes them in place.
+    package let liveSettings: Latest<HolderSettings>
+    package let limits: LinkLimits
+    /// How fast blobs are read for proofs.
+    let reading: RateLimit
+    package let departure: Departure
+    package let grants: Grants
+    package let absences: Absences
+    /// When this process began to listen, by the clock that only goes forward.
+    package let startedAt: Duration
+    /// True for mailboxes of the owner in this same daemon: a node never holds its own chunks.
+    package let isOwn: @Sendable (MailboxID) async -> Bool
+    package let counters: HolderCounters
+    package let note: @Sendable (Note) -> Void
+    package let changes = HoldingLocks()
+    let members = MemberWatch()
+    package let owners = OwnerProfiles()
+    package let watch = StoreWatch()
+    package let lanes: LaneTimer
+
+    package init(
+        keys: NodeKeys, index: any ChunkIndex, heads: any HeadStore, blobs: any BlobStore, fabric: any HolderFabric,
+        time: any TimeSource, entropy: any Entropy, settings: HolderSettings,
+        isOwn: @escaping @Sendable (MailboxID) async -> Bool, counters: HolderCounters = HolderCounters(),
+        limits: LinkLimits? = nil, departure: Departure = Departure(), grants: Grants = Grants(),
+        absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil,
+        requestHandlers: @escaping @Sendable () -> [QuestionKind: RequestHandler] = { [:] },
+        router: RequestRouter? = nil,
+        note: @escaping @Sendable (Note) -> Void
+    ) {
+        self.keys = keys
+        self.index = index
+        self.heads = heads
+        self.witnessing = witnessing
+        self.requestHandlers = requestHandlers
+        self.blobs = blobs
+        self.fabric = fabric
+        self.time = time
+        self.entropy = entropy
+        liveSettings = Latest(settings)
+        self.router = router ?? RequestRouter(as: keys.id, time: time, note: note)
+        self.isOwn = isOwn
+        self.limits = limits ?? .none(time)
+        reading = RateLimit(time) { [liveSettings] in liveSettings.value.auditRate.map { Double($0) } }
+        self.departure = departure
+        self.grants = grants
+        self.absences = absences
+        startedAt = time.uptime
+        lanes = LaneTimer(time)
+        self.counters = counters
+        self.note = note
+    }
+
+    package var settings: HolderSettings { liveSettings.value }
+
+    /// Bytes that may still be taken: what the operator gives, and what the disk has beyond its reserve. None when the
+    /// disk or the index takes nothing any more, something is wrong with the store, or the node is leaving.
+    package func freeBytes() async throws -> Int64 { max(0, try await balance() ?? 0) }
+
+    /// The same, but negative when the store uses more than it may, and `nil` when it takes nothing for another reason.
+    func balance() async throws -> Int64? {
+        guard await index.takesChanges else {
+            noting(watch.gaveUp("the index is read-only after a failed write"))
+            return nil
+        }
+        let used = try await index.usage().storedBytes
+        do throws(BlobStoreError) {
+            let disk = try await blobs.room().freeBytes
+            noting(watch.isPresent())
+            guard watch.problem == nil, departure.end == nil else { return nil }
+            return min(settings.capacityBytes - used, disk - settings.reserveFreeBytes)
+        } catch {
+            switch error.kind {
+            case .absent: noting(watch.isAbsent(error.description))
+            case .degraded: noting(watch.gaveUp(error.description))
+            default: throw error
+            }
+            return nil
+        }
+    }
+}
+
+/// Returns the response to a request, or `nil` for silence. The context is nil while no holder runs.
+package typealias RequestHandler = @Sendable (Question, RequestRouter, HolderContext?) async throws -> [UInt8]?
+
+package struct HolderSettings: Sendable {
+    package var capacityBytes: Int64 = 100 << 30
+    package var reserveFreeBytes: Int64 = 1 << 30
+    /// What a member may fill that has no grant of its own; nil: whatever there is.
+    package var grantBytes: Int64?
+    /// How long a released chunk lies in the trash.
+    package var trash: Duration = .seconds(7 * 86_400)
+    package var leaseMax: Duration = Limits.leaseMax
+    package var label = ""
+    package var profile = NodeProfile.own
+    /// Bytes in a second that are read at most to prove what is here; nil: as many as it can.
+    package var auditRate: Int64?
+    /// Tickets worked on at once.
+    package var batch = 16
+    /// Owners that are served side by side. More than one only where chunks come over links; see `TicketDesks`.
+    package var desks = 1
+    package static let desksWithLinks = 4
+    /// How long tickets gather while they come in numbers, so that one transaction takes many.
+    package var gather: Duration = .milliseconds(50)
+    package init() {}
+}
+
+/// What a holder did and dropped since it started, by reason.
+package final class HolderCounters: Sendable {
+    package struct Values: Sendable, Equatable {
+        package var stored = 0
+        package var storedBytes: Int64 = 0
+        package var resent = 0
+        package var left: [String: Int] = [:]
+        package var dropped: [String: Int] = [:]
+        package var retrieved = 0
+        package var proved = 0
+        package var lastProved: Timestamp?
+        package var damaged = 0
+        package var missing = 0
+        /// Given up before, and right after all.
+        package var takenBack = 0
+        /// Expired chunks that were deleted to make room for new ones.
+        package var reclaimed = 0
+        /// Reads that told nothing.
+        package var unreadable = 0
+        package init() {}
+    }
+    private let state = Mutex(Values())
+
+    package init() {}
+
+    package var values: Values { state.withLock { $0 } }
+    func update(_ change: (inout Values) -> Void) { state.withLock { change(&$0) } }
+    func drop(_ reason: MessageError) { update { $0.dropped[reason.rawValue, default: 0] += 1 } }
+}

@@ -1,0 +1,26 @@
+import QuloudCore
+
+/// Judges a change of hosts, which restarts every server of the broker.
+package struct HostChange {
+    private let added: Set<String>
+    private let running: Set<String>
+
+    package init(adding added: [String], to before: HubStatus) {
+        self.added = Set(added)
+        running = Set(before.hosts.filter { $0.state != .offline }.map(\.name))
+    }
+
+    /// The change has worked, and need not be taken back.
+    package func isFormed(_ status: HubStatus) -> Bool {
+        status.isCluster ? status.isReplicated && absent(status).isDisjoint(with: added) : status.isWorking == true
+    }
+
+    /// Three of four hosts can form the cluster while the fourth is still restarting.
+    package func isComplete(_ status: HubStatus) -> Bool {
+        isFormed(status) && absent(status).isDisjoint(with: running)
+    }
+
+    private func absent(_ status: HubStatus) -> Set<String> {
+        Set(status.hosts.filter { $0.state != .online }.map(\.name))
+    }
+}

@@ -1,0 +1,179 @@
+import QuloudCore
+import Synchronization
+
+/// The operations of a daemon, whoever asked for them.
+///
+/// A pause stops an operation, and resuming runs it again. It therefore holds no lock, connection or stopped service
+/// while it is paused, and continues from what it had stored.
+package final class OperationTable: Sendable {
+    private struct Entry: Sendable {
+        var operation: RunningOperation
+        let isListed: Bool
+        var isCancelled = false
+        /// The current attempt was told to stop.
+        var isInterrupted = false
+        /// Stops the current attempt; nil between attempts.
+        var stop: (@Sendable () -> Void)?
+        var components: Set<ComponentName> = []
+    }
+
+    /// The id of the operation that the current task works for.
+    @TaskLocal package static var current: Int?
+
+    private let entries = Latest<[Int: Entry]>([:])
+    private let isClosed = Atomic(false)
+    private let lastID = Atomic(0)
+    private let lastHiddenID = Atomic(0)
+    private let time: any TimeSource
+    private let note: @Sendable (Note) -> Void
+
+    /// Short operations get this long to finish before a component that they use stops.
+    private static let grace: Duration = .seconds(1)
+
+    package init(_ time: any TimeSource, note: @escaping @Sendable (Note) -> Void = { _ in }) {
+        self.time = time
+        self.note = note
+    }
+
+    /// The oldest first.
+    package var all: [RunningOperation] {
+        entries.value.values.filter(\.isListed).map(\.operation).sorted { $0.id < $1.id }
+    }
+
+    /// - Parameter isListed: false for one that only reads, and ends in a moment.
+    /// - Throws: `Failure.cancelled`, or what `body` throws.
+    package func run<Value: Sendable>(
+        _ operation: RunningOperation, isListed: Bool = true, _ body: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        var operation = operation
+        // Those that nobody sees use up no id, so that ids stay short.
+        let id =
+            isListed
+            ? lastID.add(1, ordering: .relaxed).newValue : lastHiddenID.subtract(1, ordering: .relaxed).newValue
+        operation.id = id
+        operation.startedAt = time.now.milliseconds
+        entries.update { $0[id] = Entry(operation: operation, isListed: isListed) }
+        defer { entries.update { $0[id] = nil } }
+        var isEnding: Bool { operation.origin != .schedule && isClosed.load(ordering: .sequentiallyConsistent) }
+        while !isEnding {
+            do { return try await attempt(id, body) } catch {
+                guard !Task.isCancelled, entries.value[id]?.isInterrupted == true else { throw error }
+            }
+            try await entries.wait { $0[id]?.isCancelled == true || $0[id]?.operation.isPaused == false }
+            if entries.value[id]?.isCancelled == true, !isEnding { throw Failure.cancelled }
+            guard operation.canPause || !isListed else { break }
+        }
+        throw Failure.interrupted
+    }
+
+    private func attempt<Value: Sendable>(
+        _ id: Int, _ body: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let task = Task { try await Self.$current.withValue(id) { try await body() } }
+        change(id) { entry in
+            entry.stop = { task.cancel() }
+            entry.isInterrupted = false
+        }
+        // An order may have come between two attempts.
+        if let entry = entries.value[id], entry.isCancelled || entry.operation.isPaused { interrupt(id) }
+        defer {
+            change(id) { entry in
+                entry.stop = nil
+                entry.components = []
+            }
+        }
+        return try await withTaskCancellationHandler {
+            try await task.value
+        } onCancel: {
+            task.cancel()
+        }
+    }
+
+    // MARK: Orders
+
+    package func pause(_ id: Int) async throws -> RunningOperation {
+        let operation = try find(id)
+        guard operation.canPause else {
+            throw Failure(
+                .usage, "this \(operation.title) cannot be paused, because it could not continue afterwards",
+                hint: "let it finish, or run `quloud operations cancel \(id)`")
+        }
+        change(id) { $0.operation.isPaused = true }
+        interrupt(id)
+        try await entries.wait { $0[id]?.stop == nil || $0[id]?.operation.isPaused == false }
+        return try find(id)
+    }
+
+    @discardableResult
+    package func resume(_ id: Int) throws(Failure) -> RunningOperation {
+        change(id) { $0.operation.isPaused = false }
+        return try find(id)
+    }
+
+    /// Returns once the operation has ended.
+    package func cancel(_ id: Int) async throws -> RunningOperation {
+        let operation = try find(id)
+        change(id) { $0.isCancelled = true }
+        interrupt(id)
+        try await entries.wait { $0[id] == nil }
+        note(Note(.operationCancelled, subject: operation.subject, "cancelled the \(operation.title)"))
+        return operation
+    }
+
+    /// Ends all operations but the schedule's, which end with it, and refuses new ones.
+    package func close() async {
+        isClosed.store(true, ordering: .sequentiallyConsistent)
+        let open = entries.value.filter { $0.value.operation.origin != .schedule }.keys
+        for id in open {
+            change(id) { $0.isCancelled = true }
+            interrupt(id)
+        }
+        try? await entries.wait { Set($0.keys).isDisjoint(with: open) }
+    }
+
+    // MARK: Components
+
+    /// Notes that the current operation depends on a component.
+    package func noteUse(of component: ComponentName) {
+        guard let id = Self.current, entries.value[id]?.components.contains(component) == false else { return }
+        change(id) { $0.components.insert(component) }
+    }
+
+    /// Returns once no operation uses the component. Those that can be paused start again by themselves.
+    package func release(_ component: ComponentName) async {
+        @Sendable func users(_ entries: [Int: Entry]) -> [Int] {
+            entries.filter { $0.value.components.contains(component) }.keys.sorted()
+        }
+        guard !users(entries.value).isEmpty else { return }
+        _ = try? await time.limit(Self.grace) { try await self.entries.wait { users($0).isEmpty } }
+        let remaining = users(entries.value)
+        for id in remaining { interrupt(id) }
+        try? await entries.wait { Set(users($0)).isDisjoint(with: remaining) }
+    }
+
+    private func interrupt(_ id: Int) {
+        var stop: (@Sendable () -> Void)?
+        change(id) { entry in
+            entry.isInterrupted = true
+            stop = entry.stop
+        }
+        stop?()
+    }
+
+    private func find(_ id: Int) throws(Failure) -> RunningOperation {
+        guard let entry = entries.value[id], entry.isListed else {
+            throw Failure(
+                .notFound, "there is no running operation \(id); it may have finished",
+                hint: "run `quloud operations` to list them")
+        }
+        return entry.operation
+    }
+
+    private func change(_ id: Int, _ change: (inout Entry) -> Void) {
+        entries.update { entries in
+            guard var entry = entries[id] else { return }
+            change(&entry)
+            entries[id] = entry
+        }
+    }
+}

@@ -1,0 +1,43 @@
+import QuloudCore
+
+package struct SnapshotReport: Codable, Sendable, Equatable {
+    package var id: String
+    package var createdAt: Int64
+    package var label: String
+    package var host: String
+    /// The absolute paths that were backed up.
+    package var roots: [RawText]
+    package var files: Int
+    package var directories: Int
+    package var bytes: Int64
+    package var problems: Int
+    /// The backup set; empty if there is none.
+    package var set = ""
+    package var tags: [String] = []
+    package var isPinned = false
+    /// Retention keeps it until then, because unusually much of its content is missing from the next snapshot.
+    package var hold: Held?
+    /// Why it may lack files, or good versions of them, that an earlier snapshot has; nil if nothing suggests that.
+    package var doubts: [SourceWarning.Cause]?
+
+    package struct Held: Codable, Sendable, Equatable {
+        package var until: Int64
+        /// What the next snapshot lacks.
+        package var files: Int
+        package var bytes: Int64
+    }
+}
+
+extension SnapshotReport {
+    init(_ snapshot: Snapshot) {
+        self.init(
+            id: snapshot.id.description, createdAt: snapshot.createdAt.milliseconds, label: snapshot.label,
+            host: snapshot.host,
+            roots: snapshot.roots.map { RawText(bytes: snapshot.base.appending($0)) },
+            files: snapshot.files, directories: snapshot.directories, bytes: snapshot.bytes,
+            problems: snapshot.problems, set: snapshot.notes.set, tags: snapshot.notes.shownTags,
+            isPinned: snapshot.notes.isPinned)
+        hold = snapshot.notes.hold.map { Held(until: $0.until.milliseconds, files: $0.files, bytes: $0.bytes) }
+        doubts = snapshot.notes.shrinkMarks.isEmpty ? nil : snapshot.notes.shrinkMarks.map(\.cause)
+    }
+}

@@ -1,0 +1,64 @@
+import Foundation
+import QuloudCore
+import QuloudRuntime
+import QuloudServices
+import Testing
+
+@Suite(.timeLimit(.minutes(10))) struct ComponentTests {
+    @Test func aBackupIsPausedResumedAndFinishedUnderANewLimit() async throws {
+        try await Pair.with { pair in
+            let host = pair.host
+            let broker = try host.brokerID()
+            let backup = try await pair.beginSlowBackup()
+            let operation = try #require(try await host.operations().first { $0.name == "backup" })
+            #expect(operation.subject == "slow" && operation.origin == .command)
+
+            try await host.must("operations", "pause", "\(operation.id)")
+            #expect(try await host.operations().first { $0.id == operation.id }?.isPaused == true)
+            // The paused one does not keep its turn.
+            try await host.must("backup", pair.folder.path + "/documents/many")
+            try await host.must("operations", "resume", "\(operation.id)")
+            try await eventually("the backup continues") { pair.starts == 2 }
+
+            try await host.must("notify", "add", "command", "true", "--name", "second")
+            try await host.must("config", "set", "holder.capacity", "7 GiB")
+            #expect(try await host.status().holder?.capacityBytes == 7 << 30)
+            _ = try await pair.reload(["backup.up": "[]", "log.format": "'json'"])
+            let outcome = await backup.outcome()
+            #expect(outcome.exit == .code(0), "\(outcome)")
+            #expect(pair.starts == 2)
+            #expect(try host.brokerID() == broker)
+            #expect(host.log.contains("\"backup.finished\""))
+            #expect(!pair.member.log.contains("lost the connection"), "\(pair.member.log)")
+
+            let restored = pair.folder.path + "/restored"
+            try await host.must("restore", "latest", "--to", restored)
+            let source = pair.folder.path + "/documents"
+            #expect(try description(of: restored + source) == description(of: source))
+        }
+    }
+
+    @Test func aMissingDiskStopsOnlyTheHolderUntilItIsBack() async throws {
+        try await Pair.with { pair in
+            let host = pair.host
+            let blobs = host.data + "/blobs"
+            await host.stop()
+            try FileManager.default.moveItem(atPath: blobs, toPath: blobs + ".away")
+            try await host.start()
+            #expect(try await host.status().machine.failures?.map(\.component) == [.holder])
+            try await host.must("page", "--json")
+
+            let backup = try await pair.beginSlowBackup()
+            let operation = try #require(try await host.operations().first { $0.name == "backup" })
+            try await host.must("operations", "cancel", "\(operation.id)")
+            #expect(await backup.outcome().exit == .code(130))
+            try await eventually("the channel is told", within: .seconds(150)) {
+                pair.text(of: "told").contains("component_failed")
+            }
+
+            try FileManager.default.moveItem(atPath: blobs + ".away", toPath: blobs)
+            try await eventually("the holder starts by itself") { try await host.status().machine.failures == nil }
+            try await pair.member.must("backup", pair.folder.path + "/documents/many")
+        }
+    }
+}

@@ -1,0 +1,145 @@
+import Foundation
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudServices
+import Testing
+
+/// Changes every key of the configuration, and changes it back, on a node that is backing up.
+@Suite(.timeLimit(.minutes(20))) struct EveryKeyTests {
+    /// They replace the owner role, or the way in which it reaches holders.
+    private static let interrupting: Set = [
+        "owner.enabled", "owner.read_only", "links.enabled", "fabric.broker", "broker.user", "broker.password_file",
+        "broker.tls_cert_file", "broker.tls_key_file",
+    ]
+
+    /// What the node says instead of applying them.
+    private static let refused = [
+        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory", "holder.store": "bucket",
+    ]
+
+    /// No component has them, because each command reads them anew.
+    private static func isForCommands(_ key: ConfigurationKey) -> Bool { key.section == "search" }
+
+    @Test func eachKeyAppliesOrSaysWhyNotAndTheBackupGoesOn() async throws {
+        try await Pair.with { pair in
+            let values = try Self.values(in: pair)
+            let backup = try await pair.beginSlowBackup()
+            for key in ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys) {
+                let changes = try #require(
+                    values[key.path] ?? Self.drawnValue(for: key, pair), "give \(key.path) a value")
+                let starts = pair.starts
+                try await check(key, changes, on: pair)
+                let back = try await pair.reload()
+                try #require(back.exit == .code(0), "\(key.path): \(back)")
+                guard Self.interrupting.contains(key.path) else {
+                    #expect(pair.starts == starts, "\(key.path) has interrupted the backup")
+                    continue
+                }
+                try await eventually("the backup continues after \(key.path)") { pair.starts > starts }
+            }
+            #expect(try await pair.host.status().machine.failures == nil)
+            _ = try await pair.reload(["backup.up": "[]"])
+            let outcome = await backup.outcome()
+            #expect(outcome.exit == .code(0), "\(outcome)")
+        }
+    }
+
+    private func check(_ key: ConfigurationKey, _ changes: Pair.Settings, on pair: Pair) async throws {
+        let outcome = try await pair.reload(changes)
+        if let reason = Self.refused[key.path] {
+            #expect(outcome.exit != .code(0) && outcome.text.contains(reason), "\(key.path): \(outcome)")
+            return
+        }
+        #expect(outcome.exit == .code(0), "\(key.path): \(outcome)")
+        let changed = (try? outcome.object(ReloadReport.self))?.changed ?? []
+        #expect(changed.contains(key.path), "\(key.path): \(outcome)")
+        #expect(!key.components.isEmpty || Self.isForCommands(key), "no component gets \(key.path)")
+    }
+
+    /// A neighbour of the current value, where the key's kind gives one.
+    private static func drawnValue(for key: ConfigurationKey, _ pair: Pair) -> Pair.Settings? {
+        let value: String? =
+            switch (key.kind, key.defaultValue) {
+            case (.flag, .flag(let isOn)): pair.settings[key.path] == nil ? "\(!isOn)" : "\(isOn)"
+            case (.number(let range), .number(let number)): "\(range.contains(number + 1) ? number + 1 : number - 1)"
+            case (.bytes(let range), .number(let bytes)):
+                "'\(range.contains(bytes + 1024) ? bytes + 1024 : bytes / 2) B'"
+            case (.duration(let range), .duration(let span)):
+                "'\(max(min(span * 2, range.upperBound), range.lowerBound, .seconds(60)).components.seconds)s'"
+            case (.choice(let choices), .text(let text)): choices.first { $0 != text }.map { "'\($0)'" }
+            case (.rates, _): "'30 kB/s'"
+            default: nil
+            }
+        return value.map { [key.path: $0] }
+    }
+
+    /// For the other keys, each with the keys that it needs.
+    private static func values(in pair: Pair) throws -> [String: Pair.Settings] {
+        let folder = pair.folder.path
+        let keys = try FabricKeys(secret: SecretBytes(random: FabricKeys.secretCount))
+        let begin = Timestamp(seconds: Int64(Date().timeIntervalSince1970) - 3600)
+        let files = [
+            "secret": Array("0123456789abcdef0123456789abcdef\n".utf8), "ca.pem": try keys.authorityCertificate(),
+            "cert.pem": try keys.brokerCertificate(from: begin, for: .seconds(86_400)), "key.pem": try keys.brokerKey(),
+            "s3": Array("[default]\naws_access_key_id = a\naws_secret_access_key = b\n".utf8),
+            "excludes": Array("*.tmp\n".utf8),
+        ]
+        for (name, bytes) in files {
+            _ = FileManager.default.createFile(
+                atPath: "\(folder)/\(name)", contents: Data(bytes), attributes: [.posixPermissions: 0o600])
+        }
+        let secret = "'\(folder)/secret'"
+        let certificate = "'\(folder)/cert.pem'"
+        let privateKey = "'\(folder)/key.pem'"
+        let nowhere = "'http://127.0.0.1:9'"
+        let singles = [
+            "node.data_dir": "'\(folder)/elsewhere'", "node.name": "'attic'", "node.label": "'home'",
+            "node.region": "'eu'",
+            "fabric.broker": "'nats://127.0.0.1:9'", "fabric.token_file": secret, "fabric.credentials_file": secret,
+            "fabric.nkey_seed_file": secret, "fabric.ca_file": "'\(folder)/ca.pem'",
+            "fabric.tls_name": "'broker.example'",
+            "broker.server": "'\(try #require(NATSServers.all.first))'", "broker.listen": "'127.0.0.2:0'",
+            "broker.public_host": "'localhost'", "links.listen": "'127.0.0.1:0'", "links.public_host": "'localhost'",
+            "holder.blob_dir": "'\(folder)/other-disk'", "holder.when_missed": "'true'", "holder.s3_endpoint": nowhere,
+            "holder.s3_region": "'eu-central-1'", "holder.s3_credentials_file": "'\(folder)/s3'",
+            "owner.passphrase_file": secret, "owner.pieces": "'2+1'", "owner.excludes": "['*.tmp']",
+            "limits.only_if": "'true'", "page.listen": "'127.0.0.2:0'", "page.hosts": "['nas.example']",
+            "page.token_file": secret, "search.runtime": "'\(folder)'", "search.model_file": secret,
+            "search.embedding_model_file": secret, "worker.runtime": "'\(folder)'", "worker.tpm": "'device:/dev/null'",
+            "attestation.ca_files": "['\(folder)/ca.pem']", "tables.evaluate_for": "['member']",
+            "bfv.folder": "'\(folder)'",
+            "backup.name": "'renamed'", "backup.paths": "['\(folder)/documents/many']", "backup.schedule": "'yearly'",
+            "backup.excludes": "['*.tmp']", "backup.exclude_file": "'\(folder)/excludes'", "backup.tags": "['a']",
+            "backup.vault": "'other'", "backup.pieces": "'2+1'", "backup.before": "'true'", "backup.after": "'true'",
+            "backup.keep.tags": "['a']", "notify.name": "'renamed'", "notify.on": "['loss']",
+            "notify.command": "'true'",
+        ]
+        let noCommand = ["notify.command": "''"]
+        let groups: [Pair.Settings] = [
+            ["fabric.user": "'ada'", "fabric.password_file": secret],
+            ["fabric.tls_cert_file": certificate, "fabric.tls_key_file": privateKey],
+            ["broker.user": "'ada'", "broker.password_file": secret],
+            [
+                "broker.tls_cert_file": certificate, "broker.tls_key_file": privateKey,
+                "fabric.ca_file": "'\(folder)/ca.pem'",
+            ],
+            ["page.tls_cert_file": certificate, "page.tls_key_file": privateKey],
+            [
+                "holder.store": "'s3://bucket'", "holder.s3_endpoint": nowhere,
+                "holder.s3_credentials_file": "'\(folder)/s3'",
+            ],
+            ["search.endpoint": nowhere, "search.endpoint_model": "'a'", "search.endpoint_embedding_model": "'b'"],
+            noCommand.merging(["notify.mail": "'ada@example.org'"]) { $1 },
+            noCommand.merging(["notify.webhook": nowhere, "notify.secret_file": secret]) { $1 },
+            noCommand.merging(["notify.ntfy": "'http://127.0.0.1:9/topic'"]) { $1 },
+            noCommand.merging(["notify.gotify": nowhere, "notify.secret_file": secret]) { $1 },
+            noCommand.merging(["notify.ping": nowhere, "notify.every": "'10min'"]) { $1 },
+        ]
+        var values = singles.reduce(into: [String: Pair.Settings]()) { $0[$1.key] = [$1.key: $1.value] }
+        for group in groups {
+            for path in group.keys where values[path] == nil { values[path] = group }
+        }
+        return values
+    }
+}

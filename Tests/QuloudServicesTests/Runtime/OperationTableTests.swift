@@ -1,0 +1,69 @@
+import QuloudCore
+import QuloudRuntime
+import QuloudTestKit
+import Testing
+
+@Suite struct OperationTableTests {
+    private let time = ManualTime()
+    private let table: OperationTable
+    private let attempts = Latest(0)
+    private let finish = Promise<Void>()
+
+    init() { table = OperationTable(time) }
+
+    /// It gets the id 1, and returns the number of its attempts.
+    private func begin(canPause: Bool) async throws -> Task<Int, any Error> {
+        let task = Task {
+            try await table.run(RunningOperation("backup", of: "photos", from: .command, canPause: canPause)) {
+                table.noteUse(of: .owner)
+                attempts.update { $0 += 1 }
+                try await finish.value()
+                return attempts.value
+            }
+        }
+        try await attempts.wait { $0 == 1 }
+        return task
+    }
+
+    @Test func aPausedOperationStaysListedAndRunsAgain() async throws {
+        let task = try await begin(canPause: true)
+        #expect(try await table.pause(1).isPaused)
+        #expect(table.all.map(\.title) == ["backup of photos"])
+        finish.fulfil(.success(()))
+        try table.resume(1)
+        #expect(try await task.value == 2)
+        #expect(table.all.isEmpty)
+    }
+
+    @Test(arguments: [false, true]) func aCancelledOperationSaysSo(isPaused: Bool) async throws {
+        let task = try await begin(canPause: true)
+        if isPaused { _ = try await table.pause(1) }
+        _ = try await table.cancel(1)
+        await #expect(throws: Failure.cancelled) { try await task.value }
+        await #expect(throws: Failure.self) { try await table.cancel(1) }
+    }
+
+    @Test func whatCannotContinueRefusesAPause() async throws {
+        let task = try await begin(canPause: false)
+        await #expect(throws: Failure.self) { try await table.pause(1) }
+        finish.fulfil(.success(()))
+        #expect(try await task.value == 1)
+    }
+
+    @Test(arguments: [false, true]) func aRestartInterruptsOnlyTheUsersOfTheComponent(canPause: Bool) async throws {
+        let task = try await begin(canPause: canPause)
+        await table.release(.holder)
+        #expect(attempts.value == 1)
+        let releasing = Task { await table.release(.owner) }
+        await time.waitForSleepers(1)
+        time.advance(by: .seconds(1))
+        if canPause {
+            try await attempts.wait { $0 == 2 }
+            finish.fulfil(.success(()))
+            #expect(try await task.value == 2)
+        } else {
+            await #expect(throws: Failure.interrupted) { try await task.value }
+        }
+        await releasing.value
+    }
+}
