@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 import QuloudRuntime
-import Synchronization
+import QuloudSharing
 
 /// Asks other nodes for steps of jobs, in the name of one contact card.
 package protocol JobLine: Sendable {
@@ -19,42 +19,13 @@ extension JobLine {
         _ nodes: [NodeID], _ step: JobStep,
         until isEnough: @escaping @Sendable ([NodeID: JobAnswer]) -> Bool = { _ in false }
     ) async throws -> [NodeID: JobAnswer] {
-        let round = Round()
-        // A question that nobody answers takes its time to end, so it is not waited for.
-        let asking = Task {
-            do {
-                try await withThrowingTaskGroup(of: (NodeID, JobAnswer?).self) { group in
-                    var rest = nodes.dropFirst(Round.width)
-                    for node in nodes.prefix(Round.width) { group.addTask { (node, try await ask(node, step)) } }
-                    for try await (node, answer) in group {
-                        if let next = rest.popFirst() { group.addTask { (next, try await ask(next, step)) } }
-                        round.answers.withLock { $0[node] = answer }
-                        if answer != nil, isEnough(round.answers.withLock { $0 }) { round.enough.fulfil(.success(())) }
-                    }
-                }
-                round.end(.success(()))
-            } catch {
-                round.end(.failure(error))
-            }
+        let answers = Latest<[NodeID: JobAnswer]>([:])
+        try await QuestionRound.run(nodes, grace: .milliseconds(250), time: time) { node in
+            let answer: JobAnswer? = try await self.ask(node, step)
+            answers.update { $0[node] = answer }
+            return answer != nil && isEnough(answers.value)
         }
-        defer { asking.cancel() }
-        try await round.enough.value()
-        try await round.all.wait(atMost: Round.grace, time)
-        return round.answers.withLock { $0 }
-    }
-}
-
-private final class Round: Sendable {
-    static let width = 64
-    static let grace: Duration = .milliseconds(250)
-
-    let answers = Mutex<[NodeID: JobAnswer]>([:])
-    let enough = Promise<Void>()
-    let all = Promise<Void>()
-
-    func end(_ result: Result<Void, any Error>) {
-        all.fulfil(result)
-        enough.fulfil(result)
+        return answers.value
     }
 }
 

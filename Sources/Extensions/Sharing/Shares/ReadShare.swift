@@ -16,7 +16,9 @@ package struct ReadShare: Sendable {
 
     /// - Throws: `ShareError.unknown`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.
     package func find() async throws -> Snapshot {
-        var found = try await content()
+        // Whoever comes first with it is enough: the code tells that it is the right one.
+        let survey = HeadSurvey(reader, wantsEarlier: true)
+        var found: ShareContent? = try await survey.search(as: reader, grace: .zero) { fitting($0) }
         if found == nil { found = try await contentByName() }
         guard let content = found else { throw ShareError.unknown }
         await reader.vaults.take(VaultKeys(content.epoch, secret: content.secret))
@@ -33,26 +35,6 @@ package struct ReadShare: Sendable {
     }
 
     package func browser() -> SnapshotBrowser { SnapshotBrowser(reader) }
-
-    /// Nobody knows who keeps it, so everybody is asked. Whoever comes first with it is enough: the code tells that it is the right one.
-    private func content() async throws -> ShareContent? {
-        let survey = HeadSurvey(reader, wantsEarlier: true)
-        let (time, patience) = (reader.time, reader.settings.placement.headPatience)
-        return try await withThrowingTaskGroup(of: ShareContent?.self) { group in
-            group.addTask {
-                try await survey.askAll(expecting: [], others: patience)
-                return fitting(survey)
-            }
-            group.addTask {
-                while true {
-                    try await time.sleep(for: .milliseconds(20))
-                    if let found = fitting(survey) { return found }
-                }
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? nil
-        }
-    }
 
     /// Asks each holder by its own clock, so that silence is not taken for a wrong code.
     private func contentByName() async throws -> ShareContent? {

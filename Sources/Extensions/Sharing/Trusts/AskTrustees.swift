@@ -35,7 +35,6 @@ package struct AskTrustees: Sendable {
     private let name: String
     private let keys: ContactKeys
     private let answerKeys: X25519.KeyPair
-    private static let width = 64
 
     /// - Parameter name: what this owner is called.
     /// - Parameter keys: to ask with, instead of this owner's.
@@ -49,40 +48,11 @@ package struct AskTrustees: Sendable {
 
     /// What nodes have for this owner, by vault.
     package func run(_ wish: Wish) async throws -> [VaultOffer] {
-        let (found, isOver, nodes) = (Found(), Promise<Void>(), try await nodes(wish))
-        // Nodes that are away are not waited for, and a question that nobody answers takes its time to end.
-        let asking = Task {
-            do {
-                try await ask(nodes, wish, found) { isOver.fulfil(.success(())) }
-            } catch {
-                isOver.fulfil(.failure(error))
-            }
-        }
-        defer { asking.cancel() }
-        try await isOver.value()
+        let found = Found()
+        let asked = try await nodes(wish)
+        try await QuestionRound.run(asked, grace: Self.grace, time: context.time) { try await ask($0, wish, found) }
         return found.offers.withLock(\.self).sorted {
             ($0.trust.owner.name, $0.trust.vault) < ($1.trust.owner.name, $1.trust.vault)
-        }
-    }
-
-    /// Calls `over` once there is enough, or everybody has answered.
-    private func ask(_ nodes: [NodeID], _ wish: Wish, _ found: Found, over: () -> Void) async throws {
-        let time = context.time
-        try await withThrowingTaskGroup(of: Bool?.self) { group in
-            for node in nodes.prefix(Self.width) { group.addTask { try await ask(node, wish, found) } }
-            var (rest, open, isEnding) = (nodes.dropFirst(Self.width), nodes.count, false)
-            while open > 0, let part = try await group.next(), let isEnough = part {
-                open -= 1
-                if let node = rest.popFirst() { group.addTask { try await ask(node, wish, found) } }
-                guard isEnough, !isEnding else { continue }
-                isEnding = true
-                group.addTask {
-                    try await time.sleep(for: Self.grace)
-                    return nil
-                }
-            }
-            over()
-            group.cancelAll()
         }
     }
 

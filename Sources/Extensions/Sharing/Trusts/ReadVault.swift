@@ -32,7 +32,8 @@ package struct ReadVault: Sendable {
     /// - Throws: `VaultReadError.nothing`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.
     package func find() async throws -> (number: UInt64, snapshots: [Snapshot]) {
         let survey = HeadSurvey(reader, of: trust.readerHead, wantsEarlier: true)
-        guard let pointer = try await pointer(in: survey) else {
+        let found: VaultPointer? = try await survey.search(as: reader, grace: Self.grace) { newest($0) }
+        guard let pointer = found else {
             let here = Set(try await Discovery(reader).holders().map(\.node))
             if let silence = survey.silence(of: here) { throw silence }
             throw VaultReadError.nothing
@@ -52,23 +53,6 @@ package struct ReadVault: Sendable {
 
     /// Until when holders have promised to store everything that was read so far.
     package var keptUntil: Timestamp? { reader.seenLeases.end }
-
-    private func pointer(in survey: HeadSurvey) async throws -> VaultPointer? {
-        let (time, patience) = (reader.time, reader.settings.placement.headPatience)
-        return try await withThrowingTaskGroup(of: VaultPointer?.self) { group in
-            group.addTask {
-                try await survey.askAll(expecting: [], others: patience)
-                return newest(survey)
-            }
-            group.addTask {
-                while newest(survey) == nil { try await time.sleep(for: .milliseconds(20)) }
-                try await time.sleep(for: Self.grace)
-                return newest(survey)
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? nil
-        }
-    }
 
     private func newest(_ survey: HeadSurvey) -> VaultPointer? {
         (survey.found + survey.earlier).compactMap { found -> VaultPointer? in
