@@ -23,11 +23,7 @@ package struct ApproveWorkerRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> JobOutcome<WorkerReport> {
         await node.askForFriends()
-        guard let id = node.friends.node(called: worker) ?? NodeID(hex: worker) else {
-            throw Failure(
-                .notFound, "there is no peer named \(worker)",
-                hint: "use a name from `quloud friends`, or a full node id")
-        }
+        let id = try node.peer(called: worker, hint: "use a name from `quloud friends`, or a full node id")
         return try await JobOutcome {
             try await JobExtension.changing(in: node) { try await approve(id, $0, $1, node) }
         }

@@ -94,9 +94,7 @@ struct JobLog: Sendable {
         } catch {
             try Task.checkCancellation()
             // They are on disk, and wait there like any other events.
-            owner.logger.tell(
-                .workFailed, "could not upload the job records",
-                [.work: .string("collecting job records"), .error: .string(Failure(explaining: error).message)])
+            owner.logger.tellFailure(of: "collecting job records", error, saying: "could not upload the job records")
         }
     }
 

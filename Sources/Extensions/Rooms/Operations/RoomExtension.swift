@@ -157,10 +157,7 @@ extension NodeServices {
         if names.contains(where: { friends.node(called: $0) == nil }) { await askForFriends() }
         var nodes: [NodeID] = []
         for name in names {
-            guard let found = friends.node(called: name) ?? NodeID(hex: name) else {
-                throw Failure(
-                    .notFound, "there is no peer named \(name)", hint: "run `quloud friends` to list the peers")
-            }
+            let found = try peer(called: name)
             if !nodes.contains(found) { nodes.append(found) }
         }
         return nodes

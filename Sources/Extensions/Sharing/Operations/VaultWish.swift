@@ -20,13 +20,7 @@ package struct VaultWish {
     ) async throws -> [VaultOffer] {
         let asking = try AskTrustees(node.owner().context, as: node.host, keys: passphrase?.keys())
         let card = owner.flatMap { try? ContactCard(text: $0) }
-        let asked = try trustee.map { name in
-            guard let one = node.friends.node(called: name) ?? NodeID(hex: name) else {
-                throw Failure(
-                    .notFound, "there is no peer named \(name)", hint: "run `quloud friends` to list the peers")
-            }
-            return [one]
-        }
+        let asked: [NodeID]? = try trustee.map { [try node.peer(called: $0)] }
         func look(at nodes: [NodeID]) async throws -> [VaultOffer] {
             try await asking.run(AskTrustees.Wish(.look, vault: vault, owner: card, nodes: nodes))
                 .filter { card != nil || owner == nil || $0.trust.owner.name == owner }
@@ -102,6 +96,14 @@ extension VaultWish {
 }
 
 extension NodeServices {
+    /// The node that people mean by a member's name or a full id.
+    package func peer(called name: String, hint: String = "run `quloud friends` to list the peers") throws -> NodeID {
+        guard let found = friends.node(called: name) ?? NodeID(hex: name) else {
+            throw Failure(.notFound, "there is no peer named \(name)", hint: hint)
+        }
+        return found
+    }
+
     /// Every node that may be a trustee, by the newest member list or by a new roll call.
     package func possibleTrustees() async throws -> Set<NodeID> {
         let context = try owner().context

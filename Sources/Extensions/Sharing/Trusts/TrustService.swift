@@ -99,9 +99,7 @@ package struct TrustService: Sendable {
         guard try await context.catalog.trust(of: vault) != nil else { return nil }
         do { return try await tend(vault) } catch {
             try Task.checkCancellation()
-            logger.tell(
-                .workFailed, "could not query the trustees of vault \(vault)",
-                [.work: .string("asking trustees"), .error: .string(Failure(explaining: error).message)])
+            logger.tellFailure(of: "asking trustees", error, saying: "could not query the trustees of vault \(vault)")
             return nil
         }
     }

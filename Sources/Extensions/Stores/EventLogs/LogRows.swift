@@ -75,16 +75,12 @@ extension Database {
         if let known, known.first <= known.last { return known.first...known.last }
         let row = try makeLog(part.log)
         let first = row.log.last + 1
-        var last = row.log.last
-        for text in part.texts {
-            last += 1
-            try put(
-                LogEvent(number: last, receivedAt: moment, happenedAt: text.time ?? moment, text: text.bytes),
-                in: row.key)
+        let last = row.log.last + UInt64(part.texts.count)
+        // `add` gives them their numbers.
+        let events = part.texts.map {
+            LogEvent(number: 0, receivedAt: moment, happenedAt: $0.time ?? moment, text: $0.bytes)
         }
-        try run(
-            "UPDATE logs SET last = ?, waiting_bytes = waiting_bytes + ? WHERE key = ?", .number(last),
-            .integer(part.texts.reduce(0) { $0 + $1.bytes.count }), .integer(row.key))
+        try add(events, to: row.key)
         try run(
             "INSERT INTO appends VALUES (?, ?, ?, ?)", .bits(part.key), .number(first), .number(last), .time(moment))
         return first...max(first, last)
