@@ -295,7 +295,7 @@ extension SystemTests {
                 let wrong = EventBatch(log: log.name, number: 1, events: events)
                 try await log.spool.close(batch, content: try BatchReader.packed(wrong))
                 try await LogKeeper(log.owner.context, log.spool, LogRules()).learn()
-                let expected = LogDamage(log: "house", events: 1...10, batch: 1, .event(5, byte: 5))
+                let expected = LogDamage(log: "house", events: 1...10, batch: 1, kind: .event(5, byte: 5))
                 #expect(try await log.verify().damages == [expected])
                 #expect(try await log.events() == texts(1...10), "queries show what holders have")
             }

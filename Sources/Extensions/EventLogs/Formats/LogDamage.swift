@@ -28,16 +28,11 @@ package struct LogDamage: Error, Sendable, Equatable {
     package let events: ClosedRange<UInt64>
     package let batch: UInt64
     package let kind: Kind
+}
 
-    package init(log: String, events: ClosedRange<UInt64>, batch: UInt64, _ kind: Kind) {
-        self.log = log
-        self.events = events
-        self.batch = batch
-        self.kind = kind
-    }
-
+extension LogDamage {
     init(of entry: LogBatch, _ kind: Kind) {
-        self.init(log: entry.name, events: entry.events, batch: entry.number, kind)
+        self.init(log: entry.name, events: entry.events, batch: entry.number, kind: kind)
     }
 }
 

@@ -8,7 +8,6 @@ package enum LogError: Error, Sendable, Equatable {
     case missing(UInt64, in: LogName)
     /// The event is in no batch that the history names yet.
     case waits(UInt64, in: LogName)
-    case text(EventFault)
     /// What is wrong with a log that was verified, or a batch that was read.
     case damaged(LogDamage)
 }
@@ -35,7 +34,6 @@ extension LogError: ExplainedError {
                 hint:
                     "wait a few minutes, or run `quloud log append \(Wording.argument("\(log)")) --send` to upload pending events now"
             )
-        case .text(let fault): fault.failure
         case .damaged(let damage): damage.failure
         }
     }

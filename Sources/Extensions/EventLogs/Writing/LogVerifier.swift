@@ -32,9 +32,8 @@ package struct LogVerifier: Sendable {
         (self.context, self.spool, reader) = (context, spool, BatchReader(context, spool))
     }
 
-    /// - Parameter progress: told of each page how many events are done.
     /// - Throws: `LogError.unknown`, and what keeps it from looking.
-    package func run(_ name: LogName, progress: @Sendable (UInt64) -> Void = { _ in }) async throws -> Result {
+    package func run(_ name: LogName) async throws -> Result {
         let book = try await context.catalog.custody()
         guard book.missing.isEmpty else { throw CustodyError.unlearnt }
         guard let log = try await spool.log(name) else { throw LogError.unknown(name) }
@@ -62,7 +61,6 @@ package struct LogVerifier: Sendable {
                 }
             }
             try await look(into: batches, &result)
-            progress(result.events)
         }
         try await lookAtWaiting(name, after: last?.events.upperBound ?? 0, &result)
         for stray in try await LogKeeper(context, spool, LogRules()).lostStrays(of: name)
@@ -145,7 +143,7 @@ package struct LogVerifier: Sendable {
         while let events = try await spool.waiting(in: log, after: after, bytes: 1 << 20), let end = events.last {
             for event in events where event.event.leaf != event.leaf {
                 let number = event.event.number
-                result.note(LogDamage(log: log.text, events: number...number, batch: 0, .waiting(number)))
+                result.note(LogDamage(log: log.text, events: number...number, batch: 0, kind: .waiting(number)))
             }
             result.waiting += events.count
             after = end.event.number

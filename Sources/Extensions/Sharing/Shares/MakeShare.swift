@@ -22,10 +22,6 @@ package struct MakeShare: Sendable {
         package var name: String
         /// Copies all of it, so that nobody reads any of it once the share has ended.
         package var reseals: Bool
-
-        package init(paths: [TreePath], name: String, reseals: Bool) {
-            (self.paths, self.name, self.reseals) = (paths, name, reseals)
-        }
     }
 
     /// It counts once the custody log says so: `record` is to be proposed.

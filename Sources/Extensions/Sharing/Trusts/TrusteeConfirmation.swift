@@ -8,8 +8,4 @@ package struct TrusteeConfirmation: Sendable, Equatable {
     package let at: Timestamp
     /// The holders that confirmed the pointer which leads the deed's key to the vault's list of snapshots.
     package var pointerKeepers: Set<NodeID>
-
-    package init(deed: String, trustees: Set<NodeID>, at: Timestamp, pointerKeepers: Set<NodeID>) {
-        (self.deed, self.trustees, self.at, self.pointerKeepers) = (deed, trustees, at, pointerKeepers)
-    }
 }
