@@ -72,18 +72,9 @@ extension Audit {
         var all: [Batch] = []
         for (id, group) in Dictionary(grouping: replicas, by: \.node) {
             guard let node = nodes[id] else { continue }
-            var batch: [CatalogChunk] = []
-            var bytes = 0
-            for chunk in Set(group.map(\.chunk)).sorted().compactMap({ chunks[$0] }) {
-                batch.append(chunk)
-                bytes += chunk.sealedSize
-                if bytes >= context.settings.auditBatchBytes || batch.count >= Limits.batchMax {
-                    all.append(Batch(node: node, chunks: batch))
-                    batch = []
-                    bytes = 0
-                }
-            }
-            if !batch.isEmpty { all.append(Batch(node: node, chunks: batch)) }
+            let held = Set(group.map(\.chunk)).sorted().compactMap { chunks[$0] }
+            let lists = ProofQuestion.batches(of: held, bytesMax: context.settings.auditBatchBytes) { $0.sealedSize }
+            all += lists.map { Batch(node: node, chunks: $0) }
         }
         return all
     }
@@ -134,13 +125,8 @@ extension Audit {
     private static func attempt(_ challenge: Challenge, isPatient: Bool) async throws -> Attempt {
         let context = challenge.context
         let start = context.time.uptime
-        do {
-            let answered = try await challenge.ask(isPatient: isPatient)
-            return Attempt(challenge: challenge, answered: answered, took: context.time.uptime - start)
-        } catch {
-            guard context.isOutOfReach(error, askedAt: start) else { throw error }
-            return Attempt(challenge: challenge, answered: nil, took: .zero)
-        }
+        let answered = try await context.unlessOutOfReach { try await challenge.ask(isPatient: isPatient) }
+        return Attempt(challenge: challenge, answered: answered, took: context.time.uptime - start)
     }
 
     /// Takes a challenge that did not reach its node out of the counts.
@@ -200,13 +186,9 @@ extension Audit {
 
     /// If the link drops just now, the hourly renewal finds these by their shortened leases.
     private func renew(trashed replicas: [Replica], at node: NodeID) async throws {
-        let start = context.time.uptime
-        do {
-            _ = try await RenewLeases(context).renew(replicas, at: node)
-        } catch {
-            guard context.isOutOfReach(error, askedAt: start) else { throw error }
-            leaveUnasked(node)
-        }
+        let leases = RenewLeases(context)
+        let asked: Void? = try await context.unlessOutOfReach { _ = try await leases.renew(replicas, at: node) }
+        if asked == nil { leaveUnasked(node) }
     }
 
     /// What was lost by the node's silence is not asked for again at once: nothing came of it now.

@@ -119,18 +119,12 @@ extension Audit {
     private func nextWindows(
         of nodes: [KnownNode], _ runs: [NodeID: StockRun]
     ) async throws -> [(KnownNode, StockAnswer, Duration)] {
-        try await withThrowingTaskGroup(of: (KnownNode, StockAnswer, Duration).self) { group in
-            for node in nodes {
-                guard let run = runs[node.id] else { continue }
-                group.addTask { [time = context.time] in
-                    let start = time.uptime
-                    let answer = try await self.request(node.id, run.isBegun ? .goOn : .begin, run)
-                    return (node, answer, time.uptime - start)
-                }
-            }
-            var answers: [(KnownNode, StockAnswer, Duration)] = []
-            for try await answer in group { answers.append(answer) }
-            return answers
+        let time = context.time
+        let running = nodes.compactMap { node in runs[node.id].map { (node, $0) } }
+        return try await running.concurrently { node, run in
+            let start = time.uptime
+            let answer = try await self.request(node.id, run.isBegun ? .goOn : .begin, run)
+            return (node, answer, time.uptime - start)
         }
     }
 

@@ -28,13 +28,9 @@ extension Audit {
     }
 
     private func release(strays: [ChunkID], at node: NodeID) async throws {
-        let start = context.time.uptime
-        do {
-            try await ReleaseChunks(context).release(strays, at: node)
-        } catch {
-            guard context.isOutOfReach(error, askedAt: start) else { throw error }
-            throw OutOfReach()
-        }
+        let releases = ReleaseChunks(context)
+        let asked: Void? = try await context.unlessOutOfReach { try await releases.release(strays, at: node) }
+        if asked == nil { throw OutOfReach() }
     }
 
     /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.

@@ -210,13 +210,9 @@ package actor Audit {
         // Others may be about to go, and nothing is known of those that were not asked.
         guard !surplus.isEmpty, context.attendance.leaving.isEmpty, result.unasked.isEmpty else { return replicas }
         try await context.catalog.letGo(surplus.map(\.id))
-        let start = context.time.uptime
-        do {
-            _ = try await ReleaseChunks(context).run(at: Set(surplus.map(\.node)))
-        } catch {
-            // The releases are on record, and the schedule repeats them.
-            guard context.isOutOfReach(error, askedAt: start) else { throw error }
-        }
+        let holders = Set(surplus.map(\.node))
+        // The releases are on record, and the schedule repeats them.
+        _ = try await context.unlessOutOfReach { [context] in try await ReleaseChunks(context).run(at: holders) }
         result.released += surplus.count
         return replicas.filter { !isSurplus($0) }
     }

@@ -12,7 +12,6 @@ package struct CardAudit: Sendable {
         package var open = 0
         /// The open copies were not asked for: the broker is away, and the node has no link.
         package var isUnasked = false
-        package init() {}
     }
 
     private let card: AuditCard
@@ -33,10 +32,8 @@ package struct CardAudit: Sendable {
         for chunk in card.chunks {
             for copy in chunk.copies { places[copy.node, default: []].append(Copy(chunk: chunk, key: copy.key)) }
         }
-        return try await withThrowingTaskGroup(of: (NodeID, Outcome).self) { group in
-            for (node, copies) in places { group.addTask { (node, try await ask(node, for: copies)) } }
-            return try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
-        }
+        let outcomes = try await Array(places).concurrently { ($0.key, try await ask($0.key, for: $0.value)) }
+        return Dictionary(uniqueKeysWithValues: outcomes)
     }
 
     /// Batch by batch. A node that lets one go by is asked nothing more.
@@ -78,15 +75,7 @@ package struct CardAudit: Sendable {
     }
 
     private static func batches(_ copies: [Copy]) -> [[Copy]] {
-        var (batches, bytes): ([[Copy]], Int) = ([], 0)
-        for copy in copies {
-            if batches.isEmpty || bytes >= bytesMax || batches[batches.count - 1].count >= Limits.batchMax {
-                (batches, bytes) = (batches + [[]], 0)
-            }
-            batches[batches.count - 1].append(copy)
-            bytes += copy.part.sealedSize
-        }
-        return batches
+        ProofQuestion.batches(of: copies, bytesMax: bytesMax) { $0.part.sealedSize }
     }
 
     private static func question(to node: NodeID, for copies: [Copy], seed: Bytes32) -> ProofQuestion {

@@ -27,6 +27,21 @@ struct ProofQuestion: Sendable {
         min(.seconds(10) + .milliseconds(bytes / 4000), longPatience)
     }
 
+    /// Splits chunks into as many questions as it takes. A batch ends with the chunk that brings it to `bytesMax`.
+    static func batches<Chunk>(of chunks: [Chunk], bytesMax: Int, size: (Chunk) -> Int) -> [[Chunk]] {
+        var batches: [[Chunk]] = []
+        var bytes = 0
+        for chunk in chunks {
+            if batches.isEmpty || bytes >= bytesMax || batches[batches.count - 1].count >= Limits.batchMax {
+                batches.append([])
+                bytes = 0
+            }
+            batches[batches.count - 1].append(chunk)
+            bytes += size(chunk)
+        }
+        return batches
+    }
+
     /// `nil` when the node does not answer.
     func ask(by context: OwnerContext) async throws -> Answer? {
         let expires = Latest(Timestamp(milliseconds: 0))

@@ -12,7 +12,6 @@ package struct HeadCopies: Sendable, Equatable {
     package var rival: HeadMark?
     /// A node kept an older head than it had acknowledged, and some of its copies are suspect now.
     package var hasFoundReverted = false
-    package init() {}
 }
 
 /// The catalog head and where it lives: on the holders, so that the recovery words and a broker are enough to find it.
@@ -69,7 +68,7 @@ package struct HeadKeeper: Sendable {
     /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history
     /// that goes on. One chunk vouches for it, so that it takes no place from the head that does: a chunk speaks for one.
     func takeLeave(after last: HeadRecord, for successor: HeadKey, at nodes: Set<NodeID>) async throws {
-        let content = try HeadContent(encoded: context.keys.openHead(CatalogHead.verified(last.bytes).sealedContent))
+        let content = try context.keys.content(of: last)
         let head = try next(after: last, content: HeadContent(list: content.list, successor: successor))
         for node in nodes.sorted() {
             let vouchers = try await vouchers(at: node)
@@ -165,8 +164,7 @@ package struct HeadKeeper: Sendable {
     /// know of more by now, which only the next head will lead to.
     private func covered(by head: HeadRecord) async throws -> Set<HeadMark> {
         do {
-            let signed = try CatalogHead.verified(head.bytes)
-            let content = try HeadContent(encoded: context.keys.openHead(signed.sealedContent))
+            let content = try context.keys.content(of: head)
             return Set(try await ChunkFetcher(context).snapshotList(in: content.list).history)
         } catch let error as CatalogError {
             throw error

@@ -262,13 +262,11 @@ package struct Recover: Sendable {
         observer(.note(Note(.recoveryGap, subject: "custody log", text)))
     }
 
-    private func successor(to head: CatalogHead) -> HeadKey? {
-        (try? HeadContent(encoded: context.keys.openHead(head.sealedContent)))?.successor
-    }
+    private func successor(to head: CatalogHead) -> HeadKey? { (try? context.keys.content(of: head))?.successor }
 
     /// What a head leads to.
     private func list(of head: CatalogHead, learner: ChunkLearner) async throws -> SnapshotList {
-        let content = try HeadContent(encoded: context.keys.openHead(head.sealedContent))
+        let content = try context.keys.content(of: head)
         // Read first: a list that nobody gives back is not wanted any more, and must not be missed for ever.
         let list = try await ChunkFetcher(context).snapshotList(in: content.list)
         try await context.vaults.join(list.ring)

@@ -26,10 +26,8 @@ package struct RenewLeases: Sendable {
 
     func renewal() async throws -> Renewal {
         let nodes = try await context.catalog.nextAudits().keys.sorted()
-        return try await withThrowingTaskGroup(of: Renewal.self) { group in
-            for node in nodes { group.addTask { try await renew(at: node) } }
-            return try await group.reduce(Renewal(), +)
-        }
+        let renewals = try await nodes.concurrently { try await renew(at: $0) }
+        return renewals.reduce(Renewal(), +)
     }
 
     /// How many leases of replicas that count have ended by this owner's books; at most `most` are counted on each node.

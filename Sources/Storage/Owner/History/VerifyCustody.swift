@@ -52,7 +52,7 @@ package struct VerifyCustody: Sendable {
             return entries.indices.contains(place) ? entries[place] : nil
         }
         guard let head = try await context.catalog.head() else { return nil }
-        let content = try HeadContent(encoded: context.keys.openHead(CatalogHead.verified(head.bytes).sealedContent))
+        let content = try context.keys.content(of: head)
         let tail = try await fetcher.snapshotList(in: content.list).custody.tail
         return tail.indices.contains(place) ? tail[place] : nil
     }

@@ -59,15 +59,11 @@ struct UnlistedCopies {
 
     /// Asks all at once.
     private static func proofs(for challenges: [Challenge]) async throws -> Set<ReplicaID> {
-        try await withThrowingTaskGroup(of: [ReplicaID].self) { group in
-            for challenge in challenges {
-                group.addTask {
-                    guard case .answers(let answers, let expires) = try await challenge.ask() else { return [] }
-                    return answers.filter { challenge.evidence($0.key, $0.value, expires: expires) == .proof }
-                        .map { ReplicaID($0.key, at: challenge.node.id) }
-                }
-            }
-            return try await group.reduce(into: []) { $0.formUnion($1) }
+        let proved = try await challenges.concurrently { challenge -> [ReplicaID] in
+            guard case .answers(let answers, let expires) = try await challenge.ask() else { return [] }
+            return answers.filter { challenge.evidence($0.key, $0.value, expires: expires) == .proof }
+                .map { ReplicaID($0.key, at: challenge.node.id) }
         }
+        return Set(proved.joined())
     }
 }

@@ -47,4 +47,13 @@ extension OwnerContext {
         (error as? FabricError)?.isOfBroker == true
             && (time.uptime - start < settings.brokerPatience || settings.brokerPatience == .zero && links != nil)
     }
+
+    /// What `request` returns; nil if it failed only because its holder is out of reach.
+    func unlessOutOfReach<Value: Sendable>(_ request: @Sendable () async throws -> Value) async throws -> Value? {
+        let start = time.uptime
+        do { return try await request() } catch {
+            guard isOutOfReach(error, askedAt: start) else { throw error }
+            return nil
+        }
+    }
 }

@@ -56,18 +56,14 @@ extension Discovery {
 
     /// Those that announce themselves. Throws if the broker is to blame, which says nothing about any of them.
     func online(among nodes: Set<NodeID>) async throws -> Set<NodeID> {
-        try await withThrowingTaskGroup(of: NodeID?.self) { tasks in
-            for node in nodes.sorted() {
-                tasks.addTask {
-                    do throws(FabricError) { return try await ask(node, missedAfter: nil).node } catch {
-                        try Task.checkCancellation()
-                        guard error.isSilence else { throw error }
-                        return nil
-                    }
-                }
+        let answering = try await nodes.sorted().concurrently { node -> NodeID? in
+            do throws(FabricError) { return try await ask(node, missedAfter: nil).node } catch {
+                try Task.checkCancellation()
+                guard error.isSilence else { throw error }
+                return nil
             }
-            return try await tasks.reduce(into: []) { if let node = $1 { $0.insert(node) } }
         }
+        return Set(answering.compactMap(\.self))
     }
 
     private func ask(_ node: NodeID, missedAfter span: Duration?) async throws(FabricError) -> Announcement {

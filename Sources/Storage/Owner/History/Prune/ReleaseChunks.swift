@@ -9,6 +9,11 @@ package struct Releases: Sendable, Equatable {
         self.released = released
         self.guarded = guarded
     }
+
+    fileprivate mutating func add(_ other: Releases) {
+        released += other.released
+        guarded += other.guarded
+    }
 }
 
 /// Tells nodes what they need not keep any more. Who is away is asked when it is back; what was asked for and not confirmed is asked
@@ -26,20 +31,14 @@ package struct ReleaseChunks: Sendable {
         let pending = try await context.catalog.pendingReleases().keys.filter { nodes?.contains($0) ?? true }
         guard !pending.isEmpty else { return Releases() }
         try await HistoryGuard(context).check()
-        return try await withThrowingTaskGroup(of: Releases.self) { group in
-            for node in pending.sorted() { group.addTask { try await release(at: node) } }
-            return try await group.reduce(into: Releases()) { sum, one in
-                sum.released += one.released
-                sum.guarded += one.guarded
-            }
-        }
+        let byNode = try await pending.sorted().concurrently { try await release(at: $0) }
+        return byNode.reduce(into: Releases()) { $0.add($1) }
     }
 
     private func release(at node: NodeID) async throws -> Releases {
         var sum = Releases()
         while let batch = try await context.releaseLock.releasing(context.time, { try await releaseBatch(at: node) }) {
-            sum.released += batch.released
-            sum.guarded += batch.guarded
+            sum.add(batch)
         }
         return sum
     }

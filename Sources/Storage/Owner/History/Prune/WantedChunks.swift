@@ -43,8 +43,8 @@ package struct WantedChunks: Sendable {
 
     /// The list of snapshots that the head leads to.
     package mutating func add(_ head: HeadRecord) async throws {
-        let sealed = try CatalogHead.verified(head.bytes).sealedContent
-        _ = try await isNew(HeadContent(encoded: context.keys.openHead(sealed)).list)
+        let list = try context.keys.content(of: head).list
+        _ = try await isNew(list)
     }
 
     /// Marks chunks of a manifest. False when all of them were gone through before.

@@ -40,15 +40,12 @@ package actor DelegatePass {
 
     /// Returns the page with the places that its chunks have afterwards.
     package func run(_ page: RepairPage, reads: Bool) async throws -> RepairPage {
-        let states = try await withThrowingTaskGroup(of: (NodeID, States).self) { group in
-            for node in Set(page.entries.flatMap(\.places)).sorted() {
-                let permits = page.entries.filter { $0.places.contains(node) }.map(\.permit)
-                group.addTask { (node, try await self.audit(permits, at: node, reads: reads)) }
-            }
-            var states: [NodeID: States] = [:]
-            for try await (node, found) in group { states[node] = found }
-            return states
+        let nodes = Set(page.entries.flatMap(\.places)).sorted()
+        let audits = try await nodes.concurrently { node -> (NodeID, States) in
+            let permits = page.entries.filter { $0.places.contains(node) }.map(\.permit)
+            return (node, try await self.audit(permits, at: node, reads: reads))
         }
+        let states = Dictionary(uniqueKeysWithValues: audits)
         return try await withThrowingTaskGroup(of: (Int, RepairPage.Entry).self) { group in
             var result = page
             for (index, entry) in page.entries.enumerated() {

@@ -22,10 +22,10 @@ package struct RepairLine: Sendable {
 
     /// Asks all at once, and returns the responses that came.
     package func ask(_ nodes: Set<NodeID>, _ action: RepairRequest.Action) async throws -> [NodeID: RepairResponse] {
-        try await withThrowingTaskGroup(of: (NodeID, RepairResponse?).self) { group in
-            for node in nodes.sorted() { group.addTask { (node, try await ask(node, action)) } }
-            return try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        let responses = try await nodes.sorted().concurrently { node -> (NodeID, RepairResponse?) in
+            (node, try await ask(node, action))
         }
+        return responses.reduce(into: [:]) { $0[$1.0] = $1.1 }
     }
 
     private static func timeout(of action: RepairRequest.Action) -> Duration {

@@ -82,7 +82,7 @@ extension OwnerContext {
     /// The chunks of the newest snapshot list and of the custody log.
     func historyChunks() async throws -> [ChunkRef] {
         guard let head = try await catalog.head() else { return [] }
-        let list = try HeadContent(encoded: keys.openHead(CatalogHead.verified(head.bytes).sealedContent)).list
+        let list = try keys.content(of: head).list
         do {
             return try await list + custodyLogReference().chunks
         } catch is ChunkUnavailable {

@@ -30,17 +30,12 @@ package struct Locator: Sendable {
         }
     }
 
-    /// Genuine receipts for each chunk that some holder has; at most `ReceiptEnvelope.receiptsMax` chunks a call.
-    package func locate(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
-        try await find(chunks, within: patience(for: chunks.count)).receipts
-    }
-
     /// How long everybody has for so many chunks: a receipt for each is signed.
     func patience(for chunks: Int) -> Duration {
         context.settings.placement.discovery * 2 + .milliseconds(chunks * 4)
     }
 
-    /// The same, with an end of one's own.
+    /// Genuine receipts for each chunk that some holder has; at most `ReceiptEnvelope.receiptsMax` chunks a call.
     /// - Parameter answers: how many are waited for at most. Anybody may send them: whoever counts them asks again without, if what
     ///   came is not enough.
     func find(_ chunks: [ChunkHandle], answers: Int? = nil, within patience: Duration) async throws -> Found {
@@ -48,10 +43,8 @@ package struct Locator: Sendable {
         guard let awaited = context.settings.awaited, !found.isCut else { return found }
         // Answers to a broadcast bear no name, so whoever gave no receipt may only be slow.
         let unheard = awaited.nodes.subtracting(found.receipts.values.joined().map(\.receipt.node))
-        try await withThrowingTaskGroup(of: Found.self) { group in
-            for node in unheard.sorted() { group.addTask { try await ask(node, for: chunks) } }
-            for try await more in group { found.add(more) }
-        }
+        let late = try await unheard.sorted().concurrently { try await ask($0, for: chunks) }
+        for more in late { found.add(more) }
         return found
     }
 

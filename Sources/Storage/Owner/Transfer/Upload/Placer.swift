@@ -13,19 +13,7 @@ package actor Placer {
         package let wanted: Int
         package let excluded: Set<NodeID>
         /// As in `StoreRequest`.
-        package let group: [UInt8]
-
-        package init(
-            sealed: [UInt8], chunk: CatalogChunk, news: PreparedChunk?, wanted: Int, excluded: Set<NodeID>,
-            group: [UInt8] = StoreRequest.noGroup
-        ) {
-            self.sealed = sealed
-            self.chunk = chunk
-            self.news = news
-            self.wanted = wanted
-            self.excluded = excluded
-            self.group = group
-        }
+        package var group = StoreRequest.noGroup
     }
 
     /// A class: all flights are looked at for each new one, and to copy them would cost more than a small chunk does.
@@ -173,18 +161,9 @@ package actor Placer {
     private func abandon() async {
         let (fabric, time, box) = (context.fabric, context.time, mailbox.id)
         await Task {
-            let isOver = Promise<Void>()
-            let closing = Task {
-                await fabric.close(box)
-                isOver.fulfil(.success(()))
+            _ = try? await time.limit(.seconds(3)) {
+                try await withoutAwaitingCancellation { await fabric.close(box) }
             }
-            let limit = Task {
-                try? await time.sleep(for: .seconds(3))
-                isOver.fulfil(.success(()))
-            }
-            try? await isOver.value()
-            closing.cancel()
-            limit.cancel()
         }.value
     }
 
