@@ -1,8 +1,8 @@
-import QuloudOwner
 import QuloudTestKit
 import Testing
 
 @testable import QuloudCore
+@testable import QuloudOwner
 
 @Suite struct ChunkPlacementTests {
     private static var policy: PlacementPolicy {

@@ -50,7 +50,6 @@ package struct AuditResult: Sendable, Equatable {
     /// Replicas that were neither proved nor lost; the first `suspectMax` of them.
     package var suspect: [Finding] = []
     package static let suspectMax = 10_000
-    package init() {}
 
     mutating func note(unanswered replica: Replica) {
         silent[replica.node, default: SilentNode()].replicas += 1

@@ -24,13 +24,6 @@ package enum LossRule {
         package var grace: Duration
         /// Uniform in `0 ..< 1`.
         package var draw: Double
-        package init(now: Timestamp, cover: Duration, retryAfter: Duration, grace: Duration, draw: Double) {
-            self.now = now
-            self.cover = cover
-            self.retryAfter = retryAfter
-            self.grace = grace
-            self.draw = draw
-        }
     }
 
     package static func verb(for replica: Replica, _ evidence: Evidence, _ terms: Terms) -> ReplicaChange.Verb {

@@ -184,7 +184,6 @@ package final class OwnerContext: Sendable {
 package struct Paces: Sendable {
     package let taking = NodePaces()
     package let giving = NodePaces()
-    package init() {}
 }
 
 package struct OwnerSettings: Sendable {

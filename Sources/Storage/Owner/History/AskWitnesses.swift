@@ -10,7 +10,6 @@ package struct WitnessRound: Sendable, Equatable {
     package var evidence: [ForkEvidence] = []
     /// They cosigned a shorter log than before, with the same key: their word is worth nothing.
     package var doubtful: Set<NodeID> = []
-    package init() {}
 }
 
 /// Shows the log's newest checkpoint to all nodes that may be witnesses, keeps their cosignatures, and compares what they saw last with the log.

@@ -149,7 +149,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         let head = HeadRecord(sequence: 2, bytes: [7])
         for _ in 0..<2 {
             let unlearnt: Set<SnapshotID> = [kept[1].id]
-            try await catalog.replace(snapshots: kept, unlearnt: unlearnt, head: head, history: [])
+            try await catalog.replace(snapshots: kept, unlearnt: unlearnt, head: head, history: [], custody: nil)
             try require(try await catalog.unlearnt(), is: unlearnt, "snapshots that are not learnt")
             try require(try await catalog.snapshots(), is: kept, "snapshots")
             // The same snapshot with another manifest.
@@ -172,7 +172,8 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try require(try await catalog.history(), is: heads.map(\.mark), "the history")
         let other = HeadRecord(sequence: 2, bytes: [9]).mark
         let joined = (heads.map(\.mark) + [other]).sorted()
-        try await catalog.replace(snapshots: [], unlearnt: [], head: heads[1], history: Array(joined.reversed()))
+        try await catalog.replace(
+            snapshots: [], unlearnt: [], head: heads[1], history: Array(joined.reversed()), custody: nil)
         try require(try await catalog.history(), is: joined, "the joined history")
     }
 
@@ -208,7 +209,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try await isKept(by: [], "nodes that keep the next head")
         try await catalog.noteHead(.max, keptBy: [.numbered(5)], notBy: [])
         try await isKept(by: [5], "nodes that keep it now")
-        try await catalog.replace(snapshots: [], unlearnt: [], head: heads[1], history: [])
+        try await catalog.replace(snapshots: [], unlearnt: [], head: heads[1], history: [], custody: nil)
         try await isKept(by: [], "nodes that keep it, after a recovery")
     }
 

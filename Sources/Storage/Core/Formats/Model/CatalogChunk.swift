@@ -54,9 +54,8 @@ package struct CatalogChunk: Sendable, Equatable {
 
     /// Nodes that can be counted on have enough to bring it back.
     package var isThere: Bool { spareNow >= 0 }
-    /// So many of its nodes may be lost as it lies now, and once it is on all that it is wanted on.
+    /// So many of its nodes may be lost as it lies now.
     package var spareNow: Int { liveReplicas - (pieces?.needed ?? 1) }
-    var spare: Int { pieces?.spare ?? quorum - 1 }
 
     package var handle: ChunkHandle { ChunkHandle(id, in: epoch) }
     package var ref: ChunkRef {

@@ -150,11 +150,4 @@ extension SnapshotCatalog {
         try await advance(
             to: head, after: previous, adding: adding, forgetting: forgetting, ring: nil, custody: nil, at: moment)
     }
-
-    /// The same where the custody log stays as it is.
-    package func replace(
-        snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark]
-    ) async throws(CatalogError) {
-        try await replace(snapshots: snapshots, unlearnt: unlearnt, head: head, history: history, custody: nil)
-    }
 }

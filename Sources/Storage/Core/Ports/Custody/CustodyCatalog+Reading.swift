@@ -34,22 +34,6 @@ extension CustodyCatalog {
         .max() ?? 0
     }
 
-    /// Hands over the batches of a log that count, in order and some at a time.
-    /// - Throws: `CatalogError`, `CustodyError`.
-    package func batches(of log: String, _ body: ([LogBatch]) async throws -> Void) async throws {
-        let first = try await firstEvent(of: log)
-        var next: UInt64 = 0
-        while true {
-            let leaves = try await leaves(of: .logBatch, about: log, from: next, limit: 1024)
-            guard let last = leaves.last else { return }
-            next = last.index + 1
-            let batches = try leaves.compactMap { leaf -> LogBatch? in
-                if case .logBatch(let batch) = try leaf.entry().fact { batch } else { nil }
-            }
-            try await body(batches.filter { $0.events.upperBound >= first })
-        }
-    }
-
     /// The roots of all batches that a log ever had.
     /// - Throws: `CatalogError`, `CustodyError`.
     package func roots(of log: String) async throws -> Set<Bytes32> {

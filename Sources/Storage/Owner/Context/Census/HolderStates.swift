@@ -11,8 +11,6 @@ package struct HolderStates: Sendable, Equatable {
     /// Whether a holder elsewhere could take copies.
     package var hasOffSiteHolder = false
 
-    package init() {}
-
     package init(_ summary: CatalogSummary, in context: OwnerContext) {
         let (now, retired) = (context.time.now, context.attendance.retired)
         for holder in summary.byNode {

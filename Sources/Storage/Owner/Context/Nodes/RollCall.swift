@@ -19,7 +19,6 @@ package struct Roll: Sendable, Equatable {
     package var leaving: [NodeID: LeaveNotice] = [:]
     /// In a large network: the nodes that were asked to miss this owner.
     var watching: Set<NodeID> = []
-    package init() {}
 }
 
 /// Looks around, and keeps count of the silence of nodes that hold something: one question to all, and one more to those that

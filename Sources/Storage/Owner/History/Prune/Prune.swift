@@ -7,7 +7,6 @@ package struct PruneResult: Sendable, Equatable {
     package var bytes: Int64 = 0
     /// What that is at each node.
     package var byNode: [NodeID: PendingReleases] = [:]
-    package init() {}
 }
 
 package enum PruneError: Error, Sendable, Equatable {

@@ -8,8 +8,6 @@ package struct NoHolders: Error, Sendable {
     var draining: [NodeID: String] = [:]
     /// Holders that answered, but whose clocks differ from this machine's.
     var outOfSync: [NodeID: String] = [:]
-
-    package init() {}
 }
 
 /// Too few are there for pieces to bring anything back.

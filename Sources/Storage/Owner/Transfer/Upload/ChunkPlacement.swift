@@ -24,14 +24,9 @@ package struct ChunkPlacement: Sendable {
     }
 
     /// More time, for links that are slow: before others are asked, and before the chunk is left.
-    package struct Allowance: Equatable, Sendable {
-        package var asking: Duration
-        package var leaving: Duration
-
-        package init(asking: Duration = .zero, leaving: Duration = .zero) {
-            self.asking = asking
-            self.leaving = leaving
-        }
+    struct Allowance: Equatable, Sendable {
+        var asking: Duration = .zero
+        var leaving: Duration = .zero
     }
 
     /// Nodes that are to hold it in the end.
@@ -119,7 +114,7 @@ package struct ChunkPlacement: Sendable {
     ///   - candidates: as for `begin`.
     ///   - quietSince: when the last receipt for any chunk of the run came; while others get theirs, this one waits.
     ///   - allowance: what the links of the nodes that were asked need on top of the policy.
-    package mutating func tick(
+    mutating func tick(
         now: Duration, candidates: [NodeID], quietSince: Duration, allowance: Allowance = Allowance()
     ) -> Step {
         guard !isComplete else { return .wait }

@@ -9,10 +9,6 @@ package struct SealedPlace: Sendable {
     package let digest: Bytes32
     /// Of one that was cut into pieces a moment ago; the catalog knows of those of others.
     package var pieces: PieceList?
-
-    package init(ref: ChunkRef, digest: Bytes32, pieces: PieceList? = nil) {
-        (self.ref, self.digest, self.pieces) = (ref, digest, pieces)
-    }
 }
 
 /// Where a chunk's reference appears once the chunk is sealed. Entries of the manifest wait for it.

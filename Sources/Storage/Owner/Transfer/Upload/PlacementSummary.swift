@@ -13,7 +13,6 @@ package struct PlacementSummary: Sendable, Equatable {
     package var endedReceipts = 0
     /// The fewest nodes that any chunk of the run ended up on, as if all were wanted on `OwnerSettings.places`.
     package var fewest: Int?
-    package init() {}
 
     /// What came of genuine receipts that did not count, for whoever runs the node.
     var notes: [Note] {
