@@ -21,11 +21,13 @@ extension Database {
         return code == SQLITE_DONE ? finished : code
     }
 
-    private static func plain(_ path: String, _ flags: Int32) throws(DatabaseError) -> (Database, OpaquePointer) {
+    /// Opens a file and sets nothing up.
+    static func plain(_ path: String, _ flags: Int32) throws(DatabaseError) -> (Database, OpaquePointer) {
         var pointer: OpaquePointer?
         let code = sqlite3_open_v2(path, &pointer, flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nil)
         guard let pointer else { throw DatabaseError(.failed, "cannot open database \(path): out of memory") }
         let database = Database(handle: pointer, path: path)
+        // The error reads what SQLite says of the handle, which the database closes when it goes.
         defer { withExtendedLifetime(database) {} }
         guard code == SQLITE_OK else {
             throw DatabaseError(code: code, handle: pointer, operation: "open", path: path)

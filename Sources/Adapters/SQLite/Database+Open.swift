@@ -31,16 +31,7 @@ extension Database {
     ) throws(DatabaseError) -> Database {
         try createPrivately(path)
         try syncFolder(of: path)
-        var pointer: OpaquePointer?
-        let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
-        let code = sqlite3_open_v2(path, &pointer, flags, nil)
-        guard let pointer else { throw DatabaseError(.failed, "cannot open database \(path): out of memory") }
-        let database = Database(handle: pointer, path: path)
-        // The error reads what SQLite says of the handle, which the database closes when it goes.
-        defer { withExtendedLifetime(database) {} }
-        guard code == SQLITE_OK else {
-            throw DatabaseError(code: code, handle: pointer, operation: "open", path: path)
-        }
+        let (database, _) = try plain(path, SQLITE_OPEN_READWRITE)
         try database.configure(options)
         try database.check(schema)
         try database.useWriteAheadLog(options)

@@ -28,13 +28,21 @@ package final class Database {
     }
 
     /// Runs a statement that returns nothing of interest. The text is prepared once and kept.
-    package func run(_ sql: String, _ values: Value...) throws(DatabaseError) {
+    package func run(_ sql: String, _ values: Value...) throws(DatabaseError) { try run(sql, with: values) }
+
+    func run(_ sql: String, with values: [Value]) throws(DatabaseError) {
         try step(sql, values) { (_) throws(DatabaseError) in true }
     }
 
     /// The rows of a query, each made into a value.
     package func rows<Element>(
         _ sql: String, _ values: Value..., map: (Row) throws(DatabaseError) -> Element
+    ) throws(DatabaseError) -> [Element] {
+        try rows(sql, with: values, map: map)
+    }
+
+    func rows<Element>(
+        _ sql: String, with values: [Value], map: (Row) throws(DatabaseError) -> Element
     ) throws(DatabaseError) -> [Element] {
         var elements: [Element] = []
         try step(sql, values) { (row) throws(DatabaseError) in
@@ -47,6 +55,12 @@ package final class Database {
     /// The first row of a query, or `nil` when there is none.
     package func first<Element>(
         _ sql: String, _ values: Value..., map: (Row) throws(DatabaseError) -> Element
+    ) throws(DatabaseError) -> Element? {
+        try first(sql, with: values, map: map)
+    }
+
+    func first<Element>(
+        _ sql: String, with values: [Value], map: (Row) throws(DatabaseError) -> Element
     ) throws(DatabaseError) -> Element? {
         var element: Element?
         try step(sql, values) { (row) throws(DatabaseError) in

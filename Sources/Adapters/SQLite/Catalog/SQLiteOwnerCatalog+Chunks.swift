@@ -175,28 +175,24 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     }
 
     package func source(of chunk: ChunkID) throws(CatalogError) -> [SourcePart] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT d.path, s.name, s.offset, s.length FROM sources s LEFT JOIN directories d ON d.key = s.directory
-                WHERE s.chunk = (SELECT number FROM chunks WHERE id = ?) ORDER BY s.position
-                """, .id(chunk)
-            ) { row in
-                let path = row.isNull(0) ? row.bytes(1) : row.bytes(0) + [UInt8(ascii: "/")] + row.bytes(1)
-                return SourcePart(path: path, offset: row.integer(2), length: row.int(3))
-            }
+        try rows(
+            """
+            SELECT d.path, s.name, s.offset, s.length FROM sources s LEFT JOIN directories d ON d.key = s.directory
+            WHERE s.chunk = (SELECT number FROM chunks WHERE id = ?) ORDER BY s.position
+            """, .id(chunk)
+        ) { row in
+            let path = row.isNull(0) ? row.bytes(1) : row.bytes(0) + [UInt8(ascii: "/")] + row.bytes(1)
+            return SourcePart(path: path, offset: row.integer(2), length: row.int(3))
         }
     }
 
     package func chunksBelowQuorum(after id: ChunkID?, limit: Int) throws(CatalogError) -> [CatalogChunk] {
-        try read { (database) throws(DatabaseError) in
-            // The empty blob comes before every id.
-            try database.rows(
-                """
-                SELECT \(Self.columns) FROM chunks INDEXED BY chunks_below_quorum
-                WHERE placed AND live < quorum AND whole IS NULL AND id > ? ORDER BY id LIMIT ?
-                """, id.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.chunk)
-        }
+        // The empty blob comes before every id.
+        try rows(
+            """
+            SELECT \(Self.columns) FROM chunks INDEXED BY chunks_below_quorum
+            WHERE placed AND live < quorum AND whole IS NULL AND id > ? ORDER BY id LIMIT ?
+            """, id.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.chunk)
     }
 
     package func setQuorum(to quorum: Int) throws(CatalogError) {
@@ -225,19 +221,15 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     }
 
     package func keepSealed(_ sealed: [UInt8], of chunk: ChunkID) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                """
-                INSERT INTO kept_sealed (id, sealed) VALUES (?, ?)
-                ON CONFLICT (id) DO UPDATE SET sealed = excluded.sealed
-                """, .id(chunk), .blob(sealed))
-        }
+        try change(
+            """
+            INSERT INTO kept_sealed (id, sealed) VALUES (?, ?)
+            ON CONFLICT (id) DO UPDATE SET sealed = excluded.sealed
+            """, .id(chunk), .blob(sealed))
     }
 
     package func sealed(_ chunk: ChunkID) throws(CatalogError) -> [UInt8]? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT sealed FROM kept_sealed WHERE id = ?", .id(chunk)) { $0.bytes(0) }
-        }
+        try first("SELECT sealed FROM kept_sealed WHERE id = ?", .id(chunk)) { $0.bytes(0) }
     }
 
     package func keepPaths(_ lists: [ChunkID: [UInt8]]) throws(CatalogError) {
@@ -249,8 +241,6 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     }
 
     package func paths(in part: ChunkID) throws(CatalogError) -> [UInt8]? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT list FROM part_paths WHERE id = ?", .id(part)) { $0.bytes(0) }
-        }
+        try first("SELECT list FROM part_paths WHERE id = ?", .id(part)) { $0.bytes(0) }
     }
 }

@@ -20,76 +20,64 @@ extension SQLiteOwnerCatalog: CustodyCatalog {
     }
 
     package func proposals(limit: Int) throws(CatalogError) -> [CustodyProposal] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                "SELECT number, entry FROM custody_proposals ORDER BY number LIMIT ?", .integer(max(limit, 0))
-            ) { (row) throws(DatabaseError) in
-                guard let entry = try? CustodyEntry(encoded: row.bytes(1)) else { throw row.malformed(1) }
-                return CustodyProposal(number: row.bits(0), entry: entry)
-            }
+        try rows(
+            "SELECT number, entry FROM custody_proposals ORDER BY number LIMIT ?", .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in
+            guard let entry = try? CustodyEntry(encoded: row.bytes(1)) else { throw row.malformed(1) }
+            return CustodyProposal(number: row.bits(0), entry: entry)
         }
     }
 
     package func custody() throws(CatalogError) -> CustodyBook {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT log, checkpoint, missing_from, missing_to, is_learnt FROM custody") {
-                (row) throws(DatabaseError) in
-                guard let log = try? CustodyLog(encoded: row.bytes(0)), row.bits(2) <= row.bits(3) else {
-                    throw row.malformed(0)
-                }
-                return CustodyBook(
-                    log: log, checkpoint: row.bytes(1), missing: row.bits(2)..<row.bits(3), isLearnt: row.int(4) != 0)
-            } ?? CustodyBook()
-        }
+        try first("SELECT log, checkpoint, missing_from, missing_to, is_learnt FROM custody") {
+            (row) throws(DatabaseError) in
+            guard let log = try? CustodyLog(encoded: row.bytes(0)), row.bits(2) <= row.bits(3) else {
+                throw row.malformed(0)
+            }
+            return CustodyBook(
+                log: log, checkpoint: row.bytes(1), missing: row.bits(2)..<row.bits(3), isLearnt: row.int(4) != 0)
+        } ?? CustodyBook()
     }
 
     package func leaves(from index: UInt64, limit: Int) throws(CatalogError) -> [CustodyLeaf] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT number, entry, hash, kind, subject FROM custody_leaves WHERE number >= ? ORDER BY number LIMIT ?
-                """, .position(index), .integer(max(limit, 0)), map: Self.leaf)
-        }
+        try rows(
+            """
+            SELECT number, entry, hash, kind, subject FROM custody_leaves WHERE number >= ? ORDER BY number LIMIT ?
+            """, .position(index), .integer(max(limit, 0)), map: Self.leaf)
     }
 
     package func leaves(
         of kind: CustodyKind, about subject: String, from index: UInt64, limit: Int
     ) throws(CatalogError) -> [CustodyLeaf] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT number, entry, hash, kind, subject FROM custody_leaves
-                WHERE kind = ? AND subject = ? AND number >= ? ORDER BY number LIMIT ?
-                """, .integer(Int(kind.rawValue)), .text(subject), .position(index), .integer(max(limit, 0)),
-                map: Self.leaf)
-        }
+        try rows(
+            """
+            SELECT number, entry, hash, kind, subject FROM custody_leaves
+            WHERE kind = ? AND subject = ? AND number >= ? ORDER BY number LIMIT ?
+            """, .integer(Int(kind.rawValue)), .text(subject), .position(index), .integer(max(limit, 0)),
+            map: Self.leaf)
     }
 
     package func lastLeaf(of kind: CustodyKind, about subject: String) throws(CatalogError) -> CustodyLeaf? {
-        try read { (database) throws(DatabaseError) in
-            try database.first(
-                """
-                SELECT number, entry, hash, kind, subject FROM custody_leaves
-                WHERE kind = ? AND subject = ? ORDER BY number DESC LIMIT 1
-                """, .integer(Int(kind.rawValue)), .text(subject), map: Self.leaf)
-        }
+        try first(
+            """
+            SELECT number, entry, hash, kind, subject FROM custody_leaves
+            WHERE kind = ? AND subject = ? ORDER BY number DESC LIMIT 1
+            """, .integer(Int(kind.rawValue)), .text(subject), map: Self.leaf)
     }
 
     /// From one to the next, however many entries there are about each.
     package func subjects(of kind: CustodyKind) throws(CatalogError) -> [String] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                WITH RECURSIVE found (subject) AS (
-                    SELECT min(subject) FROM custody_leaves WHERE kind = ?1
-                    UNION ALL
-                    SELECT (SELECT min(subject) FROM custody_leaves WHERE kind = ?1 AND subject > found.subject)
-                    FROM found WHERE found.subject IS NOT NULL
-                )
-                SELECT subject FROM found WHERE subject IS NOT NULL
-                """, .integer(Int(kind.rawValue))
-            ) { $0.text(0) }
-        }
+        try rows(
+            """
+            WITH RECURSIVE found (subject) AS (
+                SELECT min(subject) FROM custody_leaves WHERE kind = ?1
+                UNION ALL
+                SELECT (SELECT min(subject) FROM custody_leaves WHERE kind = ?1 AND subject > found.subject)
+                FROM found WHERE found.subject IS NOT NULL
+            )
+            SELECT subject FROM found WHERE subject IS NOT NULL
+            """, .integer(Int(kind.rawValue))
+        ) { $0.text(0) }
     }
 
     package func hashes(of nodes: [MerkleNode]) throws(CatalogError) -> [MerkleNode: Bytes32] {
@@ -120,9 +108,7 @@ extension SQLiteOwnerCatalog: CustodyCatalog {
     }
 
     package func noteCustodyLearnt() throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run("UPDATE custody SET missing_from = 0, missing_to = 0, is_learnt = 1")
-        }
+        try change("UPDATE custody SET missing_from = 0, missing_to = 0, is_learnt = 1")
     }
 
     static func append(_ addition: CustodyAddition, _ database: Database) throws(DatabaseError) {

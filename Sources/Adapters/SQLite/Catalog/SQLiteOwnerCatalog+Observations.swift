@@ -2,13 +2,10 @@ package import QuloudCore
 
 extension SQLiteOwnerCatalog: ObservationCatalog {
     package func observations(_ kind: ObservationKind) throws(CatalogError) -> [String: [UInt8]] {
-        try read { (database) throws(DatabaseError) in
-            let rows = try database.rows(
-                "SELECT subject, record FROM observations WHERE kind = ?", .text(kind.rawValue)
-            ) {
-                ($0.text(0), $0.bytes(1))
-            }
-            return Dictionary(rows, uniquingKeysWith: { $1 })
+        try dictionary(
+            "SELECT subject, record FROM observations WHERE kind = ?", .text(kind.rawValue)
+        ) {
+            ($0.text(0), $0.bytes(1))
         }
     }
 

@@ -35,16 +35,13 @@ extension SQLiteOwnerCatalog: RecordCatalog {
     }
 
     package func records(since day: Int) throws(CatalogError) -> [NodeID: NodeRecord] {
-        try read { (database) throws(DatabaseError) in
-            let rows = try database.rows(
-                """
-                SELECT node, sum(proofs), sum(failures), sum(answered), sum(missed), sum(challenges), sum(milliseconds)
-                FROM node_days WHERE day >= ? GROUP BY node
-                """, .integer(day)
-            ) { (row) throws(DatabaseError) in
-                (try row.id(0) as NodeID, Self.record(row))
-            }
-            return Dictionary(rows, uniquingKeysWith: { $1 })
+        try dictionary(
+            """
+            SELECT node, sum(proofs), sum(failures), sum(answered), sum(missed), sum(challenges), sum(milliseconds)
+            FROM node_days WHERE day >= ? GROUP BY node
+            """, .integer(day)
+        ) { (row) throws(DatabaseError) in
+            (try row.id(0) as NodeID, Self.record(row))
         }
     }
 
@@ -64,14 +61,12 @@ extension SQLiteOwnerCatalog: RecordCatalog {
     package func proofs(
         on node: NodeID, after start: Timestamp, upTo end: Timestamp
     ) throws(CatalogError) -> Int {
-        try read { (database) throws(DatabaseError) in
-            try database.first(
-                """
-                SELECT count(*) FROM replicas INDEXED BY replicas_by_proof
-                WHERE state <= 2 AND node = (SELECT key FROM nodes WHERE id = ?) AND proven_at > ? AND proven_at <= ?
-                """, .id(node), .time(start), .time(end)
-            ) { $0.int(0) } ?? 0
-        }
+        try first(
+            """
+            SELECT count(*) FROM replicas INDEXED BY replicas_by_proof
+            WHERE state <= 2 AND node = (SELECT key FROM nodes WHERE id = ?) AND proven_at > ? AND proven_at <= ?
+            """, .id(node), .time(start), .time(end)
+        ) { $0.int(0) } ?? 0
     }
 
     private static func record(_ row: Row) -> NodeRecord {

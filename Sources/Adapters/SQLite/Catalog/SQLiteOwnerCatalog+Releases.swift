@@ -12,28 +12,24 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
     }
 
     package func chunks(numberedAfter number: Int, limit: Int) throws(CatalogError) -> [NumberedChunk] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT number, id, sealed_size FROM chunks
-                WHERE number > ? AND number <= (SELECT settled FROM totals) AND whole IS NULL ORDER BY number LIMIT ?
-                """, .integer(number), .integer(max(limit, 0))
-            ) { (row) throws(DatabaseError) in
-                NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
-            }
+        try rows(
+            """
+            SELECT number, id, sealed_size FROM chunks
+            WHERE number > ? AND number <= (SELECT settled FROM totals) AND whole IS NULL ORDER BY number LIMIT ?
+            """, .integer(number), .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in
+            NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
         }
     }
 
     package func unfinishedChunks(numberedAfter number: Int, limit: Int) throws(CatalogError) -> [NumberedChunk] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT number, id, sealed_size FROM chunks
-                WHERE number > max(?, (SELECT settled FROM totals)) AND whole IS NULL ORDER BY number LIMIT ?
-                """, .integer(number), .integer(max(limit, 0))
-            ) { (row) throws(DatabaseError) in
-                NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
-            }
+        try rows(
+            """
+            SELECT number, id, sealed_size FROM chunks
+            WHERE number > max(?, (SELECT settled FROM totals)) AND whole IS NULL ORDER BY number LIMIT ?
+            """, .integer(number), .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in
+            NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
         }
     }
 
@@ -86,27 +82,22 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
     }
 
     package func pendingReleases() throws(CatalogError) -> [NodeID: PendingReleases] {
-        try read { (database) throws(DatabaseError) in
-            let found = try database.rows(
-                """
-                SELECT n.id, count(*), sum(r.sealed_size) FROM releases r JOIN nodes n ON n.key = r.node GROUP BY r.node
-                """
-            ) { (row) throws(DatabaseError) in
-                (try row.id(0) as NodeID, PendingReleases(copies: row.int(1), bytes: row.integer(2)))
-            }
-            return Dictionary(found, uniquingKeysWith: { $1 })
+        try dictionary(
+            """
+            SELECT n.id, count(*), sum(r.sealed_size) FROM releases r JOIN nodes n ON n.key = r.node GROUP BY r.node
+            """
+        ) { (row) throws(DatabaseError) in
+            (try row.id(0) as NodeID, PendingReleases(copies: row.int(1), bytes: row.integer(2)))
         }
     }
 
     package func releases(at node: NodeID, by moment: Timestamp, limit: Int) throws(CatalogError) -> [ChunkHandle] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT id, epoch FROM releases INDEXED BY releases_by_time
-                WHERE node = (SELECT key FROM nodes WHERE id = ?) AND not_before <= ? LIMIT ?
-                """, .id(node), .time(moment), .integer(max(limit, 0))
-            ) { (row) throws(DatabaseError) in ChunkHandle(try row.id(0), in: EpochID(row.bits(1))) }
-        }
+        try rows(
+            """
+            SELECT id, epoch FROM releases INDEXED BY releases_by_time
+            WHERE node = (SELECT key FROM nodes WHERE id = ?) AND not_before <= ? LIMIT ?
+            """, .id(node), .time(moment), .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in ChunkHandle(try row.id(0), in: EpochID(row.bits(1))) }
     }
 
     package func noteReleased(_ chunks: [ChunkID], at node: NodeID) throws(CatalogError) {
@@ -130,16 +121,12 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
     }
 
     package func hastenReleases(at node: NodeID) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                "UPDATE releases SET not_before = 0 WHERE not_before > 0 AND node = (SELECT key FROM nodes WHERE id = ?)",
-                .id(node))
-        }
+        try change(
+            "UPDATE releases SET not_before = 0 WHERE not_before > 0 AND node = (SELECT key FROM nodes WHERE id = ?)",
+            .id(node))
     }
 
     package func dropReleases(endedBefore moment: Timestamp) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run("DELETE FROM releases WHERE lease_until < ?", .time(moment))
-        }
+        try change("DELETE FROM releases WHERE lease_until < ?", .time(moment))
     }
 }

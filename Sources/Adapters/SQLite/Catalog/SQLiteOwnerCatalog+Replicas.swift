@@ -101,14 +101,12 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
     package func replicasDue(
         by moment: Timestamp, on node: NodeID, limit: Int
     ) throws(CatalogError) -> [Replica] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_audit ON r.node = n.key
-                CROSS JOIN chunks c ON c.number = r.chunk
-                WHERE n.id = ? AND r.state <= 2 AND r.next_audit <= ? ORDER BY r.next_audit LIMIT ?
-                """, .id(node), .time(moment), .integer(max(limit, 0)), map: ReplicaRows.replica)
-        }
+        try rows(
+            """
+            SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_audit ON r.node = n.key
+            CROSS JOIN chunks c ON c.number = r.chunk
+            WHERE n.id = ? AND r.state <= 2 AND r.next_audit <= ? ORDER BY r.next_audit LIMIT ?
+            """, .id(node), .time(moment), .integer(max(limit, 0)), map: ReplicaRows.replica)
     }
 
     package func nextAudits() throws(CatalogError) -> [NodeID: Timestamp] {
@@ -129,36 +127,32 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
         after position: (end: Timestamp, chunk: ChunkID)?,
         limit: Int
     ) throws(CatalogError) -> [Replica] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_lease ON r.node = n.key
-                CROSS JOIN chunks c ON c.number = r.chunk
-                WHERE n.id = ?1 AND r.state <= 2 AND r.lease_until >= ?2 AND r.lease_until < ?3
-                    AND (r.lease_until > ?2 OR ?4 IS NULL OR r.ordinal > ?4 OR (r.ordinal = ?4 AND c.id > ?5))
-                ORDER BY r.lease_until, r.ordinal, c.id LIMIT ?6
-                """,
-                .id(node), .time(position?.end ?? start), .time(end),
-                position.map { ReplicaRows.ordinal(of: $0.chunk) } ?? .null,
-                position.map { .id($0.chunk) } ?? .null, .integer(max(limit, 0)), map: ReplicaRows.replica)
-        }
+        try rows(
+            """
+            SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_lease ON r.node = n.key
+            CROSS JOIN chunks c ON c.number = r.chunk
+            WHERE n.id = ?1 AND r.state <= 2 AND r.lease_until >= ?2 AND r.lease_until < ?3
+                AND (r.lease_until > ?2 OR ?4 IS NULL OR r.ordinal > ?4 OR (r.ordinal = ?4 AND c.id > ?5))
+            ORDER BY r.lease_until, r.ordinal, c.id LIMIT ?6
+            """,
+            .id(node), .time(position?.end ?? start), .time(end),
+            position.map { ReplicaRows.ordinal(of: $0.chunk) } ?? .null,
+            position.map { .id($0.chunk) } ?? .null, .integer(max(limit, 0)), map: ReplicaRows.replica)
     }
 
     package func replicasLostBySilence(
         on node: NodeID, after chunk: ChunkID?, limit: Int
     ) throws(CatalogError) -> [Replica] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT \(ReplicaRows.columns) FROM nodes n
-                CROSS JOIN replicas r INDEXED BY replicas_lost_by_silence ON r.node = n.key
-                CROSS JOIN chunks c ON c.number = r.chunk
-                WHERE n.id = ?1 AND r.state = 3 AND r.detail = 3 AND r.ordinal >= ?2 AND (r.ordinal > ?2 OR c.id > ?3)
-                ORDER BY r.ordinal, c.id LIMIT ?4
-                """,
-                .id(node), chunk.map { ReplicaRows.ordinal(of: $0) } ?? .integer(Int64.min),
-                chunk.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: ReplicaRows.replica)
-        }
+        try rows(
+            """
+            SELECT \(ReplicaRows.columns) FROM nodes n
+            CROSS JOIN replicas r INDEXED BY replicas_lost_by_silence ON r.node = n.key
+            CROSS JOIN chunks c ON c.number = r.chunk
+            WHERE n.id = ?1 AND r.state = 3 AND r.detail = 3 AND r.ordinal >= ?2 AND (r.ordinal > ?2 OR c.id > ?3)
+            ORDER BY r.ordinal, c.id LIMIT ?4
+            """,
+            .id(node), chunk.map { ReplicaRows.ordinal(of: $0) } ?? .integer(Int64.min),
+            chunk.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: ReplicaRows.replica)
     }
 
     package func replicas(
@@ -201,10 +195,8 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
     }
 
     package func nodes() throws(CatalogError) -> [KnownNode] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                "SELECT id, agreement_key, label, last_seen FROM nodes ORDER BY id", map: ReplicaRows.node)
-        }
+        try rows(
+            "SELECT id, agreement_key, label, last_seen FROM nodes ORDER BY id", map: ReplicaRows.node)
     }
 
     package func saw(_ nodes: [KnownNode]) throws(CatalogError) {

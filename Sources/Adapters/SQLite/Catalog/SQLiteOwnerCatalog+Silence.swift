@@ -2,12 +2,9 @@ package import QuloudCore
 
 extension SQLiteOwnerCatalog {
     package func silences() throws(CatalogError) -> [NodeID: Silence] {
-        try read { (database) throws(DatabaseError) in
-            let found = try database.rows(
-                "SELECT id, silent, owes_proof, missed_at FROM nodes WHERE missed_at IS NOT NULL"
-            ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, ReplicaRows.silence(row, from: 1)) }
-            return Dictionary(found, uniquingKeysWith: { $1 })
-        }
+        try dictionary(
+            "SELECT id, silent, owes_proof, missed_at FROM nodes WHERE missed_at IS NOT NULL"
+        ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, ReplicaRows.silence(row, from: 1)) }
     }
 
     @discardableResult

@@ -48,9 +48,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func ring() throws(CatalogError) -> [UInt8]? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT sealed FROM ring") { $0.bytes(0) }
-        }
+        try first("SELECT sealed FROM ring") { $0.bytes(0) }
     }
 
     package func keepRing(_ sealed: [UInt8]) throws(CatalogError) {
@@ -62,19 +60,15 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func unlearnt() throws(CatalogError) -> Set<SnapshotID> {
-        try read { (database) throws(DatabaseError) in
-            Set(
-                try database.rows("SELECT id FROM snapshots WHERE NOT is_learnt AND forgotten_at IS NULL") {
-                    (row) throws(DatabaseError) in
-                    try row.id(0)
-                })
-        }
+        Set(
+            try rows("SELECT id FROM snapshots WHERE NOT is_learnt AND forgotten_at IS NULL") {
+                (row) throws(DatabaseError) in
+                try row.id(0)
+            })
     }
 
     package func noteLearnt(_ snapshot: SnapshotID) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run("UPDATE snapshots SET is_learnt = 1 WHERE id = ?", .id(snapshot))
-        }
+        try change("UPDATE snapshots SET is_learnt = 1 WHERE id = ?", .id(snapshot))
     }
 
     /// Inserts, or replaces by id. Whether its chunks are known stays as it is.
@@ -120,11 +114,9 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func history() throws(CatalogError) -> [HeadMark] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows("SELECT sequence, hash FROM history ORDER BY sequence, hash") {
-                (row) throws(DatabaseError) in
-                HeadMark(sequence: row.ordered(0), hash: try row.bytes32(1))
-            }
+        try rows("SELECT sequence, hash FROM history ORDER BY sequence, hash") {
+            (row) throws(DatabaseError) in
+            HeadMark(sequence: row.ordered(0), hash: try row.bytes32(1))
         }
     }
 
@@ -144,23 +136,18 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func headKeepers() throws(CatalogError) -> Set<NodeID> {
-        try read { (database) throws(DatabaseError) in
-            Set(
-                try database.rows(
-                    """
-                    SELECT k.node FROM head_keepers k JOIN head h ON h.sequence = k.sequence
-                    JOIN nodes n ON n.id = k.node WHERE n.counting > 0
-                    """
-                ) { (row) throws(DatabaseError) in try row.id(0) })
-        }
+        Set(
+            try rows(
+                """
+                SELECT k.node FROM head_keepers k JOIN head h ON h.sequence = k.sequence
+                JOIN nodes n ON n.id = k.node WHERE n.counting > 0
+                """
+            ) { (row) throws(DatabaseError) in try row.id(0) })
     }
 
     package func acknowledgedHeads() throws(CatalogError) -> [NodeID: UInt64] {
-        try read { (database) throws(DatabaseError) in
-            let rows = try database.rows("SELECT node, sequence FROM head_keepers") { (row) throws(DatabaseError) in
-                (try row.id(0) as NodeID, row.bits(1))
-            }
-            return Dictionary(rows, uniquingKeysWith: { $1 })
+        try dictionary("SELECT node, sequence FROM head_keepers") { (row) throws(DatabaseError) in
+            (try row.id(0) as NodeID, row.bits(1))
         }
     }
 
@@ -220,22 +207,17 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func add(_ mailbox: MailboxRecord) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                """
-                INSERT INTO mailboxes (id, number, created_at) VALUES (?, ?, ?)
-                ON CONFLICT (id) DO UPDATE SET number = excluded.number, created_at = excluded.created_at
-                """, .id(mailbox.id), .ordered(mailbox.number), .time(mailbox.createdAt))
-        }
+        try change(
+            """
+            INSERT INTO mailboxes (id, number, created_at) VALUES (?, ?, ?)
+            ON CONFLICT (id) DO UPDATE SET number = excluded.number, created_at = excluded.created_at
+            """, .id(mailbox.id), .ordered(mailbox.number), .time(mailbox.createdAt))
     }
 
     package func mailboxes() throws(CatalogError) -> [MailboxRecord] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows("SELECT id, number, created_at FROM mailboxes ORDER BY created_at DESC, number DESC, id")
-            {
-                (row) throws(DatabaseError) in
-                MailboxRecord(id: try row.id(0), number: row.ordered(1), createdAt: row.time(2))
-            }
+        try rows("SELECT id, number, created_at FROM mailboxes ORDER BY created_at DESC, number DESC, id") {
+            (row) throws(DatabaseError) in
+            MailboxRecord(id: try row.id(0), number: row.ordered(1), createdAt: row.time(2))
         }
     }
 
@@ -250,51 +232,41 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func lastAudit() throws(CatalogError) -> AuditNote? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT finished_at, challenged, valid, suspect, lost FROM last_audit") { row in
-                AuditNote(
-                    finishedAt: row.time(0), challenged: row.int(1), valid: row.int(2), suspect: row.int(3),
-                    lost: row.int(4))
-            }
+        try first("SELECT finished_at, challenged, valid, suspect, lost FROM last_audit") { row in
+            AuditNote(
+                finishedAt: row.time(0), challenged: row.int(1), valid: row.int(2), suspect: row.int(3),
+                lost: row.int(4))
         }
     }
 
     package func note(_ drill: DrillNote) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                """
-                INSERT OR REPLACE INTO drills (backup_set, finished_at, files, bytes, failed, first_file)
-                VALUES (?, ?, ?, ?, ?, ?)
-                """, .text(drill.set), .time(drill.finishedAt), .integer(drill.files), .integer(drill.bytes),
-                .integer(drill.failed), .integer(drill.firstFile))
-        }
+        try change(
+            """
+            INSERT OR REPLACE INTO drills (backup_set, finished_at, files, bytes, failed, first_file)
+            VALUES (?, ?, ?, ?, ?, ?)
+            """, .text(drill.set), .time(drill.finishedAt), .integer(drill.files), .integer(drill.bytes),
+            .integer(drill.failed), .integer(drill.firstFile))
     }
 
     package func drills() throws(CatalogError) -> [DrillNote] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                "SELECT backup_set, finished_at, files, bytes, failed, first_file FROM drills ORDER BY backup_set"
-            ) { row in
-                DrillNote(
-                    set: row.text(0), finishedAt: row.time(1), files: row.int(2), bytes: row.integer(3),
-                    failed: row.int(4), firstFile: row.integer(5))
-            }
+        try rows(
+            "SELECT backup_set, finished_at, files, bytes, failed, first_file FROM drills ORDER BY backup_set"
+        ) { row in
+            DrillNote(
+                set: row.text(0), finishedAt: row.time(1), files: row.int(2), bytes: row.integer(3),
+                failed: row.int(4), firstFile: row.integer(5))
         }
     }
 
     package func note(_ drill: DatabaseDrillNote) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                "INSERT OR REPLACE INTO database_drills (path, finished_at, problem) VALUES (?, ?, ?)",
-                .blob(drill.path), .time(drill.finishedAt), .text(drill.problem))
-        }
+        try change(
+            "INSERT OR REPLACE INTO database_drills (path, finished_at, problem) VALUES (?, ?, ?)",
+            .blob(drill.path), .time(drill.finishedAt), .text(drill.problem))
     }
 
     package func databaseDrills() throws(CatalogError) -> [DatabaseDrillNote] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows("SELECT path, finished_at, problem FROM database_drills ORDER BY path") { row in
-                DatabaseDrillNote(path: row.bytes(0), finishedAt: row.time(1), problem: row.text(2))
-            }
+        try rows("SELECT path, finished_at, problem FROM database_drills ORDER BY path") { row in
+            DatabaseDrillNote(path: row.bytes(0), finishedAt: row.time(1), problem: row.text(2))
         }
     }
 

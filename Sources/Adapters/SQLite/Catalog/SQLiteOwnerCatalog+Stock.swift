@@ -56,23 +56,18 @@ extension SQLiteOwnerCatalog: StockCatalog {
     package func doubtsDue(
         after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
     ) throws(CatalogError) -> [Replica] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_audit ON r.node = n.key
-                CROSS JOIN chunks c ON c.number = r.chunk
-                WHERE n.id = ? AND r.state <= 2 AND r.state > 0 AND r.next_audit > ? AND r.next_audit <= ?
-                ORDER BY r.next_audit LIMIT ?
-                """, .id(node), .time(start), .time(moment), .integer(max(limit, 0)), map: ReplicaRows.replica)
-        }
+        try rows(
+            """
+            SELECT \(ReplicaRows.columns) FROM nodes n CROSS JOIN replicas r INDEXED BY replicas_by_audit ON r.node = n.key
+            CROSS JOIN chunks c ON c.number = r.chunk
+            WHERE n.id = ? AND r.state <= 2 AND r.state > 0 AND r.next_audit > ? AND r.next_audit <= ?
+            ORDER BY r.next_audit LIMIT ?
+            """, .id(node), .time(start), .time(moment), .integer(max(limit, 0)), map: ReplicaRows.replica)
     }
 
     package func stockRuns() throws(CatalogError) -> [NodeID: [UInt8]] {
-        try read { (database) throws(DatabaseError) in
-            let runs = try database.rows("SELECT n.id, s.record FROM stock_runs s JOIN nodes n ON n.key = s.node") {
-                (row) throws(DatabaseError) in (try row.id(0) as NodeID, row.bytes(1))
-            }
-            return Dictionary(runs, uniquingKeysWith: { $1 })
+        try dictionary("SELECT n.id, s.record FROM stock_runs s JOIN nodes n ON n.key = s.node") {
+            (row) throws(DatabaseError) in (try row.id(0) as NodeID, row.bytes(1))
         }
     }
 

@@ -2,19 +2,15 @@ package import QuloudCore
 
 extension SQLiteOwnerCatalog: WitnessCatalog {
     package func keep(_ word: WitnessWord) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                "INSERT OR REPLACE INTO witness_words (witness, key, note, signed_at) VALUES (?, ?, ?, ?)",
-                .id(word.witness), .bytes32(word.key), .blob(word.note), .time(word.at))
-        }
+        try change(
+            "INSERT OR REPLACE INTO witness_words (witness, key, note, signed_at) VALUES (?, ?, ?, ?)",
+            .id(word.witness), .bytes32(word.key), .blob(word.note), .time(word.at))
     }
 
     package func witnessWords() throws(CatalogError) -> [WitnessWord] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows("SELECT witness, key, note, signed_at FROM witness_words ORDER BY witness") {
-                (row) throws(DatabaseError) in
-                WitnessWord(witness: try row.id(0), key: try row.bytes32(1), note: row.bytes(2), at: row.time(3))
-            }
+        try rows("SELECT witness, key, note, signed_at FROM witness_words ORDER BY witness") {
+            (row) throws(DatabaseError) in
+            WitnessWord(witness: try row.id(0), key: try row.bytes32(1), note: row.bytes(2), at: row.time(3))
         }
     }
 
@@ -32,21 +28,17 @@ extension SQLiteOwnerCatalog: WitnessCatalog {
     }
 
     package func settle(_ other: [UInt8], at moment: Timestamp) throws(CatalogError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                "UPDATE fork_evidence SET settled_at = ? WHERE other = ? AND settled_at IS NULL", .time(moment),
-                .blob(other))
-        }
+        try change(
+            "UPDATE fork_evidence SET settled_at = ? WHERE other = ? AND settled_at IS NULL", .time(moment),
+            .blob(other))
     }
 
     package func forkEvidence() throws(CatalogError) -> [ForkEvidence] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows("SELECT witness, own, other, found_at, settled_at FROM fork_evidence ORDER BY number") {
-                (row) throws(DatabaseError) in
-                ForkEvidence(
-                    witness: try row.id(0), own: row.bytes(1), other: row.bytes(2), foundAt: row.time(3),
-                    settledAt: row.optionalTime(4))
-            }
+        try rows("SELECT witness, own, other, found_at, settled_at FROM fork_evidence ORDER BY number") {
+            (row) throws(DatabaseError) in
+            ForkEvidence(
+                witness: try row.id(0), own: row.bytes(1), other: row.bytes(2), foundAt: row.time(3),
+                settledAt: row.optionalTime(4))
         }
     }
 }

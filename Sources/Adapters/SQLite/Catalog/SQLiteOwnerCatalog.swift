@@ -5,7 +5,9 @@ import QuloudSystem
 ///
 /// It owns the one connection that writes and checkpoints, on a queue of its own, so that waiting for the disk never holds
 /// a thread of Swift's pool. A call that has begun runs to its end: cancelling its task changes nothing.
-package actor SQLiteOwnerCatalog {
+package actor SQLiteOwnerCatalog: DatabaseActor {
+    typealias PortError = CatalogError
+
     private nonisolated let executor: any SerialExecutor
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
     private var database: Database?
@@ -65,12 +67,6 @@ package actor SQLiteOwnerCatalog {
     func read<Value>(_ body: (Database) throws(DatabaseError) -> Value) throws(CatalogError) -> Value {
         guard let database else { throw CatalogError(.failed, "the catalog is closed") }
         do throws(DatabaseError) { return try body(database) } catch { throw CatalogError(error) }
-    }
-
-    func write<Value>(_ body: (Database) throws(DatabaseError) -> Value) throws(CatalogError) -> Value {
-        try read { (database) throws(DatabaseError) in
-            try database.transaction { () throws(DatabaseError) in try body(database) }
-        }
     }
 }
 

@@ -64,11 +64,9 @@ extension SQLiteChunkIndex: HeadStore {
     }
 
     package func earlierHeads(for key: HeadKey) throws(ChunkIndexError) -> [[UInt8]] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                "SELECT record FROM earlier_heads WHERE key = ? ORDER BY replaced_at DESC", .id(key)
-            ) { $0.bytes(0) }
-        }
+        try rows(
+            "SELECT record FROM earlier_heads WHERE key = ? ORDER BY replaced_at DESC", .id(key)
+        ) { $0.bytes(0) }
     }
 
     private static func present(
@@ -83,8 +81,6 @@ extension SQLiteChunkIndex: HeadStore {
     }
 
     package func head(for key: HeadKey) throws(ChunkIndexError) -> [UInt8]? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT record FROM heads WHERE key = ?", .id(key)) { $0.bytes(0) }
-        }
+        try first("SELECT record FROM heads WHERE key = ?", .id(key)) { $0.bytes(0) }
     }
 }

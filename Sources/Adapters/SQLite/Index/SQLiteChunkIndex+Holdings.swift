@@ -41,39 +41,31 @@ extension SQLiteChunkIndex: ChunkIndex {
     }
 
     package func hasGroup(_ tag: [UInt8], otherThan chunk: ChunkID) throws(ChunkIndexError) -> Bool {
-        try read { (database) throws(DatabaseError) in
-            try database.first(
-                "SELECT 1 FROM holdings WHERE group_tag = ? AND chunk <> ? LIMIT 1", .blob(tag), .id(chunk)
-            ) { _ in true } ?? false
-        }
+        try first(
+            "SELECT 1 FROM holdings WHERE group_tag = ? AND chunk <> ? LIMIT 1", .blob(tag), .id(chunk)
+        ) { _ in true } ?? false
     }
 
     package func stock(
         of member: [UInt8], after chunk: ChunkID?, before moment: Timestamp, limit: Int
     ) throws(ChunkIndexError) -> [Holding] {
-        try read { (database) throws(DatabaseError) in
-            // The empty blob comes before every id.
-            try database.rows(
-                """
-                SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_chunk
-                WHERE chunk > ? AND member_tag = ? AND state = 0 AND stored_at < ? ORDER BY chunk LIMIT ?
-                """, chunk.map { .id($0) } ?? .blob([]), .blob(member), .time(moment), .integer(max(limit, 0)),
-                map: Self.holding)
-        }
+        // The empty blob comes before every id.
+        try rows(
+            """
+            SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_chunk
+            WHERE chunk > ? AND member_tag = ? AND state = 0 AND stored_at < ? ORDER BY chunk LIMIT ?
+            """, chunk.map { .id($0) } ?? .blob([]), .blob(member), .time(moment), .integer(max(limit, 0)),
+            map: Self.holding)
     }
 
     package func stockRecord(of member: [UInt8]) throws(ChunkIndexError) -> [UInt8]? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT record FROM stock_records WHERE member_tag = ?", .blob(member)) { $0.bytes(0) }
-        }
+        try first("SELECT record FROM stock_records WHERE member_tag = ?", .blob(member)) { $0.bytes(0) }
     }
 
     package func keep(stockRecord: [UInt8], of member: [UInt8]) throws(ChunkIndexError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run(
-                "INSERT OR REPLACE INTO stock_records (member_tag, record) VALUES (?, ?)", .blob(member),
-                .blob(stockRecord))
-        }
+        try change(
+            "INSERT OR REPLACE INTO stock_records (member_tag, record) VALUES (?, ?)", .blob(member),
+            .blob(stockRecord))
     }
 
     package func remove(_ keys: [HoldingKey]) throws(ChunkIndexError) {
@@ -85,71 +77,58 @@ extension SQLiteChunkIndex: ChunkIndex {
     package var takesChanges: Bool { (try? read { $0.takesChanges }) ?? false }
 
     package func usage() throws(ChunkIndexError) -> HolderUsage {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT chunks, stored_bytes, trashed, damaged, missing FROM usage") { row in
-                var usage = HolderUsage()
-                usage.chunks = row.int(0)
-                usage.storedBytes = row.integer(1)
-                usage.trashedChunks = row.int(2)
-                usage.damagedChunks = row.int(3)
-                usage.missingChunks = row.int(4)
-                return usage
-            } ?? HolderUsage()
-        }
+        try first("SELECT chunks, stored_bytes, trashed, damaged, missing FROM usage") { row in
+            var usage = HolderUsage()
+            usage.chunks = row.int(0)
+            usage.storedBytes = row.integer(1)
+            usage.trashedChunks = row.int(2)
+            usage.damagedChunks = row.int(3)
+            usage.missingChunks = row.int(4)
+            return usage
+        } ?? HolderUsage()
     }
 
     package func usageByMember() throws(ChunkIndexError) -> [[UInt8]: MemberUsage] {
-        try read { (database) throws(DatabaseError) in
-            let rows = try database.rows("SELECT tag, chunks, stored_bytes, needed_bytes FROM member_usage") { row in
-                (
-                    row.bytes(0),
-                    MemberUsage(chunks: row.int(1), storedBytes: row.integer(2), neededBytes: row.integer(3))
-                )
-            }
-            return Dictionary(rows, uniquingKeysWith: { $1 })
+        try dictionary("SELECT tag, chunks, stored_bytes, needed_bytes FROM member_usage") { row in
+            (
+                row.bytes(0),
+                MemberUsage(chunks: row.int(1), storedBytes: row.integer(2), neededBytes: row.integer(3))
+            )
         }
     }
 
     package func discarded(before moment: Timestamp, limit: Int) throws(ChunkIndexError) -> [Holding] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                "SELECT \(Self.columns) FROM holdings WHERE ends_at < ? AND state <> 0 ORDER BY ends_at, key LIMIT ?",
-                .time(moment), .integer(max(limit, 0)), map: Self.holding)
-        }
+        try rows(
+            "SELECT \(Self.columns) FROM holdings WHERE ends_at < ? AND state <> 0 ORDER BY ends_at, key LIMIT ?",
+            .time(moment), .integer(max(limit, 0)), map: Self.holding)
     }
 
     package func expired(
         of member: [UInt8]?, before moment: Timestamp, limit: Int
     ) throws(ChunkIndexError) -> [Holding] {
-        try read { (database) throws(DatabaseError) in
-            try database.rows(
-                """
-                SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_end
-                WHERE ends_at < ?1 AND state = 0 AND (?2 IS NULL OR member_tag = ?2) ORDER BY ends_at, key LIMIT ?3
-                """, .time(moment), member.map { .blob($0) } ?? .null, .integer(max(limit, 0)), map: Self.holding)
-        }
+        try rows(
+            """
+            SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_end
+            WHERE ends_at < ?1 AND state = 0 AND (?2 IS NULL OR member_tag = ?2) ORDER BY ends_at, key LIMIT ?3
+            """, .time(moment), member.map { .blob($0) } ?? .null, .integer(max(limit, 0)), map: Self.holding)
     }
 
     package func lastLeases(before moment: Timestamp) throws(ChunkIndexError) -> [Holding] {
-        try read { (database) throws(DatabaseError) in
-            // With a single max(), SQLite takes the other columns from the row that has the maximum.
-            try database.rows(
-                """
-                SELECT \(Self.columns), max(lease_until) FROM holdings INDEXED BY holdings_by_end
-                WHERE ends_at < ? AND state = 0 AND member_tag IS NOT NULL GROUP BY member_tag
-                HAVING sum(stored_size) = (SELECT needed_bytes FROM member_usage WHERE tag = member_tag)
-                ORDER BY member_tag
-                """, .time(moment), map: Self.holding)
-        }
+        // With a single max(), SQLite takes the other columns from the row that has the maximum.
+        try rows(
+            """
+            SELECT \(Self.columns), max(lease_until) FROM holdings INDEXED BY holdings_by_end
+            WHERE ends_at < ? AND state = 0 AND member_tag IS NOT NULL GROUP BY member_tag
+            HAVING sum(stored_size) = (SELECT needed_bytes FROM member_usage WHERE tag = member_tag)
+            ORDER BY member_tag
+            """, .time(moment), map: Self.holding)
     }
 
     package func holdings(after key: HoldingKey?, limit: Int) throws(ChunkIndexError) -> [Holding] {
-        try read { (database) throws(DatabaseError) in
-            // The empty blob comes before every key.
-            try database.rows(
-                "SELECT \(Self.columns) FROM holdings WHERE key > ? ORDER BY key LIMIT ?",
-                key.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.holding)
-        }
+        // The empty blob comes before every key.
+        try rows(
+            "SELECT \(Self.columns) FROM holdings WHERE key > ? ORDER BY key LIMIT ?",
+            key.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.holding)
     }
 
     private static func holding(_ row: Row) throws(DatabaseError) -> Holding {

@@ -5,7 +5,9 @@ import QuloudSystem
 ///
 /// It owns the one connection that writes and checkpoints, on a queue of its own, so that waiting for the disk never holds
 /// a thread of Swift's pool. A call that has begun runs to its end: cancelling its task changes nothing.
-package actor SQLiteChunkIndex {
+package actor SQLiteChunkIndex: DatabaseActor {
+    typealias PortError = ChunkIndexError
+
     private nonisolated let executor: any SerialExecutor
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
     private var database: Database?
@@ -52,16 +54,12 @@ package actor SQLiteChunkIndex {
 
     /// The store whose blobs this index tells of; `nil` in one that was just made.
     package func storeID() throws(ChunkIndexError) -> StoreID? {
-        try read { (database) throws(DatabaseError) in
-            try database.first("SELECT id FROM store") { (row) throws(DatabaseError) in try row.id(0) }
-        }
+        try first("SELECT id FROM store") { (row) throws(DatabaseError) in try row.id(0) }
     }
 
     /// From now on it tells of this store; durable on return.
     package func belong(to store: StoreID) throws(ChunkIndexError) {
-        try write { (database) throws(DatabaseError) in
-            try database.run("INSERT OR REPLACE INTO store (only, id) VALUES (1, ?)", .id(store))
-        }
+        try change("INSERT OR REPLACE INTO store (only, id) VALUES (1, ?)", .id(store))
     }
 
     /// See `Database.machineSteps`.
@@ -77,12 +75,6 @@ package actor SQLiteChunkIndex {
             let failure = ChunkIndexError(error)
             if case .damaged = failure { damage = failure }
             throw failure
-        }
-    }
-
-    func write<Value>(_ body: (Database) throws(DatabaseError) -> Value) throws(ChunkIndexError) -> Value {
-        try read { (database) throws(DatabaseError) in
-            try database.transaction { () throws(DatabaseError) in try body(database) }
         }
     }
 }
