@@ -34,11 +34,7 @@ final class FileBlobBatch: BlobBatch {
     }
 
     func commit() async throws(BlobStoreError) {
-        let taken = staged.withLock { staged in
-            defer { staged = nil }
-            return staged
-        }
-        guard let group = taken else { throw .committedBefore }
+        guard let group = staged.withLock({ $0.take() }) else { throw .committedBefore }
         let places = group.map(\.place)
         do throws(BlobStoreError) {
             try store.refuseIfDegraded()

@@ -131,37 +131,27 @@ final class FileRestoreFile: RestoreFile {
     /// Network and FUSE file systems may store a file only when a descriptor is closed, and report a failure only there.
     /// Closing a duplicate finds that out before the file replaces anything, and keeps the lock.
     private func flush() throws(TreeError) {
-        do throws(Errno) {
+        try TreeError.catching { () throws(Errno) in
             let duplicate = withExtendedLifetime(file) { fcntl(file.number, F_DUPFD_CLOEXEC, 0) }
             guard duplicate >= 0 else { throw Errno(errno, "duplicate") }
             try FileDescriptor(duplicate).close()
-        } catch {
-            throw TreeError(error)
         }
     }
 
     private func setSize(_ size: Int64) throws(TreeError) {
         guard end.load(ordering: .relaxed) != size else { return }
-        do {
-            try file.truncate(to: size)
-        } catch {
-            throw TreeError(error)
-        }
+        try TreeError.catching { () throws(Errno) in try file.truncate(to: size) }
     }
 
     /// Blocking.
     func writeNow(_ bytes: [UInt8]) throws(TreeError) {
-        do {
-            try file.write(bytes)
-        } catch {
-            throw TreeError(error)
-        }
+        try TreeError.catching { () throws(Errno) in try file.write(bytes) }
         note(end: Int64(bytes.count))
     }
 
     /// Blocking: everything that is in another file, with its holes.
     func copyNow(_ other: FileDescriptor, size: Int64) throws(TreeError) {
-        do throws(Errno) {
+        try TreeError.catching { () throws(Errno) in
             for range in try other.dataRanges(size: size) {
                 var offset = range.lowerBound
                 while offset < range.upperBound {
@@ -173,8 +163,6 @@ final class FileRestoreFile: RestoreFile {
                     note(end: offset)
                 }
             }
-        } catch {
-            throw TreeError(error)
         }
     }
 

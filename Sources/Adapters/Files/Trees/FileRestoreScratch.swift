@@ -16,11 +16,7 @@ package final class FileRestoreScratch: RestoreScratch {
     ///   - overwrite: what lies there is replaced.
     package init(for target: SystemPath, overwrite: Bool) throws(TreeError) {
         let (parent, name) = target.parentAndName
-        do throws(Errno) {
-            folder = try RestoreFolder(parent, overwrite: overwrite)
-        } catch {
-            throw TreeError(error)
-        }
+        folder = try TreeError.catching { () throws(Errno) in try RestoreFolder(parent, overwrite: overwrite) }
         try folder.refuseTaken(name, in: folder.root)
         self.name = name
         let own = RestoreNames.temporary()
@@ -35,12 +31,10 @@ package final class FileRestoreScratch: RestoreScratch {
     package func publish(_ path: TreePath) async throws(TreeError) -> [String] {
         try await pool.run { [folder, name, scratch] () throws(TreeError) in
             let temporary = RestoreNames.temporary()
-            do throws(Errno) {
+            try TreeError.catching { () throws(Errno) in
                 let directory = try FileDescriptor.open(scratch.path.appending(path.parent), O_RDONLY | O_DIRECTORY)
                 try directory.rename(Array(path.name), in: directory, to: temporary)
                 try folder.root.rename(temporary, in: directory, to: temporary)
-            } catch {
-                throw TreeError(error)
             }
             let logs = folder.logs(of: name, in: folder.root)
             try folder.publish(temporary, as: name, in: folder.root)

@@ -13,11 +13,7 @@ package final class FileRestoreTree: RestoreTree {
     /// Opens the folder at `root`, made with its parents where missing; a few blocking calls.
     /// - Parameter overwrite: entries in the way are replaced, except directories that are not empty.
     package init(root: SystemPath, overwrite: Bool) throws(TreeError) {
-        do {
-            folder = try RestoreFolder(root, overwrite: overwrite)
-        } catch {
-            throw TreeError(error)
-        }
+        folder = try TreeError.catching { () throws(Errno) in try RestoreFolder(root, overwrite: overwrite) }
     }
 
     package var overwrites: Bool { folder.overwrite }
@@ -111,11 +107,8 @@ package final class FileRestoreTree: RestoreTree {
     package func setAttributes(_ attributes: EntryAttributes, of path: TreePath) async throws(TreeError) -> [String] {
         try await pool.run { [folder] () throws(TreeError) in
             let (directory, name) = try folder.place(path)
-            do throws(Errno) {
-                return AttributeWriter.apply(attributes, to: .open(try directory.openForReading(name)))
-            } catch {
-                throw TreeError(error)
-            }
+            let entry = try TreeError.catching { () throws(Errno) in try directory.openForReading(name) }
+            return AttributeWriter.apply(attributes, to: .open(entry))
         }
     }
 
@@ -129,38 +122,39 @@ package final class FileRestoreTree: RestoreTree {
     package func makeSymlink(
         _ path: TreePath, target: [UInt8], attributes: EntryAttributes
     ) async throws(TreeError) -> [String] {
-        try await pool.run { [folder] () throws(TreeError) in
-            let (directory, name) = try folder.place(path)
-            try folder.refuseTaken(name, in: directory)
-            let temporary = RestoreNames.temporary()
-            do throws(Errno) {
-                try directory.symlink(temporary, target: target)
-            } catch {
-                try? directory.unlink(temporary)
-                throw TreeError(error)
-            }
-            let notes = AttributeWriter.apply(attributes, to: .symlink(temporary, in: directory))
-            try folder.publish(temporary, as: name, in: directory)
-            if folder.overwrite { folder.forget(path) }
-            return notes
+        try await makeEntry(path, attributes) { (directory, name) throws(Errno) in
+            try directory.symlink(name, target: target)
+            return .symlink(name, in: directory)
         }
     }
 
     package func makeSpecial(
         _ path: TreePath, _ special: SpecialFile, attributes: EntryAttributes
     ) async throws(TreeError) -> [String] {
+        try await makeEntry(path, attributes) { (directory, name) throws(Errno) in
+            try directory.make(special, as: name)
+            return .special(name, in: directory)
+        }
+    }
+
+    /// - Parameter make: makes it in a directory, under a temporary name.
+    private func makeEntry(
+        _ path: TreePath, _ attributes: EntryAttributes,
+        _ make: @escaping @Sendable (FileDescriptor, [UInt8]) throws(Errno) -> AttributeWriter.Target
+    ) async throws(TreeError) -> [String] {
         try await pool.run { [folder] () throws(TreeError) in
             let (directory, name) = try folder.place(path)
             try folder.refuseTaken(name, in: directory)
             let temporary = RestoreNames.temporary()
+            let made: AttributeWriter.Target
             do throws(Errno) {
-                try directory.make(special, as: temporary)
+                made = try make(directory, temporary)
             } catch {
                 // Some file systems fail, and leave a file.
                 try? directory.unlink(temporary)
                 throw TreeError(error)
             }
-            let notes = AttributeWriter.apply(attributes, to: .special(temporary, in: directory))
+            let notes = AttributeWriter.apply(attributes, to: made)
             try folder.publish(temporary, as: name, in: directory)
             if folder.overwrite { folder.forget(path) }
             return notes
@@ -223,14 +217,8 @@ package final class FileRestoreTree: RestoreTree {
     private static func copy(
         _ original: [UInt8], in originals: FileDescriptor, to file: FileRestoreFile
     ) throws(TreeError) -> [String] {
-        let entry: SourceEntry
-        let source: FileDescriptor
-        do throws(Errno) {
-            entry = try SourceEntries.entry(original, in: originals)
-            source = try originals.openForReading(original)
-        } catch {
-            throw TreeError(error)
-        }
+        let entry = try TreeError.catching { () throws(Errno) in try SourceEntries.entry(original, in: originals) }
+        let source = try TreeError.catching { () throws(Errno) in try originals.openForReading(original) }
         try file.copyNow(source, size: entry.stamp.size)
         return try file.finishNow(size: entry.stamp.size, attributes: entry.attributes)
     }

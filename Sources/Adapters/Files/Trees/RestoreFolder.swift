@@ -53,13 +53,11 @@ final class RestoreFolder: Sendable {
             missing.append(known)
             known = known.parent
         }
-        do {
+        try TreeError.catching { () throws(Errno) in
             for path in missing.reversed() {
                 directory = try directory.openDirectory(Array(path.name))
                 keep(directory, at: path)
             }
-        } catch {
-            throw TreeError(error)
         }
         return directory
     }
@@ -90,12 +88,7 @@ final class RestoreFolder: Sendable {
 
     /// Throws `.exists` when what was found under `name` has another one, in other letters.
     func refuseOther(_ name: [UInt8], in directory: FileDescriptor) throws(TreeError) {
-        let isExact: Bool
-        do {
-            isExact = try names.has(name, in: directory)
-        } catch {
-            throw TreeError(error)
-        }
+        let isExact = try TreeError.catching { () throws(Errno) in try names.has(name, in: directory) }
         guard isExact else { throw .collides }
     }
 

@@ -20,6 +20,11 @@ extension TreeError {
             }
         self.init(kind, error.description)
     }
+
+    /// Makes calls that fail with the system's errors.
+    static func catching<Value>(_ body: () throws(Errno) -> Value) throws(TreeError) -> Value {
+        do throws(Errno) { return try body() } catch { throw TreeError(error) }
+    }
 }
 
 extension BlockingPool {
