@@ -85,10 +85,7 @@ final class Answer<Value: Sendable>: Sendable {
     init(_ continuation: Continuation) { waiting = Mutex(continuation) }
 
     func give(_ result: Result<Value, DiscoveryError>) {
-        let continuation = waiting.withLock { waiting in
-            defer { waiting = nil }
-            return waiting
-        }
+        let continuation = waiting.withLock { $0.take() }
         continuation?.resume(returning: result)
     }
 }

@@ -13,7 +13,6 @@ package final class Workspace: Sendable {
     private let server = Mutex<ChildProcess?>(nil)
 
     var mountPoint: String { path + "/mount" }
-    var files: String { path + "/files" }
 
     /// - Parameters:
     ///   - parent: absolute.

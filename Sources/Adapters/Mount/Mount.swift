@@ -33,13 +33,8 @@ package final class Mount: Sendable {
 
     /// Answers until it is unmounted, by `end` or by anybody else.
     package func serve() async {
-        await withCheckedContinuation { continuation in
-            // The library's own threads follow from this one.
-            DispatchQueue(label: "quloud.mount").async {
-                _ = quloud_mount_serve(self.raw)
-                continuation.resume()
-            }
-        }
+        // The library's own threads follow from this one.
+        await BlockingPool(label: "quloud.mount", width: 1).run { _ = quloud_mount_serve(self.raw) }
     }
 
     package func end() { quloud_mount_end(raw) }

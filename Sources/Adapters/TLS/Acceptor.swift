@@ -42,12 +42,7 @@ final class Acceptor {
             poller.wake()
         }
 
-        func takeHandlers() -> Handlers? {
-            state.withLock { state -> Handlers? in
-                defer { state.handlers = nil }
-                return state.handlers
-            }
-        }
+        func takeHandlers() -> Handlers? { state.withLock { $0.handlers.take() } }
     }
 
     private struct Unverified {

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCore
+import QuloudSystem
 
 /// Finds the addresses of a DNS name or an address literal.
 enum AddressLookup {
@@ -26,21 +27,10 @@ enum AddressLookup {
     /// In the system's order of preference. Blocks unless `name` is a literal.
     static func blockingAddresses(of name: String) -> [IPAddress] {
         if let address = literal(name) { return [address] }
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var list: UnsafeMutablePointer<addrinfo>?
-        guard !name.utf8.contains(0), getaddrinfo(name, nil, &hints, &list) == 0, let first = list else { return [] }
-        defer { freeaddrinfo(first) }
+        guard !name.utf8.contains(0), let resolved = try? SocketAddress.resolve(name, port: nil) else { return [] }
         var addresses: [IPAddress] = []
-        var next: UnsafeMutablePointer<addrinfo>? = first
-        while let entry = next?.pointee {
-            next = entry.ai_next
-            guard let source = entry.ai_addr else { continue }
-            let found = SocketAddress.endpoint { target, room in
-                let count = Int(min(room, entry.ai_addrlen))
-                UnsafeMutableRawPointer(target).copyMemory(from: UnsafeRawPointer(source), byteCount: count)
-            }
-            if let found, !addresses.contains(found.ip) { addresses.append(found.ip) }
+        for address in resolved {
+            if let ip = address.endpoint?.ip, !addresses.contains(ip) { addresses.append(ip) }
         }
         return addresses
     }

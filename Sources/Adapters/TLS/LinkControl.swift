@@ -76,12 +76,7 @@ final class LinkControl: Sendable {
 
     // MARK: For the thread
 
-    func takeHandlers() -> Handlers? {
-        state.withLock { state -> Handlers? in
-            defer { state.handlers = nil }
-            return state.handlers
-        }
-    }
+    func takeHandlers() -> Handlers? { state.withLock { $0.handlers.take() } }
 
     func takeBatch(fragmentsMax: Int) -> SendQueue.Batch {
         state.withLock { $0.queue.takeBatch(fragmentsMax: fragmentsMax) }

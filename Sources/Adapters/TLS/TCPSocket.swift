@@ -76,7 +76,7 @@ extension TCPSocket {
         let socket = try make(family: address.family)
         try socket.tuneForLinks(settings)
         if endpoint.ip.scope == .global { try socket.setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: internetSegmentMax) }
-        let code = address.call { Glibc.connect(socket.number, $0, $1) }
+        let code: Int32 = address.call { Glibc.connect(socket.number, $0, $1) == 0 ? 0 : errno }
         guard code == 0 || code == EINPROGRESS else { throw Errno(code, "connect") }
         return socket
     }
@@ -126,13 +126,10 @@ extension TCPSocket {
         try socket.setOption(SOL_SOCKET, SO_REUSEADDR, to: 1)
         if endpoint.ip.isIPv6 { try socket.setOption(Int32(IPPROTO_IPV6), IPV6_V6ONLY, to: 0) }
         if awaitsAddress { try socket.setOption(Int32(IPPROTO_IP), IP_FREEBIND, to: 1) }
-        let code = address.call { Glibc.bind(socket.number, $0, $1) }
+        let code: Int32 = address.call { Glibc.bind(socket.number, $0, $1) == 0 ? 0 : errno }
         guard code == 0 else { throw Errno(code, "bind") }
         guard Glibc.listen(socket.number, 128) == 0 else { throw Errno(errno, "listen") }
-        let bound = SocketAddress.endpoint { target, room in
-            var size = room
-            _ = getsockname(socket.number, target, &size)
-        }
+        let bound = SocketAddress.own(of: socket.number)?.endpoint
         guard let bound else { throw Errno(errno, "get the socket's address") }
         return (socket, bound)
     }
@@ -140,16 +137,17 @@ extension TCPSocket {
     /// Returns nil if no connection waits, or if the one that waited has failed.
     func accept() throws(Errno) -> (socket: TCPSocket, remote: Endpoint)? {
         var (accepted, code): (Int32, Int32) = (-1, 0)
-        let remote = SocketAddress.endpoint { target, room in
-            accepted = quloud_tls_accept(number, UnsafeMutableRawPointer(target), room)
+        let address = SocketAddress.filled { target, room in
+            accepted = quloud_tls_accept(number, UnsafeMutableRawPointer(target), room.pointee)
             code = errno
+            return accepted
         }
         guard accepted >= 0 else {
             guard code == EAGAIN || code == EINTR || code == ECONNABORTED else { throw Errno(code, "accept") }
             return nil
         }
         let socket = TCPSocket(accepted)
-        guard let remote else { return nil }
+        guard let remote = address?.endpoint else { return nil }
         return (socket, remote)
     }
 

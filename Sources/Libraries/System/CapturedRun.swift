@@ -1,6 +1,3 @@
-import CSystem
-import Glibc
-
 /// Runs a short program to its end and returns what it printed.
 package enum CapturedRun {
     /// For programs that print little.
@@ -10,15 +7,12 @@ package enum CapturedRun {
         _ program: String, _ arguments: [String], outputMax: Int = 16 * 1024
     ) async throws(ChildProcess.SpawnError) -> (exit: ChildProcess.Exit, output: String) {
         // A file in memory cannot fill up and block the child, unlike a pipe.
-        let descriptor = quloud_memory_file()
-        guard descriptor >= 0 else { throw ChildProcess.SpawnError(program: program, code: -descriptor) }
-        defer { close(descriptor) }
-        let child = try await ChildProcess.spawn(program, arguments, output: descriptor)
+        let file = try memoryFile(for: program)
+        let child = try await ChildProcess.spawn(program, arguments, output: file.number)
         _ = await wait(for: child, nil)
         let exit = await child.wait()
-        var bytes = [UInt8](repeating: 0, count: outputMax)
-        let count = pread(descriptor, &bytes, bytes.count, 0)
-        return (exit, String(decoding: bytes[..<max(0, count)], as: UTF8.self))
+        let bytes = (try? file.content(countMax: outputMax)) ?? []
+        return (exit, String(decoding: bytes, as: UTF8.self))
     }
 
     /// For commands of others. Ends it, and what it started, when its time is over or the task is cancelled.
@@ -32,7 +26,7 @@ package enum CapturedRun {
         do { tail = try OutputTail(sizeMax: 4096) } catch {
             throw ChildProcess.SpawnError(program: program, code: error.code)
         }
-        let source = try input.isEmpty ? nil : file(of: input, for: program)
+        let source = try input.isEmpty ? nil : memoryFile(input, for: program)
         let child = try await ChildProcess.spawn(
             program, arguments, environment: environment, input: source?.number, output: tail.output.number)
         withExtendedLifetime(source) {}
@@ -42,13 +36,13 @@ package enum CapturedRun {
         return (exit, String(decoding: await tail.finish(), as: UTF8.self), isTimedOut)
     }
 
-    private static func file(of input: [UInt8], for program: String) throws(ChildProcess.SpawnError) -> FileDescriptor {
-        let number = quloud_memory_file()
-        guard number >= 0 else { throw ChildProcess.SpawnError(program: program, code: -number) }
-        let file = FileDescriptor(number)
-        // At its start, and without moving from there: the child begins to read where the descriptor is.
-        do { try file.write(input) } catch { throw ChildProcess.SpawnError(program: program, code: error.code) }
-        return file
+    /// A child that reads it begins at its start: writing the content does not move the descriptor.
+    static func memoryFile(
+        _ content: [UInt8] = [], for program: String
+    ) throws(ChildProcess.SpawnError) -> FileDescriptor {
+        do { return try FileDescriptor.inMemory(content) } catch {
+            throw ChildProcess.SpawnError(program: program, code: error.code)
+        }
     }
 
     /// Returns true when it had to be ended since its time was over.

@@ -148,15 +148,7 @@ private final class SpawnThread: Sendable {
     private let ready = DispatchSemaphore(value: 0)
 
     private init() {
-        var thread = pthread_t()
-        let closure = Unmanaged.passRetained(self).toOpaque()
-        pthread_create(
-            &thread, nil,
-            { closure in
-                guard let closure else { return nil }
-                Unmanaged<SpawnThread>.fromOpaque(closure).takeUnretainedValue().loop()
-            }, closure)
-        pthread_detach(thread)
+        try? SystemThread.start { self.loop() }
     }
 
     func run(_ job: @escaping @Sendable () -> Void) {

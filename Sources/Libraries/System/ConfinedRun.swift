@@ -43,7 +43,8 @@ package struct ConfinedRun: Sendable {
     }
 
     package func run() async throws(ChildProcess.SpawnError) -> Outcome {
-        let (output, errors) = (try memory(), try memory())
+        let output = try CapturedRun.memoryFile(for: program)
+        let errors = try CapturedRun.memoryFile(for: program)
         let child = try await start(
             output: output.number, errors: errors.number, fileMax: max(outputMax + 1, Self.fileMin))
         let isTimedOut = await CapturedRun.wait(for: child, timeout)
@@ -72,20 +73,12 @@ package struct ConfinedRun: Sendable {
 
     private func start(output: Int32, errors: Int32, fileMax: Int) async throws(ChildProcess.SpawnError) -> ChildProcess
     {
-        let source = try memory(input)
+        let source = try CapturedRun.memoryFile(input, for: program)
         defer { withExtendedLifetime((source, files)) {} }
         let confinement = ChildProcess.Confinement(
             descriptors: files.map(\.number), errors: errors, deniesSockets: deniesSockets, memoryMax: memoryMax,
             fileMax: fileMax)
         return try await ChildProcess.spawn(
             program, arguments, environment: environment, input: source.number, output: output, confinement)
-    }
-
-    private func memory(_ bytes: [UInt8] = []) throws(ChildProcess.SpawnError) -> FileDescriptor {
-        do {
-            return try .inMemory(bytes)
-        } catch {
-            throw ChildProcess.SpawnError(program: program, code: error.code)
-        }
     }
 }

@@ -60,25 +60,14 @@ extension FileDescriptor {
     /// Names of the extended attributes of `name` in this directory (`.` for itself), in no order. Empty where the file
     /// system has none.
     package func xattrNames(of name: [UInt8]) throws(Errno) -> [[UInt8]] {
-        let operation = "list extended attributes"
-        let path = try procPath(name, for: operation)
-        do {
-            return try Self.growing(from: 512) { (buffer: inout [CChar]) throws(Errno) in
-                try retrying(operation) { quloud_list_xattrs(path, &buffer, buffer.count) }
-            }.split(separator: 0).map { Array($0) }
-        } catch  where error.code == EOPNOTSUPP || error.code == ENOSYS {
-            return []
-        }
+        let path = try procPath(name, for: "list extended attributes")
+        return try listXattrs { quloud_list_xattrs(path, $0, $1) }
     }
 
     /// Of this open file or directory.
     package func xattrNames() throws(Errno) -> [[UInt8]] {
         do {
-            return try Self.growing(from: 512) { (buffer: inout [CChar]) throws(Errno) in
-                try retrying("list extended attributes") { quloud_list_file_xattrs(number, &buffer, buffer.count) }
-            }.split(separator: 0).map { Array($0) }
-        } catch  where error.code == EOPNOTSUPP || error.code == ENOSYS {
-            return []
+            return try listXattrs { quloud_list_file_xattrs(number, $0, $1) }
         } catch  where error.code == EBADF {
             return try xattrNames(of: [UInt8(ascii: ".")])
         }
@@ -95,16 +84,8 @@ extension FileDescriptor {
 
     /// Of this open file; `nil` when the attribute is gone or its value is longer than `sizeMax` bytes.
     package func xattr(_ attribute: [UInt8], sizeMax: Int) throws(Errno) -> [UInt8]? {
-        let operation = "read an extended attribute"
-        let attribute = try cString(attribute, for: operation)
-        do {
-            let value = try Self.growing(from: 256) { (buffer: inout [CChar]) throws(Errno) in
-                try retrying(operation) { quloud_get_file_xattr(number, attribute, &buffer, buffer.count) }
-            }
-            return value.count <= sizeMax ? value : nil
-        } catch  where error.code == ENODATA {
-            return nil
-        }
+        let attribute = try cString(attribute, for: "read an extended attribute")
+        return try readXattr(sizeMax: sizeMax) { quloud_get_file_xattr(number, attribute, $0, $1) }
     }
 
     /// `nil` when the attribute is gone or its value is longer than `sizeMax` bytes.
@@ -112,14 +93,7 @@ extension FileDescriptor {
         let operation = "read an extended attribute"
         let path = try procPath(name, for: operation)
         let attribute = try cString(attribute, for: operation)
-        do {
-            let value = try Self.growing(from: 256) { (buffer: inout [CChar]) throws(Errno) in
-                try retrying(operation) { quloud_get_xattr(path, attribute, &buffer, buffer.count) }
-            }
-            return value.count <= sizeMax ? value : nil
-        } catch  where error.code == ENODATA {
-            return nil
-        }
+        return try readXattr(sizeMax: sizeMax) { quloud_get_xattr(path, attribute, $0, $1) }
     }
 
     package func setXattr(_ attribute: [UInt8], _ value: [UInt8]) throws(Errno) {
@@ -148,18 +122,34 @@ extension FileDescriptor {
         try cString(Array("/proc/self/fd/\(number)/".utf8) + name, for: operation)
     }
 
+    /// A system call that fills a buffer of that size.
+    private typealias Filling = (UnsafeMutablePointer<CChar>, Int) -> Int
+
+    private func listXattrs(_ fill: Filling) throws(Errno) -> [[UInt8]] {
+        do {
+            return try growing("list extended attributes", from: 512, fill).split(separator: 0).map { Array($0) }
+        } catch  where error.code == EOPNOTSUPP || error.code == ENOSYS {
+            return []
+        }
+    }
+
+    private func readXattr(sizeMax: Int, _ fill: Filling) throws(Errno) -> [UInt8]? {
+        do {
+            let value = try growing("read an extended attribute", from: 256, fill)
+            return value.count <= sizeMax ? value : nil
+        } catch  where error.code == ENODATA {
+            return nil
+        }
+    }
+
     /// Reads with a buffer that grows while the value does not fit, up to what Linux allows (64 KiB).
-    private static func growing(
-        from size: Int, _ read: (inout [CChar]) throws(Errno) -> Int
-    ) throws(Errno) -> [UInt8] {
+    private func growing(_ operation: String, from size: Int, _ fill: Filling) throws(Errno) -> [UInt8] {
         var buffer = [CChar](repeating: 0, count: size)
-        while true {
-            do {
-                let count = try read(&buffer)
-                return buffer.prefix(count).map(UInt8.init(bitPattern:))
-            } catch  where error.code == ERANGE && buffer.count < 1 << 17 {
-                buffer = [CChar](repeating: 0, count: buffer.count * 4)
-            }
+        do {
+            let count = try retrying(operation) { fill(&buffer, size) }
+            return buffer.prefix(count).map(UInt8.init(bitPattern:))
+        } catch  where error.code == ERANGE && size < 1 << 17 {
+            return try growing(operation, from: size * 4, fill)
         }
     }
 }

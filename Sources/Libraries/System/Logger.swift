@@ -12,15 +12,6 @@ package struct Logger: Sendable {
         case warning
         case error
 
-        private var rank: Int {
-            switch self {
-            case .debug: 0
-            case .info: 1
-            case .warning: 2
-            case .error: 3
-            }
-        }
-
         /// As syslog and systemd count: less is worse.
         var priority: Int {
             switch self {
@@ -31,7 +22,7 @@ package struct Logger: Sendable {
             }
         }
 
-        package static func < (left: Level, right: Level) -> Bool { left.rank < right.rank }
+        package static func < (left: Level, right: Level) -> Bool { left.priority > right.priority }
     }
 
     /// How a line looks.

@@ -38,22 +38,11 @@ package struct PacketSocket: Sendable {
     }
 
     private static func make(
-        _ path: String, _ operation: String, _ call: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Int32
+        _ path: String, _ operation: String, _ call: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32
     ) throws(Errno) -> PacketSocket {
-        var address = sockaddr_un()
-        address.sun_family = sa_family_t(AF_UNIX)
-        guard path.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else {
-            throw Errno(ENAMETOOLONG, operation)
-        }
-        withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
+        guard let address = SocketAddress(unix: Array(path.utf8)) else { throw Errno(ENAMETOOLONG, operation) }
         let descriptor = FileDescriptor(Int32(try retrying("socket") { Int(socket(AF_UNIX, kind, 0)) }))
-        try descriptor.retrying(operation) {
-            withUnsafePointer(to: address) { pointer in
-                pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                    Int(call(descriptor.number, $0, socklen_t(MemoryLayout<sockaddr_un>.size)))
-                }
-            }
-        }
+        try descriptor.retrying(operation) { address.call { Int(call(descriptor.number, $0, $1)) } }
         return PacketSocket(descriptor)
     }
 

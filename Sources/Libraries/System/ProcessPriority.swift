@@ -20,13 +20,11 @@ package enum ProcessPriority {
 
     /// What the system does not permit stays as it is.
     package static func set(nice: Int, disk: Disk) {
-        guard let threads = opendir("/proc/self/task") else { return }
-        defer { closedir(threads) }
-        while let entry = readdir(threads) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            guard let thread = Int32(name) else { continue }
+        guard let threads = try? FileDescriptor.open(Array("/proc/self/task".utf8), O_RDONLY | O_DIRECTORY),
+            let names = try? threads.listedNames().names
+        else { return }
+        for name in names {
+            guard let thread = Int32(String(decoding: name.bytes, as: UTF8.self)) else { continue }
             quloud_yield(thread, Int32(clamping: nice), disk.rawValue)
         }
     }

@@ -11,20 +11,12 @@ package enum ServiceManager {
         let socket = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         guard socket >= 0 else { return }
         defer { close(socket) }
-        var address = sockaddr_un()
-        address.sun_family = sa_family_t(AF_UNIX)
         // "@" stands for the zero byte that begins a name without a file.
         let name = Array(path.utf8).enumerated().map {
             $0.offset == 0 && $0.element == UInt8(ascii: "@") ? 0 : $0.element
         }
-        guard name.count < MemoryLayout.size(ofValue: address.sun_path) else { return }
-        withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: name) }
-        let length = socklen_t(MemoryLayout<sa_family_t>.size + name.count)
+        guard let address = SocketAddress(unix: name) else { return }
         let message = Array("READY=1".utf8)
-        _ = withUnsafePointer(to: &address) { pointer in
-            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                sendto(socket, message, message.count, Int32(MSG_NOSIGNAL), $0, length)
-            }
-        }
+        _ = address.call { sendto(socket, message, message.count, Int32(MSG_NOSIGNAL), $0, $1) }
     }
 }

@@ -7,11 +7,6 @@ package enum Zstd {
     package static var version: UInt32 { ZSTD_versionNumber() }
 
     /// One frame that declares its content's size.
-    package static func compress(_ bytes: UnsafeRawBufferPointer, level: Int32) throws(ZstdError) -> [UInt8] {
-        try Compressor(level: level).compress(bytes)
-    }
-
-    /// One frame that declares its content's size.
     package static func compress(_ bytes: [UInt8], level: Int32) throws(ZstdError) -> [UInt8] {
         try Compressor(level: level).compress(bytes)
     }

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudSystem
 
 /// Finds ports that a server can listen on.
 package enum ListeningPort {
@@ -28,21 +29,12 @@ package enum ListeningPort {
     }
 
     static func state(of port: UInt16, on host: String) -> State {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        hints.ai_flags = AI_PASSIVE
-        var list: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(host, String(port), &hints, &list) == 0, let entry = list else { return .taken }
-        defer { freeaddrinfo(entry) }
-        let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
-        let descriptor = socket(entry.pointee.ai_family, kind, 0)
-        guard descriptor >= 0 else { return .taken }
-        defer { close(descriptor) }
-        var yes: Int32 = 1
-        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
-        guard bind(descriptor, entry.pointee.ai_addr, entry.pointee.ai_addrlen) == 0 else {
-            return errno == EACCES ? .forbidden : .taken
+        guard let address = try? SocketAddress.resolve(host, port: port, isPassive: true).first,
+            let socket = try? FileDescriptor.streamSocket(for: address)
+        else { return .taken }
+        do { try socket.startListening(at: address, waitingMax: 1) } catch {
+            return error == Errno(EACCES, "bind") ? .forbidden : .taken
         }
-        return listen(descriptor, 1) == 0 ? .free : .taken
+        return .free
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import QuloudSystem
 import Synchronization
 
 /// A second descriptor for the TCP socket of a libnats connection.
@@ -135,17 +136,8 @@ final class BrokerSocket: Sendable {
     }
 
     private static func address(of descriptor: Int32, isPeer: Bool) -> (bytes: [UInt8], port: UInt16)? {
-        var storage = sockaddr_storage()
-        var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
-        let result: Int32 = withUnsafeMutablePointer(to: &storage) { pointer in
-            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { name in
-                isPeer ? getpeername(descriptor, name, &length) : getsockname(descriptor, name, &length)
-            }
-        }
-        let family = Int32(storage.ss_family)
-        guard result == 0, family == AF_INET || family == AF_INET6 else { return nil }
-        let bytes: [UInt8] = withUnsafeBytes(of: storage) { Array($0) }
-        // Both families keep the port in the same place.
-        return (bytes, UInt16(bytes[2]) << 8 | UInt16(bytes[3]))
+        let found = isPeer ? SocketAddress.peer(of: descriptor) : SocketAddress.own(of: descriptor)
+        guard let found, let port = found.port else { return nil }
+        return (found.bytes, port)
     }
 }

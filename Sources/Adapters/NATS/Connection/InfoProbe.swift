@@ -1,5 +1,6 @@
 import CNATS
 import Glibc
+import QuloudSystem
 
 /// Asks a broker's port who is there. libnats says only "no server" for half a dozen reasons; this tells them apart.
 /// Blocks: call it from a queue of its own.
@@ -42,9 +43,9 @@ enum InfoProbe {
             let targets = try? resolve(address)
         else { return error }
         for target in targets {
-            guard let descriptor = try? dial(target, address, .now + diagnosisTimeout) else { continue }
-            defer { close(descriptor) }
-            guard shownAuthority(descriptor, diagnosisTimeout) != nil else { return error }
+            guard let socket = try? dial(target, address, .now + diagnosisTimeout) else { continue }
+            defer { withExtendedLifetime(socket) {} }
+            guard shownAuthority(socket.number, diagnosisTimeout) != nil else { return error }
             return NATSError(.tlsFirst, "connect to", address.description)
         }
         return error
@@ -75,72 +76,42 @@ enum InfoProbe {
         throw failure
     }
 
-    private struct Target {
-        var storage: sockaddr_storage
-        var length: socklen_t
-    }
-
-    private static func resolve(_ address: BrokerAddress) throws(NATSError) -> [Target] {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var list: UnsafeMutablePointer<addrinfo>?
-        let code = getaddrinfo(address.host, String(address.port), &hints, &list)
-        guard code == 0, let first = list else {
-            let why = gai_strerror(code).map { String(cString: $0) } ?? ""
-            throw NATSError(.unknownHost, "connect to", address.description, detail: why)
+    private static func resolve(_ address: BrokerAddress) throws(NATSError) -> [SocketAddress] {
+        do { return try SocketAddress.resolve(address.host, port: address.port) } catch {
+            throw NATSError(.unknownHost, "connect to", address.description, detail: error.reason)
         }
-        defer { freeaddrinfo(first) }
-        var targets: [Target] = []
-        var next: UnsafeMutablePointer<addrinfo>? = first
-        while let entry = next {
-            var target = Target(storage: sockaddr_storage(), length: entry.pointee.ai_addrlen)
-            if let source = entry.pointee.ai_addr, Int(target.length) <= MemoryLayout<sockaddr_storage>.size {
-                memcpy(&target.storage, source, Int(target.length))
-                targets.append(target)
-            }
-            next = entry.pointee.ai_next
-        }
-        return targets
     }
 
     private static func greet<Value>(
-        _ target: Target, _ address: BrokerAddress, _ timeout: Duration,
+        _ target: SocketAddress, _ address: BrokerAddress, _ timeout: Duration,
         _ then: (NATSServerInfo, Int32) throws(NATSError) -> Value
     ) throws(NATSError) -> Value {
         let deadline = ContinuousClock.Instant.now + timeout
-        let descriptor = try dial(target, address, deadline)
-        defer { close(descriptor) }
-        let line = try readLine(descriptor, beginning: "INFO ", deadline, address)
+        let socket = try dial(target, address, deadline)
+        defer { withExtendedLifetime(socket) {} }
+        let line = try readLine(socket.number, beginning: "INFO ", deadline, address)
         guard let info = NATSServerInfo(line: line) else {
             throw NATSError(.notNATS, "connect to", address.description)
         }
-        return try then(info, descriptor)
+        return try then(info, socket.number)
     }
 
-    /// A connected socket, which the caller closes.
+    /// A connected socket.
     private static func dial(
-        _ target: Target, _ address: BrokerAddress, _ deadline: ContinuousClock.Instant
-    ) throws(NATSError) -> Int32 {
-        let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
-        let descriptor = socket(Int32(target.storage.ss_family), kind, 0)
-        guard descriptor >= 0 else { throw failure(errno, address) }
-        var storage = target.storage
-        let result = withUnsafePointer(to: &storage) {
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { connect(descriptor, $0, target.length) }
+        _ target: SocketAddress, _ address: BrokerAddress, _ deadline: ContinuousClock.Instant
+    ) throws(NATSError) -> FileDescriptor {
+        let socket: FileDescriptor
+        do { socket = try FileDescriptor.streamSocket(for: target, isBlocking: false) } catch {
+            throw failure(error.code, address)
         }
-        guard result != 0 else { return descriptor }
-        do throws(NATSError) {
-            guard errno == EINPROGRESS else { throw failure(errno, address) }
-            try wait(descriptor, POLLOUT, deadline, address)
-            var code: Int32 = 0
+        var code: Int32 = target.call { connect(socket.number, $0, $1) == 0 ? 0 : errno }
+        if code == EINPROGRESS {
+            try wait(socket.number, POLLOUT, deadline, address)
             var length = socklen_t(MemoryLayout<Int32>.size)
-            getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length)
-            guard code == 0 else { throw failure(code, address) }
-            return descriptor
-        } catch {
-            close(descriptor)
-            throw error
+            getsockopt(socket.number, SOL_SOCKET, SO_ERROR, &code, &length)
         }
+        guard code == 0 else { throw failure(code, address) }
+        return socket
     }
 
     /// Leaves what follows the line in the socket.

@@ -1,14 +1,13 @@
 import Glibc
-import QuloudSystem
 
 /// A thread for work that blocks for long, and so fits neither Swift's pool nor a `BlockingPool`.
-enum SystemThread {
+package enum SystemThread {
     private final class Job: Sendable {
         let body: @Sendable () -> Void
         init(_ body: @escaping @Sendable () -> Void) { self.body = body }
     }
 
-    static func start(_ body: @escaping @Sendable () -> Void) throws(Errno) {
+    package static func start(_ body: @escaping @Sendable () -> Void) throws(Errno) {
         var thread = pthread_t()
         let job = Unmanaged.passRetained(Job(body)).toOpaque()
         let code = pthread_create(
