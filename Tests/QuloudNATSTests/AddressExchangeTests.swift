@@ -11,7 +11,7 @@ struct AddressExchangeTests {
     func eitherSideCanAsk(_ binary: String) async throws {
         let bench = try await FabricBench(binary)
         let (asker, peer) = (bench.holders[0], bench.holders[1])
-        let (node, deliveries) = (peer.member, asker.connection.inboxPrefix)
+        let (node, deliveries) = (peer.member, asker.connection.core.inboxPrefix)
         func ask(_ message: UInt8, patience: Duration) async throws -> Bool {
             try await asker.exchangeAddresses(with: node, patience: patience) { address in
                 #expect(!address.text.hasPrefix(deliveries))

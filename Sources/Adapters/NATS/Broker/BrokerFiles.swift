@@ -126,18 +126,15 @@ struct BrokerFiles: Sendable {
     func write(_ text: String, to path: String) throws(BrokerError) {
         let fresh = path + ".new"
         unlink(fresh)
-        let descriptor = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw Self.failure("write", path) }
-        let bytes = Array(text.utf8)
-        var done = 0
-        while done < bytes.count {
-            let count = bytes[done...].withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { break }
-            done += count
+        do throws(Errno) {
+            let file = try FileDescriptor.open(Array(fresh.utf8), O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
+            try file.writeNext(Array(text.utf8))
+            try file.sync()
+            try file.close()
+        } catch {
+            throw Self.failure("write", path, error.code)
         }
-        let synced = done == bytes.count && fsync(descriptor) == 0
-        guard close(descriptor) == 0, synced, rename(fresh, path) == 0 else { throw Self.failure("write", path) }
+        guard rename(fresh, path) == 0 else { throw Self.failure("write", path) }
     }
 
     static func read(_ path: String, fromEnd: Bool = false) -> String? {
@@ -150,7 +147,7 @@ struct BrokerFiles: Sendable {
         return count >= 0 ? String(decoding: bytes[..<count], as: UTF8.self) : nil
     }
 
-    private static func failure(_ what: String, _ path: String) -> BrokerError {
-        BrokerError(.files, "cannot \(what) \(path): \(strerror(errno).map { String(cString: $0) } ?? "")")
+    private static func failure(_ what: String, _ path: String, _ code: Int32 = errno) -> BrokerError {
+        BrokerError(.files, "cannot \(what) \(path): \(strerror(code).map { String(cString: $0) } ?? "")")
     }
 }

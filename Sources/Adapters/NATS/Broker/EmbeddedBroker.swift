@@ -294,16 +294,6 @@ package actor EmbeddedBroker {
 
     // MARK: - Watching
 
-    /// Whether it answers now, with JetStream.
-    package func health() async throws(BrokerError) -> JetStreamAccount {
-        guard case .running = state else { throw BrokerError(.notReady, "not running: \(state)") }
-        do throws(NATSError) {
-            return try await JetStream(Self.connect(settings, name)).accountInfo()
-        } catch {
-            throw BrokerError(.notReady, error.description)
-        }
-    }
-
     private func watch(_ first: any ServerProcess) async {
         var child = first
         var attempt = 0

@@ -98,11 +98,8 @@ private final class Probes: Sendable {
 
     func start(_ url: String) {
         DispatchQueue(label: "quloud.nats.probe").async { [self] in
-            let greeting: Result<NATSServerInfo, NATSError>
-            do throws(NATSError) {
-                greeting = .success(try InfoProbe.greet(BrokerAddress(url), timeout: timeout))
-            } catch {
-                greeting = .failure(error)
+            let greeting = Result { () throws(NATSError) -> NATSServerInfo in
+                try InfoProbe.greet(BrokerAddress(url), timeout: timeout)
             }
             let probe = Probe(url: url, greeting: greeting)
             finished.withLock { $0.append(probe) }

@@ -2,7 +2,7 @@ extension NATSConnection {
     /// Checks that the server allows this connection `count` subscriptions. A server refuses one too many with an error
     /// that makes libnats drop the connection, which would look like an outage in the middle of some later work.
     func requireSubscriptions(_ count: Int) async throws(NATSError) {
-        var inboxes: [NATSInbox] = []
+        var inboxes: [NATSSubscription] = []
         do throws(NATSError) {
             // The shared inbox is the first.
             for _ in 1..<count {

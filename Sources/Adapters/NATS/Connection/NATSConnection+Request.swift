@@ -56,30 +56,32 @@ extension NATSConnection {
 
     /// Opens an inbox that takes many replies, bounded in number and bytes, on the connection's shared subscription.
     /// - Parameter purpose: the subject that is asked, for error messages and permission errors.
-    package func openInbox(for purpose: String, countMax: Int, bytesMax: Int) -> NATSInbox {
+    package func openInbox(for purpose: String, countMax: Int, bytesMax: Int) -> NATSSubscription {
         let replies = core.replies
         let token = replies.makeToken()
         let mailbox = NATSMailbox(countMax: countMax, bytesMax: bytesMax, sweeper: core.sweeper)
         replies.collect(token, subject: purpose, into: mailbox)
-        return NATSInbox(subject: core.inbox(token), mailbox) { replies.close(token, purpose) }
+        return NATSSubscription(subject: core.inbox(token), mailbox: mailbox) { replies.close(token, purpose) }
     }
 
     /// The same with a subscription of its own: JetStream delivers under the stored message's subject, so the shared
     /// one could not tell whose delivery it is.
     package func openDeliveryInbox(
         for purpose: String, countMax: Int, bytesMax: Int
-    ) async throws(NATSError) -> NATSInbox {
+    ) async throws(NATSError) -> NATSSubscription {
         try await openSubscribedInbox(for: purpose, isPull: true, countMax: countMax, bytesMax: bytesMax)
     }
 
     /// The same for asking a peer over a connection whose other inboxes it must not learn.
-    func openSeparateInbox(for purpose: String, countMax: Int, bytesMax: Int) async throws(NATSError) -> NATSInbox {
+    func openSeparateInbox(
+        for purpose: String, countMax: Int, bytesMax: Int
+    ) async throws(NATSError) -> NATSSubscription {
         try await openSubscribedInbox(for: purpose, isPull: false, countMax: countMax, bytesMax: bytesMax)
     }
 
     private func openSubscribedInbox(
         for purpose: String, isPull: Bool, countMax: Int, bytesMax: Int
-    ) async throws(NATSError) -> NATSInbox {
+    ) async throws(NATSError) -> NATSSubscription {
         try core.requireLink("publish to", purpose)
         let replies = core.replies
         let token = replies.makeToken()
@@ -89,53 +91,8 @@ extension NATSConnection {
         // Known to the table as well, so that a lost link or a denied request ends it.
         replies.collect(token, subject: purpose, into: mailbox, isPull: isPull)
         // The subscription ends with the inbox.
-        return NATSInbox(subject: subscription.subject, mailbox) {
+        return NATSSubscription(subject: subscription.subject, mailbox: mailbox) {
             withExtendedLifetime(subscription) { replies.close(token, purpose) }
         }
-    }
-
-    /// Asks everybody who listens on `subject` and gathers the answers of `time`, at most `max`.
-    ///
-    /// Nobody listening gives an empty list.
-    package func collect(
-        _ subject: String, payload: [UInt8], headers: [(String, String)] = [], for time: Duration, max: Int
-    ) async throws(NATSError) -> [NATSMessage] {
-        let deadline = ContinuousClock.now + time
-        let inbox = openInbox(for: subject, countMax: max, bytesMax: 64 << 20)
-        try await publish(subject, reply: inbox.subject, payload: payload, headers: headers)
-        var answers: [NATSMessage] = []
-        while answers.count < max, let answer = try await inbox.next(until: deadline) {
-            if answer.status == 503, answer.payloadCount == 0 { break }
-            answers.append(answer)
-        }
-        return answers
-    }
-}
-
-/// An inbox for many replies; it closes when it is let go.
-package final class NATSInbox: Sendable {
-    /// Give this as the reply subject.
-    package let subject: String
-    private let mailbox: NATSMailbox
-    private let close: @Sendable () -> Void
-
-    init(subject: String, _ mailbox: NATSMailbox, close: @escaping @Sendable () -> Void) {
-        self.subject = subject
-        self.mailbox = mailbox
-        self.close = close
-    }
-
-    deinit {
-        close()
-    }
-
-    /// How many replies did not fit and were dropped.
-    package var dropped: Int { mailbox.dropped }
-
-    /// The next reply; nil once `deadline` passed.
-    /// - Throws: `disconnected` when the link went down (replies on the way are lost), `permissionDenied`, `closed`,
-    ///   `cancelled`.
-    package func next(until deadline: ContinuousClock.Instant) async throws(NATSError) -> NATSMessage? {
-        try await mailbox.next(until: deadline)
     }
 }

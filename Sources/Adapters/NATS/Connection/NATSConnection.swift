@@ -39,9 +39,6 @@ package final class NATSConnection: Sendable {
         await Task<Void, Never> { _ = try? await done.value() }.value
     }
 
-    /// Every subject under this prefix is this connection's own inbox.
-    package var inboxPrefix: String { core.inboxPrefix }
-
     package var state: NATSState { core.events.state }
 
     /// This machine's address as the broker saw it at the last connect or reconnect.

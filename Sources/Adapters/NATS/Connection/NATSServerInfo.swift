@@ -8,7 +8,6 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
     package let maxPayload: Int
     package let serverName: String
     package let jetStream: Bool
-    package let authRequired: Bool
     package let tlsRequired: Bool
     package let tlsAvailable: Bool
     /// The server wants a certificate from its clients.
@@ -24,7 +23,6 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         case maxPayload = "max_payload"
         case serverName = "server_name"
         case jetStream = "jetstream"
-        case authRequired = "auth_required"
         case tlsRequired = "tls_required"
         case tlsAvailable = "tls_available"
         case tlsVerify = "tls_verify"
@@ -37,7 +35,6 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         maxPayload = try values.decode(Int.self, forKey: .maxPayload)
         serverName = try values.decodeIfPresent(String.self, forKey: .serverName) ?? ""
         jetStream = try values.decodeIfPresent(Bool.self, forKey: .jetStream) ?? false
-        authRequired = try values.decodeIfPresent(Bool.self, forKey: .authRequired) ?? false
         tlsRequired = try values.decodeIfPresent(Bool.self, forKey: .tlsRequired) ?? false
         tlsAvailable = try values.decodeIfPresent(Bool.self, forKey: .tlsAvailable) ?? false
         tlsVerify = try values.decodeIfPresent(Bool.self, forKey: .tlsVerify) ?? false

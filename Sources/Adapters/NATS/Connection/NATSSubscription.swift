@@ -34,10 +34,11 @@ extension NATSConnection {
     }
 }
 
-/// A bounded subscription, read as an asynchronous sequence by one reader.
+/// A bounded subscription, or an inbox for many replies, with one reader. It ends when it is let go.
 package final class NATSSubscription: Sendable, AsyncSequence {
     package typealias Element = NATSMessage
 
+    /// Of an inbox: give this as the reply subject.
     package let subject: String
     private let mailbox: NATSMailbox
     private let leave: @Sendable () -> Void
@@ -62,6 +63,8 @@ package final class NATSSubscription: Sendable, AsyncSequence {
     }
 
     /// The next message; nil once `deadline` passed or the subscription ended.
+    /// - Throws: `cancelled`. An inbox also throws `disconnected` when the link went down (replies on the way are
+    ///   lost), `permissionDenied` and `closed`.
     package func next(until deadline: ContinuousClock.Instant?) async throws(NATSError) -> NATSMessage? {
         try await mailbox.next(until: deadline)
     }

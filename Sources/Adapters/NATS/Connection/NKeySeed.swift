@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCrypto
+import QuloudSystem
 
 /// Reads and writes nkeys of users: base32 of a prefix, 32 bytes and a CRC-16 (the nkeys format of NATS).
 package enum NKeySeed {
@@ -47,12 +48,8 @@ package enum NKeySeed {
     }
 
     private static func readText(_ path: String) -> String? {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var bytes = [UInt8](repeating: 0, count: fileBytesMax)
-        let count = read(descriptor, &bytes, bytes.count)
-        return count > 0 ? String(decoding: bytes[..<count], as: UTF8.self) : nil
+        let bytes = (try? FileDescriptor.open(Array(path.utf8), O_RDONLY).readSome(fileBytesMax)) ?? []
+        return bytes.isEmpty ? nil : String(decoding: bytes, as: UTF8.self)
     }
 
     private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".utf8)

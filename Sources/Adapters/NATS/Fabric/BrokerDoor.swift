@@ -68,11 +68,8 @@ package enum BrokerDoor {
     package static func authority(at url: String) async throws(FabricError) -> [UInt8] {
         let outcome = Promise<Result<[UInt8], NATSError>>()
         DispatchQueue(label: "quloud.door.probe").async {
-            let probed: Result<[UInt8], NATSError>
-            do throws(NATSError) {
-                probed = .success(try InfoProbe.authority(BrokerAddress(url), timeout: .seconds(10)))
-            } catch {
-                probed = .failure(error)
+            let probed = Result { () throws(NATSError) -> [UInt8] in
+                try InfoProbe.authority(BrokerAddress(url), timeout: .seconds(10))
             }
             outcome.fulfil(.success(probed))
         }

@@ -1,19 +1,7 @@
 import FoundationEssentials
 
-private struct PurgeRequest: Encodable {
-    let filter: String
-}
-
 private struct PurgeAnswer: Decodable, Sendable {
     let purged: UInt64
-}
-
-private struct SubjectsRequest: Encodable {
-    let filter: String
-
-    private enum CodingKeys: String, CodingKey {
-        case filter = "subjects_filter"
-    }
 }
 
 private struct SubjectsAnswer: Decodable, Sendable {
@@ -29,7 +17,7 @@ extension JetStream {
     /// - Returns: how many there were.
     @discardableResult
     func purge(_ stream: String, filter: String) async throws(NATSError) -> UInt64 {
-        let body = try Self.encode(PurgeRequest(filter: filter), "purge stream", stream)
+        let body = try Self.encode(["filter": filter], "purge stream", stream)
         let answer: PurgeAnswer = try await call("STREAM.PURGE.\(stream)", "purge stream", stream, body: body)
         return answer.purged
     }
@@ -48,7 +36,7 @@ extension JetStream {
     func contents(
         of stream: String, _ filter: String
     ) async throws(NATSError) -> (matching: [String: Int64], total: UInt64) {
-        let body = try Self.encode(SubjectsRequest(filter: filter), "inspect stream", stream)
+        let body = try Self.encode(["subjects_filter": filter], "inspect stream", stream)
         let answer: SubjectsAnswer = try await call("STREAM.INFO.\(stream)", "inspect stream", stream, body: body)
         return (answer.state.subjects ?? [:], answer.state.messages)
     }

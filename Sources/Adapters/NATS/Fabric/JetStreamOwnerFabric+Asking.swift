@@ -99,7 +99,7 @@ extension JetStreamOwnerFabric {
     /// Hands on what is accepted until `isEnough`, or time is up. False when the server said that nobody is there, and
     /// nobody disproved it.
     private func gather<Answer>(
-        from inbox: NATSInbox, until deadline: ContinuousClock.Instant, _ accept: (NATSMessage) -> Answer?,
+        from inbox: NATSSubscription, until deadline: ContinuousClock.Instant, _ accept: (NATSMessage) -> Answer?,
         isEnough: (Answer) -> Bool
     ) async throws(FabricError) -> Bool {
         var (deadline, isThere) = (deadline, true)
@@ -114,7 +114,9 @@ extension JetStreamOwnerFabric {
         return isThere
     }
 
-    private func send(_ message: [UInt8], to subject: String, answersTo inbox: NATSInbox) async throws(FabricError) {
+    private func send(
+        _ message: [UInt8], to subject: String, answersTo inbox: NATSSubscription
+    ) async throws(FabricError) {
         try link.checkSize(message, for: subject)
         do throws(NATSError) {
             try await asking.publish(
@@ -125,7 +127,7 @@ extension JetStreamOwnerFabric {
     }
 
     private func next(
-        in inbox: NATSInbox, until deadline: ContinuousClock.Instant
+        in inbox: NATSSubscription, until deadline: ContinuousClock.Instant
     ) async throws(FabricError) -> NATSMessage? {
         do throws(NATSError) {
             return try await inbox.next(until: deadline)

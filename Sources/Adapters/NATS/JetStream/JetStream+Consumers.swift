@@ -58,13 +58,10 @@ private struct ConsumerRequest: Encodable {
 
 /// A consumer as the server reports it.
 package struct ConsumerInfo: Sendable, Decodable {
-    package let stream: String
-    package let name: String
     /// Messages that match and were never delivered.
     package let pending: UInt64
     /// Delivered, waiting for their ack.
     package let ackPending: Int
-    package let redelivered: Int
     /// Pull requests that wait at the server.
     package let waiting: Int
     /// The last that was delivered.
@@ -78,11 +75,8 @@ package struct ConsumerInfo: Sendable, Decodable {
     }
 
     private enum CodingKeys: String, CodingKey {
-        case name
-        case stream = "stream_name"
         case pending = "num_pending"
         case ackPending = "num_ack_pending"
-        case redelivered = "num_redelivered"
         case waiting = "num_waiting"
         case delivered
     }

@@ -47,40 +47,6 @@ extension JetStream {
         let why = reply.header("Description") ?? ""
         throw NATSError(.api(code: status, errorCode: 0), "get", subject, detail: why)
     }
-
-    /// Tells the server that a delivered message is done. Not confirmed: a lost ack leads to a redelivery.
-    package func ack(_ message: NATSMessage) async throws(NATSError) {
-        try await connection.publish(try Self.ackSubject(message), payload: Array("+ACK".utf8))
-    }
-
-    /// Acks and waits until the server has noted it.
-    package func ackSync(_ message: NATSMessage) async throws(NATSError) {
-        _ = try await connection.request(
-            try Self.ackSubject(message), payload: Array("+ACK".utf8), timeout: timeout)
-    }
-
-    /// Hands a message back, for redelivery after `delay`.
-    package func nak(_ message: NATSMessage, delay: Duration? = nil) async throws(NATSError) {
-        let text = delay.map { "-NAK {\"delay\": \($0.nanoseconds)}" } ?? "-NAK"
-        try await connection.publish(try Self.ackSubject(message), payload: Array(text.utf8))
-    }
-
-    /// Never deliver this message again.
-    package func term(_ message: NATSMessage) async throws(NATSError) {
-        try await connection.publish(try Self.ackSubject(message), payload: Array("+TERM".utf8))
-    }
-
-    /// Restarts the ack wait of a message that is still being worked on.
-    package func inProgress(_ message: NATSMessage) async throws(NATSError) {
-        try await connection.publish(try Self.ackSubject(message), payload: Array("+WPI".utf8))
-    }
-
-    private static func ackSubject(_ message: NATSMessage) throws(NATSError) -> String {
-        guard let reply = message.reply, reply.hasPrefix("$JS.ACK.") else {
-            throw NATSError(.unexpected, "ack", message.subject, detail: "not a JetStream delivery")
-        }
-        return reply
-    }
 }
 
 /// What the ack subject of a delivery tells, in both of its forms (9 tokens, and 11 or more since 2.10).

@@ -95,15 +95,11 @@ package struct StreamInfo: Sendable, Decodable {
     package struct State: Sendable, Decodable {
         package let messages: UInt64
         package let bytes: UInt64
-        package let firstSequence: UInt64
         package let lastSequence: UInt64
-        package let consumers: Int
 
         private enum CodingKeys: String, CodingKey {
             case messages, bytes
-            case firstSequence = "first_seq"
             case lastSequence = "last_seq"
-            case consumers = "consumer_count"
         }
     }
 
@@ -163,10 +159,6 @@ extension JetStream {
     /// - Throws: `api` with `streamNotFound`.
     package func streamInfo(_ stream: String) async throws(NATSError) -> StreamInfo {
         try await call("STREAM.INFO.\(stream)", "inspect stream", stream)
-    }
-
-    package func deleteStream(_ stream: String) async throws(NATSError) {
-        let _: Deleted = try await call("STREAM.DELETE.\(stream)", "delete stream", stream)
     }
 
     package func deleteConsumer(_ stream: String, _ consumer: String) async throws(NATSError) {

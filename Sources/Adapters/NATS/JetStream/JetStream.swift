@@ -11,7 +11,7 @@ package struct JetStream: Sendable {
         self.timeout = timeout
     }
 
-    /// What the account uses and may use.
+    /// What the account uses.
     /// - Throws: `jetStreamDisabled` when the server or account has none.
     package func accountInfo() async throws(NATSError) -> JetStreamAccount {
         try await call("INFO", "query", "the JetStream account")
@@ -72,22 +72,7 @@ package struct JetStream: Sendable {
 
 /// `$JS.API.INFO`, as far as it concerns us.
 package struct JetStreamAccount: Sendable, Decodable {
-    package struct Limits: Sendable, Decodable {
-        /// Bytes, −1 for no limit.
-        package let maxMemory: Int64
-        package let maxStorage: Int64
-
-        private enum CodingKeys: String, CodingKey {
-            case maxMemory = "max_memory"
-            case maxStorage = "max_storage"
-        }
-    }
-
-    package let memory: UInt64
-    package let storage: UInt64
     package let streams: Int
-    package let consumers: Int
-    package let limits: Limits
 }
 
 private enum Reply<Answer: Decodable>: Decodable {

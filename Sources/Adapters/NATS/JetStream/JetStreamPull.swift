@@ -24,7 +24,7 @@ package final class JetStreamPull: Sendable {
         case end(End)
     }
 
-    private let inbox: NATSInbox
+    private let inbox: NATSSubscription
     private let consumer: String
     private let batch: Int
     private let connection: NATSConnection
@@ -49,7 +49,7 @@ package final class JetStreamPull: Sendable {
     private let state: Mutex<State>
 
     init(
-        inbox: NATSInbox, over connection: NATSConnection, consumer: String, batch: Int, patience: Duration,
+        inbox: NATSSubscription, over connection: NATSConnection, consumer: String, batch: Int, patience: Duration,
         silenceMax: Duration?
     ) {
         self.inbox = inbox
@@ -106,18 +106,6 @@ package final class JetStreamPull: Sendable {
             state.deadline = .now + (isRead ? NATSCore.handingOver : patience)
         }
         return false
-    }
-
-    /// All messages of this pull, and how it ended. Messages received before an error are lost to the caller (they come
-    /// again): use `next` where that matters.
-    package func all() async throws(NATSError) -> (messages: [NATSMessage], end: End) {
-        var messages: [NATSMessage] = []
-        while true {
-            switch try await next() {
-            case .message(let message): messages.append(message)
-            case .end(let end): return (messages, end)
-            }
-        }
     }
 
     private func read(_ status: Int, _ description: String) throws(NATSError) -> End? {
