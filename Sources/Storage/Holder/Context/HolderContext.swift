@@ -28,7 +28,7 @@ package final class HolderContext: Sendable {
     package let startedAt: Duration
     /// True for mailboxes of the owner in this same daemon: a node never holds its own chunks.
     package let isOwn: @Sendable (MailboxID) async -> Bool
-    package let counters: HolderCounters
+    package let counters = HolderCounters()
     package let note: @Sendable (Note) -> Void
     package let changes = HoldingLocks()
     let members = MemberWatch()
@@ -39,7 +39,7 @@ package final class HolderContext: Sendable {
     package init(
         keys: NodeKeys, index: any ChunkIndex, heads: any HeadStore, blobs: any BlobStore, fabric: any HolderFabric,
         time: any TimeSource, entropy: any Entropy, settings: HolderSettings,
-        isOwn: @escaping @Sendable (MailboxID) async -> Bool, counters: HolderCounters = HolderCounters(),
+        isOwn: @escaping @Sendable (MailboxID) async -> Bool,
         limits: LinkLimits? = nil, departure: Departure = Departure(), grants: Grants = Grants(),
         absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil,
         requestHandlers: @escaping @Sendable () -> [QuestionKind: RequestHandler] = { [:] },
@@ -65,7 +65,6 @@ package final class HolderContext: Sendable {
         self.absences = absences
         startedAt = time.uptime
         lanes = LaneTimer(time)
-        self.counters = counters
         self.note = note
     }
 
@@ -142,11 +141,8 @@ package final class HolderCounters: Sendable {
         package var reclaimed = 0
         /// Reads that told nothing.
         package var unreadable = 0
-        package init() {}
     }
     private let state = Mutex(Values())
-
-    package init() {}
 
     package var values: Values { state.withLock { $0 } }
     func update(_ change: (inout Values) -> Void) { state.withLock { change(&$0) } }

@@ -10,8 +10,6 @@ package struct GoneRule: Sendable {
 
     private var looks: [Bool] = []
 
-    package init() {}
-
     package var gone: Int { looks.count { $0 } }
     package var isDoubtful: Bool { gone >= Self.doubtFrom }
 
@@ -58,8 +56,6 @@ package final class StoreWatch: Sendable {
         }
     }
     private let state = Mutex(State())
-
-    package init() {}
 
     /// What is wrong with the store, in words; `nil` when nothing is.
     package var problem: String? { state.withLock(\.problem) }

@@ -101,7 +101,8 @@ package struct ExpireLeases: Sendable {
         }
     }
 
-    private func trash(_ holdings: [Holding], until end: Timestamp) async throws {
+    /// The locks of the holdings must be held, as for `delete`.
+    func trash(_ holdings: [Holding], until end: Timestamp) async throws {
         try await context.index.commit(
             holdings.map { holding in
                 var trashed = holding
@@ -110,7 +111,7 @@ package struct ExpireLeases: Sendable {
             })
     }
 
-    private func delete(_ holdings: [Holding]) async throws {
+    func delete(_ holdings: [Holding]) async throws {
         try await context.blobs.remove(holdings.map(\.key))
         try await context.index.remove(holdings.map(\.key))
     }

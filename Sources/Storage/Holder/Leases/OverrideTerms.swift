@@ -36,25 +36,15 @@ package struct OverrideTerms: Sendable {
 
     /// Returns how many holdings `edit` changed.
     private func change(_ edit: (inout Holding) -> Void) async throws -> Int {
-        var (count, position) = (0, HoldingKey?.none)
-        while true {
-            try Task.checkCancellation()
-            let page = try await context.index.holdings(after: position, limit: 1000)
-            guard let last = page.last else { return count }
-            position = last.key
-            let own = page.filter { $0.memberTag == member }
-            let keys = Set(own.map(\.key))
-            count += try await context.changes.changing(keys) { () async throws -> Int in
-                var changed: [Holding] = []
-                for holding in try await context.index.holdings(of: own.map(\.chunk)).values.joined()
-                where keys.contains(holding.key) {
-                    var edited = holding
-                    edit(&edited)
-                    if edited != holding { changed.append(edited) }
-                }
-                if !changed.isEmpty { try await context.index.commit(changed) }
-                return changed.count
+        try await context.changeAll(pageSize: 1000, where: { $0.memberTag == member }) { holdings in
+            var changed: [Holding] = []
+            for holding in holdings {
+                var edited = holding
+                edit(&edited)
+                if edited != holding { changed.append(edited) }
             }
+            if !changed.isEmpty { try await context.index.commit(changed) }
+            return changed.count
         }
     }
 }

@@ -11,7 +11,6 @@ package struct TakenOver: Sendable, Equatable {
     /// Those that are this machine's own, or must not lie beside what is here.
     package var unwanted = 0
     package var damaged = 0
-    package init() {}
 }
 
 /// Takes over what another node kept, such as one on a disk that was carried here. The other node's key opens its blobs; here they get

@@ -13,33 +13,17 @@ package struct Retire: Sendable {
 
     /// Returns how many chunks are gone. Nothing new may come in meanwhile.
     package func run() async throws -> Int {
-        var removed = 0
-        var position: HoldingKey?
-        while true {
-            try Task.checkCancellation()
-            let page = try await context.index.holdings(after: position, limit: 256)
-            guard let last = page.last else { return removed }
-            position = last.key
-            removed += try await context.changes.changing(Set(page.map(\.key))) {
-                let current = try await context.index.holdings(of: page.map(\.chunk)).values.joined()
-                let keys = Set(page.map(\.key))
-                return try await remove(current.filter { keys.contains($0.key) && (takesAll || $0.state != .stored) })
-            }
+        try await context.changeAll(pageSize: 256) { holdings in
+            try await remove(holdings.filter { takesAll || $0.state != .stored })
         }
     }
 
     private func remove(_ holdings: [Holding]) async throws -> Int {
         guard !holdings.isEmpty else { return 0 }
-        let now = context.time.now
-        let stored = holdings.filter { $0.state == .stored }.map { holding in
-            var trashed = holding
-            trashed.state = .trashed
-            trashed.trashedUntil = now
-            return trashed
-        }
-        if !stored.isEmpty { try await context.index.commit(stored) }
-        try await context.blobs.remove(holdings.map(\.key))
-        try await context.index.remove(holdings.map(\.key))
+        let leases = ExpireLeases(context)
+        let stored = holdings.filter { $0.state == .stored }
+        if !stored.isEmpty { try await leases.trash(stored, until: context.time.now) }
+        try await leases.delete(holdings)
         return holdings.count
     }
 }

@@ -16,8 +16,6 @@ struct ProveStorage: Sendable {
         try context.router.requireFresh(request.context, in: question)
         guard !context.ignoresChallenges() else { return nil }
         let claims = try await claims(request, tags)
-        let proved = claims.compactMap(\.?.holding.key)
-        try context.router.admit(request.context, proving: proved)
         let start = context.time.uptime
         var answers: [ProofAnswer] = []
         var sums = request.wantsSums ? ProofSums() : nil
@@ -33,27 +31,14 @@ struct ProveStorage: Sendable {
             by: context.keys.identity, request: SHA256.hash(question.request))
     }
 
-    private struct Claim {
-        let holding: Holding
-        let terms: HoldingTerms
-        let key: [UInt8]
-    }
+    private typealias Claim = ProvedClaim<[UInt8]>
 
     private func claims(_ request: ProofRequest, _ tags: ProofRequest.Tags) async throws -> [Claim?] {
-        let holdings = try await context.index.holdings(of: request.chunks)
-        var budget = ClaimBudget()
-        return request.chunks.enumerated().map { index, chunk in
-            guard let candidates = holdings[chunk], !budget.isSpent else { return nil }
-            for holding in candidates {
-                guard let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: context.keys, key: holding.key),
-                    let key = try? context.keys.pairwiseKey(ownershipKey: terms.ownershipKey, chunk: chunk),
-                    tags.holds(at: index, chunk: chunk, key: key)
-                else { continue }
-                budget.note(matched: true)
-                return Claim(holding: holding, terms: terms, key: key)
+        try await context.claims(on: request.chunks, in: request.context) { index, chunk, terms -> [UInt8]? in
+            guard let key = try? context.keys.pairwiseKey(ownershipKey: terms.ownershipKey, chunk: chunk) else {
+                return nil
             }
-            budget.note(matched: false)
-            return nil
+            return tags.holds(at: index, chunk: chunk, key: key) ? key : nil
         }
     }
 

@@ -69,11 +69,6 @@ package struct AnswerQuestions: Sendable {
 
     // MARK: Requests that prove a claim
 
-    struct Claim {
-        let holding: Holding
-        let terms: HoldingTerms
-    }
-
     private func parse(
         _ question: Question, _ kind: MessageKind
     ) throws(MessageError) -> (request: OwnershipRequest, proofs: OwnershipRequest.OwnershipProofs) {
@@ -82,32 +77,13 @@ package struct AnswerQuestions: Sendable {
         return (request, proofs)
     }
 
-    /// For each chunk of the request the holding whose key the proof fits, if there is one. Fitting proofs
-    /// use up the request's nonce.
     private func claims(
         _ request: OwnershipRequest, _ proofs: OwnershipRequest.OwnershipProofs, by key: (HoldingTerms) -> Point
-    ) async throws -> [Claim?] {
-        let holdings = try await context.index.holdings(of: request.chunks)
-        var claims: [Claim?] = []
-        var budget = ClaimBudget()
-        for (index, chunk) in request.chunks.enumerated() {
-            var match: Claim?
-            guard holdings[chunk] != nil, !budget.isSpent else {
-                claims.append(nil)
-                continue
-            }
-            for holding in holdings[chunk, default: []] where match == nil {
-                guard let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: context.keys, key: holding.key),
-                    proofs.holds(at: index, chunk: chunk, key: key(terms))
-                else { continue }
-                match = Claim(holding: holding, terms: terms)
-            }
-            claims.append(match)
-            budget.note(matched: match != nil)
+    ) async throws -> [ProvedClaim<Point>?] {
+        try await context.claims(on: request.chunks, in: request.context) { index, chunk, terms -> Point? in
+            let point = key(terms)
+            return proofs.holds(at: index, chunk: chunk, key: point) ? point : nil
         }
-        let proved = claims.compactMap(\.?.holding.key)
-        try context.router.admit(request.context, proving: proved)
-        return claims
     }
 
     private func outcome(_ codes: [Outcome.Code], to question: Question) -> [UInt8] {

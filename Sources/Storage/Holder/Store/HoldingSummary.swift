@@ -15,8 +15,6 @@ package struct HoldingSummary: Sendable, Equatable {
     /// Runs of owners that the chunks came with: a node cannot tell whose they are.
     package var runs = 0
 
-    package init() {}
-
     package static func of(_ context: HolderContext) async throws -> HoldingSummary {
         var summary = HoldingSummary()
         var runs: Set<MailboxID> = []

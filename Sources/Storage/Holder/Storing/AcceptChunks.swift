@@ -68,7 +68,8 @@ package struct AcceptChunks: Sendable {
         }
         let dropped = batch.done
         do {
-            try await decide(candidates, at: address, into: &batch)
+            let toFetch = try await choose(candidates, at: address, into: &batch)
+            await fetch(toFetch, into: &batch)
         } catch {
             // The index or the disk does not answer: the tickets come again, here or elsewhere.
             context.note(
@@ -79,23 +80,12 @@ package struct AcceptChunks: Sendable {
         return batch
     }
 
-    private func decide(_ candidates: [Candidate], at address: TicketAddress, into batch: inout Batch) async throws {
-        try await room.turn.enter(1)
-        let toFetch: [Candidate]
-        do {
-            toFetch = try await choose(candidates, at: address, into: &batch)
-            room.turn.leave(1)
-        } catch {
-            room.turn.leave(1)
-            throw error
-        }
-        await fetch(toFetch, into: &batch)
-    }
-
     /// One batch at a time: what it promises is known to the next.
     private func choose(
         _ candidates: [Candidate], at address: TicketAddress, into batch: inout Batch
     ) async throws -> [Candidate] {
+        try await room.turn.enter(1)
+        defer { room.turn.leave(1) }
         let holdings = try await context.index.holdings(of: candidates.map(\.request.chunk))
         // The promises first: what becomes a holding in between is counted twice rather than not at all.
         let promised = room.bytes
