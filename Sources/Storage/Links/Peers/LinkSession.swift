@@ -143,8 +143,9 @@ final class LinkSession: Sendable {
     private func wait<Value: Sendable>(
         for promise: Promise<Value>, within patience: Duration
     ) async throws(LinkError) -> Value? {
+        if let value = promise.current { return value }
         do {
-            return try await promise.value(within: patience, time)
+            return try await time.limit(patience) { try await promise.value() }
         } catch {
             throw error as? LinkError ?? LinkError(.closed, "cancelled")
         }

@@ -21,8 +21,6 @@ package struct SourcePaces: Sendable {
     private var failedAt: [NodeID: Duration] = [:]
     private var chained: [NodeID: (chunks: Int, since: Duration, last: Duration)] = [:]
 
-    package init() {}
-
     package mutating func note(_ bytes: Int, took: Duration, from source: Source, now: Duration) {
         guard bytes >= Self.tellingBytes else { return }
         let sample = max(took.inSeconds, 0.0001) / Double(bytes)
