@@ -14,7 +14,7 @@ package struct LinksStatus: Codable, Sendable, Equatable {
 
     package enum Path: String, Codable, Sendable { case direct, relayed }
 
-    package struct Peer: Codable, Sendable, Equatable {
+    package struct Peer: Codable, Sendable, Equatable, NamedNode {
         package var node: String
         package var name: String?
         /// "direct" or "relayed".
@@ -67,8 +67,7 @@ package struct LinksStatus: Codable, Sendable, Equatable {
 
     /// Adds the members' names, and sorts by them.
     mutating func name(by friends: FriendBook) {
-        let names = friends.roster?.names ?? [:]
-        for index in peers.indices { peers[index].name = NodeID(hex: peers[index].node).flatMap { names[$0] } }
+        peers.name(by: friends)
         peers.sort { ($0.name ?? "~", $0.node) < ($1.name ?? "~", $1.node) }
     }
 }

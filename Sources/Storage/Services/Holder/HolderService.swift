@@ -51,39 +51,30 @@ package struct HolderService: Sendable {
 
     private func serve(_ serving: @escaping @Sendable () -> Void) async -> PresenceClaim? {
         let presence = Presence(context)
-        return await withTaskGroup(of: PresenceClaim?.self) { group in
+        return await withTaskGroup(of: Void.self, returning: PresenceClaim?.self) { group in
             group.addTask { await answer(presence) }
+            defer { group.cancelAll() }
             let other = await presence.enter()
-            if other == nil, !Task.isCancelled {
-                serving()
-                group.addTask { await presence.watch() }
-                group.addTask {
-                    await AcceptChunks(context).run()
-                    return nil
-                }
-                group.addTask { await expire() }
-                group.addTask { await scrub() }
-                let found = await group.next() ?? nil
-                group.cancelAll()
-                return found
-            }
-            group.cancelAll()
-            return other
+            guard other == nil, !Task.isCancelled else { return other }
+            serving()
+            group.addTask { await AcceptChunks(context).run() }
+            group.addTask { await expire() }
+            group.addTask { await scrub() }
+            return await presence.watch()
         }
     }
 
-    private func answer(_ presence: Presence) async -> PresenceClaim? {
+    private func answer(_ presence: Presence) async {
         let answers = AnswerQuestions(context, presence: presence)
         await context.router.routing(answers.routes) {
             await repeating("serving questions", "answering requests", every: .seconds(1)) {
                 try await context.router.listen(on: context.fabric)
             }
         }
-        return nil
     }
 
     /// Not at once: a machine that has just started may not know the time yet.
-    private func expire() async -> PresenceClaim? {
+    private func expire() async {
         try? await context.time.sleep(for: Self.expireEvery)
         var reported = 0
         await repeating("removing expired chunks", "deleting expired chunks", every: Self.expireEvery) {
@@ -97,10 +88,9 @@ package struct HolderService: Sendable {
                     [.chunks: .integer(removed)])
             }
         }
-        return nil
     }
 
-    private func scrub() async -> PresenceClaim? {
+    private func scrub() async {
         let scrub = Scrub(context)
         try? await context.time.sleep(for: Self.scrubEvery)
         await repeating("scrubbing", "the scrub", every: Self.scrubEvery) {
@@ -111,7 +101,6 @@ package struct HolderService: Sendable {
                     [.chunks: .integer(damaged)])
             }
         }
-        return nil
     }
 
     private func repeating(

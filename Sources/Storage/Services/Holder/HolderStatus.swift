@@ -27,14 +27,14 @@ package struct HolderStatus: Codable, Sendable, Equatable {
     /// Owners that use an incompatible protocol version.
     package var incompatible: [Incompatible]?
 
-    package struct Incompatible: Codable, Sendable, Equatable {
+    package struct Incompatible: Codable, Sendable, Equatable, NamedNode {
         package var node: String
         package var name: String?
         package var runs: NodeVersion
         package init(node: String, runs: NodeVersion) { (self.node, self.runs) = (node, runs) }
     }
 
-    package struct Missed: Codable, Sendable, Equatable {
+    package struct Missed: Codable, Sendable, Equatable, NamedNode {
         package var node: String
         package var name: String?
         package var lastHeardAt: Int64
@@ -46,16 +46,9 @@ extension HolderStatus {
     /// Whoever left the fabric is not missed.
     mutating func name(by friends: FriendBook) {
         members = members.map { $0.named(by: friends) }
-        incompatible = incompatible?.map { owner in
-            var named = owner
-            named.name = NodeID(hex: owner.node).flatMap { friends.name(of: $0) }
-            return named
-        }
-        missed = missed.compactMap { missed in
-            var missed = missed
-            missed.name = NodeID(hex: missed.node).flatMap { friends.name(of: $0) }
-            return missed.name == nil && friends.roster != nil ? nil : missed
-        }
+        incompatible?.name(by: friends)
+        missed.name(by: friends)
+        if friends.roster != nil { missed.removeAll { $0.name == nil } }
     }
 
     /// Chunks that owners have not let go.

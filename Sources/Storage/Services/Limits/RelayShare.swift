@@ -20,11 +20,6 @@ package struct RelayShare: Sendable {
     package func pay(_ bytes: Int) async {
         guard let rate = limit.rate() else { return }
         let atHalfRate: Duration = .seconds(2 * Double(bytes) / rate)
-        await withTaskGroup(of: Void.self) { [limit, time] group in
-            group.addTask { try? await limit.pass(bytes) }
-            group.addTask { try? await time.sleep(for: atHalfRate) }
-            await group.next()
-            group.cancelAll()
-        }
+        _ = try? await time.limit(atHalfRate) { [limit] in try await limit.pass(bytes) }
     }
 }

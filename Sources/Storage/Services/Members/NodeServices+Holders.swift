@@ -18,6 +18,11 @@ extension NodeServices {
         return unusable.isEmpty ? nil : try await names(of: unusable)
     }
 
+    func member(called name: String) throws(Failure) -> NodeID {
+        if let member = friends.node(called: name) { return member }
+        throw Failure(.notFound, "there is no member named \(name)", hint: "run `quloud friends` to list the members")
+    }
+
     /// The holders that a member's name, a label or the beginning of a node id stands for.
     package func holders(called name: String) async throws -> Set<NodeID> {
         if let member = friends.node(called: name) { return [member] }

@@ -38,8 +38,6 @@ package struct HookMemory: Codable, Sendable, Equatable {
     /// The last event of the journal that it has seen; nil before its first look.
     var seen: Int64?
 
-    package init() {}
-
     mutating func restarted() {
         watch.restarted()
         outbox.restarted()

@@ -8,10 +8,6 @@ package struct HookProblem: Codable, Sendable, Equatable {
     /// Why delivery fails.
     package var text: String
     package var waiting: Int
-
-    package init(name: String, since: Int64, text: String, waiting: Int) {
-        (self.name, self.since, self.text, self.waiting) = (name, since, text, waiting)
-    }
 }
 
 /// Shows which hooks do not get through: whoever relies on messages would else never know.

@@ -24,8 +24,6 @@ package struct Outbox: Codable, Sendable, Equatable {
     private static let refusalsMax = 5
     private static let longestPause: Int64 = 3_600_000
 
-    package init() {}
-
     /// What stood in the way may be gone.
     mutating func restarted() {
         nextTry = 0

@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudOwner
 
 /// A holder that has little or no space left for this owner.
-package struct FullHolder: Codable, Sendable, Equatable {
+package struct FullHolder: Codable, Sendable, Equatable, NamedNode {
     package var node: String
     package var label: String
     package var name: String?

@@ -76,36 +76,25 @@ package actor OwnerSchedule {
 
     /// What takes little, and what copies at other nodes live on: it goes on although the background is held, however long.
     private func keepAlive() async {
+        let tasks: [PeriodicTask] = [
+            PeriodicTask("looking around", title: "the check for online holders", every: RollCall.every) { _ in
+                _ = try await self.owner.lookAround()
+            },
+            PeriodicTask("renewal of leases", title: "lease renewal", after: .seconds(60), every: Self.hour) { _ in
+                _ = try await self.owner.renewLeases()
+            },
+            PeriodicTask(
+                "releasing of chunks", title: "the release of pruned chunks", after: .seconds(90), every: Self.hour
+            ) { _ in _ = try await self.owner.release() },
+            PeriodicTask(
+                "publishing of the head", title: "the upload of the catalog head", after: .seconds(60), every: Self.hour
+            ) { _ in try await self.owner.publishHead() },
+            PeriodicTask(
+                "asking of witnesses", title: "the check with witnesses", after: .seconds(75), every: .seconds(60)
+            ) { _ in try await self.owner.askWitnesses() },
+        ]
         await withTaskGroup(of: Void.self) { group in
-            group.addTask {
-                await self.repeating("looking around", "the check for online holders", every: RollCall.every) {
-                    _ = try await self.owner.lookAround()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(60))
-                await self.repeating("renewal of leases", "lease renewal", every: Self.hour) {
-                    _ = try await self.owner.renewLeases()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(90))
-                await self.repeating("releasing of chunks", "the release of pruned chunks", every: Self.hour) {
-                    _ = try await self.owner.release()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(60))
-                await self.repeating("publishing of the head", "the upload of the catalog head", every: Self.hour) {
-                    try await self.owner.publishHead()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(75))
-                await self.repeating("asking of witnesses", "the check with witnesses", every: .seconds(60)) {
-                    try await self.owner.askWitnesses()
-                }
-            }
+            for task in tasks { group.addTask { await self.run(task) } }
             await current.follow { owner in
                 await owner.extensions.running.follow { await self.run($0.flatMap { $0.periodicTasks(of: owner) }) }
             }
@@ -141,39 +130,28 @@ package actor OwnerSchedule {
     }
 
     private func work() async {
+        let tasks: [PeriodicTask] = [
+            PeriodicTask("scheduled audit", title: "a scheduled audit", every: Self.tick) { _ in
+                try await self.auditDue()
+            },
+            PeriodicTask("scheduled healing", title: "a scheduled repair", every: Self.tick) { _ in
+                try await self.heal()
+            },
+            PeriodicTask("drills", title: "a scheduled drill", after: .seconds(600), every: Self.hour) { _ in
+                try await self.drill()
+            },
+            PeriodicTask("pruning", title: "a scheduled prune", every: Self.hour) { _ in try await self.prune() },
+            PeriodicTask("moving to new keys", title: "re-encryption", after: .seconds(120), every: Self.hour) { _ in
+                try await self.reseal()
+            },
+            PeriodicTask(
+                "writing of the custody log", title: "the update of the custody log", after: .seconds(180),
+                every: Self.hour / 4
+            ) { _ in try await self.owner.writeCustody(olderThan: Self.hour) },
+        ]
         await withTaskGroup(of: Void.self) { group in
-            group.addTask {
-                await self.repeating("scheduled audit", "a scheduled audit", every: Self.tick) {
-                    try await self.auditDue()
-                }
-            }
-            group.addTask {
-                await self.repeating("scheduled healing", "a scheduled repair", every: Self.tick) {
-                    try await self.heal()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(600))
-                await self.repeating("drills", "a scheduled drill", every: Self.hour) { try await self.drill() }
-            }
+            for task in tasks { group.addTask { await self.run(task) } }
             group.addTask { await self.backUpBySchedule() }
-            group.addTask {
-                await self.repeating("pruning", "a scheduled prune", every: Self.hour) { try await self.prune() }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(120))
-                await self.repeating("moving to new keys", "re-encryption", every: Self.hour) {
-                    try await self.reseal()
-                }
-            }
-            group.addTask {
-                try? await self.context.time.sleep(for: .seconds(180))
-                await self.repeating(
-                    "writing of the custody log", "the update of the custody log", every: Self.hour / 4
-                ) {
-                    try await self.owner.writeCustody(olderThan: Self.hour)
-                }
-            }
         }
     }
 

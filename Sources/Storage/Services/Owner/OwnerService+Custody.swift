@@ -41,9 +41,6 @@ extension OwnerService {
         guard let oldest = waiting.map(\.at).min(), context.time.now.since(oldest) >= age else { return }
         let hasHead = try await context.catalog.head() != nil
         guard hasHead || waiting.contains(where: { !$0.chunks.isEmpty }) else { return }
-        try await changingHistory({ _ in }) {
-            let written = try await HistoryWriter(context).write(.keep)
-            _ = try await HeadKeeper(context).spread(written.head)
-        }
+        try await writeHistory(.keep, observer: { _ in })
     }
 }

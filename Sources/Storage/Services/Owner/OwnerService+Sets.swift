@@ -137,10 +137,7 @@ extension OwnerService {
         _ snapshots: [Snapshot], observer: @escaping Observer, _ edit: @escaping @Sendable (inout SnapshotNotes) -> Void
     ) async throws {
         guard !snapshots.isEmpty else { return }
-        try await changingHistory(observer) {
-            let written = try await HistoryWriter(context).write(.annotate(Set(snapshots.map(\.id)), edit))
-            _ = try await HeadKeeper(context).spread(written.head)
-        }
+        try await writeHistory(.annotate(Set(snapshots.map(\.id)), edit), observer: observer)
     }
 }
 

@@ -132,10 +132,7 @@ package struct OwnerService: Sendable {
     package func forget(
         _ snapshots: Set<SnapshotID>, observer: @escaping Observer
     ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
-        let result = try await changingHistory(observer) {
-            let written = try await HistoryWriter(context).write(.forget(snapshots))
-            return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
-        }
+        let result = try await writeHistory(.forget(snapshots), observer: observer)
         logger.tell(
             .snapshotsForgotten, "forgot \(Wording.count(result.0.count, "snapshot"))",
             [.snapshots: .integer(result.0.count)])
@@ -168,6 +165,17 @@ package struct OwnerService: Sendable {
         }
     }
 
+    /// Writes one change of the history, and offers the new head to the holders.
+    @discardableResult
+    func writeHistory(
+        _ change: HistoryWriter.Change, observer: @escaping Observer
+    ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
+        try await changingHistory(observer) { () async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) in
+            let written = try await HistoryWriter(context).write(change)
+            return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
+        }
+    }
+
     /// Returns how many of its chunks are gone for good.
     package func bringBack(_ snapshot: Snapshot, observer: @escaping Observer) async throws -> Int {
         try await taking(.history, observer) { _ in
@@ -177,10 +185,15 @@ package struct OwnerService: Sendable {
         }
     }
 
-    package func prune(isDry: Bool, observer: @escaping Observer) async throws -> PruneResult {
+    /// - Parameter dropsUnfinished: also drops what interrupted or failed backups uploaded since the newest snapshot.
+    package func prune(
+        isDry: Bool, dropsUnfinished: Bool = false, observer: @escaping Observer
+    ) async throws -> PruneResult {
         let (result, took) = try await timed {
             try await taking(.pruning, observer) { _ in
-                try await history.watching { try await Prune(context.forNewWork()).run(isDry: isDry) }
+                try await history.watching {
+                    try await Prune(context.forNewWork()).run(isDry: isDry, dropsUnfinished: dropsUnfinished)
+                }
             }
         }
         if !isDry { tell(result, took) }

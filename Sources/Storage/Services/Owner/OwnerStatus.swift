@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudOwner
 
 package struct OwnerStatus: Codable, Sendable, Equatable {
-    package struct Holder: Codable, Sendable, Equatable {
+    package struct Holder: Codable, Sendable, Equatable, NamedNode {
         package var node: String
         package var label: String
         package var lastSeen: Int64
@@ -38,7 +38,6 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         /// The fraction that is done, from 0 to 1.
         package var share: Double
         package var secondsLeft: Double?
-        package init(share: Double, secondsLeft: Double?) { (self.share, self.secondsLeft) = (share, secondsLeft) }
     }
     /// What the running node has proved without being asked.
     package struct Coverage: Codable, Sendable, Equatable {
@@ -230,13 +229,6 @@ extension OwnerStatus {
             holders[index].proving = NodeID(hex: holders[index].node).flatMap { progress[$0] }.map {
                 Proving(share: $0.share, secondsLeft: $0.timeLeft?.inSeconds)
             }
-        }
-    }
-
-    mutating func name(_ names: (NodeID) -> String?) {
-        for index in holders.indices { holders[index].name = NodeID(hex: holders[index].node).flatMap(names) }
-        for index in fullHolders.indices {
-            fullHolders[index].name = NodeID(hex: fullHolders[index].node).flatMap(names)
         }
     }
 

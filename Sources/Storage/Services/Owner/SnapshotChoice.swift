@@ -10,23 +10,20 @@ package struct SnapshotChoice: Sendable {
     /// It was named as the newest, which a catalog that is out of date cannot know.
     var isLatest = false
 
+    static let noSnapshots = Failure(
+        .notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
+
     /// - Parameters:
     ///   - selector: as for `named`; the latest is the newest that has all of the paths.
     ///   - typed: paths as they were typed.
     ///   - directory: where relative ones start: absolute.
+    ///   - known: snapshots that the catalog may not have yet, to choose from instead.
     /// - Throws: `Failure` when no such snapshot has them.
     package static func making(
-        _ selector: String, having typed: [RawText] = [], from directory: RawText = "/", of owner: OwnerService
+        _ selector: String, having typed: [RawText] = [], from directory: RawText = "/", of owner: OwnerService,
+        among known: [Snapshot]? = nil
     ) async throws -> SnapshotChoice {
-        try await making(
-            selector, having: typed, from: directory, of: owner, among: try await owner.context.catalog.snapshots())
-    }
-
-    /// The same among snapshots that the catalog may not know yet.
-    static func making(
-        _ selector: String, having typed: [RawText], from directory: RawText, of owner: OwnerService,
-        among all: [Snapshot]
-    ) async throws -> SnapshotChoice {
+        let all = if let known { known } else { try await owner.context.catalog.snapshots() }
         let selector = try DatedSelector.completing(selector, among: all)
         let named = try self.named(selector, among: all, now: owner.context.time.now)
         var paths: [SnapshotPath] = []
@@ -63,9 +60,7 @@ package struct SnapshotChoice: Sendable {
         takesSetName: Bool = true
     ) throws(Failure) -> Snapshot {
         let selector = takesSetName ? try DatedSelector.completing(selector, among: all) : selector
-        guard let last = all.ofFiles.last else {
-            throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
-        }
+        guard let last = all.ofFiles.last else { throw noSnapshots }
         if selector == "latest" { return last }
         if selector.contains("@") { return try DatedSelector(selector).newest(of: all, now: now) }
         let matching = all.filter { $0.id.description.hasPrefix(selector.lowercased()) }

@@ -45,17 +45,10 @@ package enum OwnerWork: Sendable, CaseIterable {
 /// Lets work through that may go on beside what is under way, the rest in order of arrival.
 package final class Turnstile: Sendable {
     private struct Entry: Sendable {
-        let number: Int
         let work: OwnerWork
         let left = Promise<Void>()
     }
-    private struct State {
-        var entries: [Entry] = []
-        var next = 0
-    }
-    private let state = Mutex(State())
-
-    package init() {}
+    private let entries = Mutex<[Entry]>([])
 
     /// - Parameter waiting: told what has to end first, if something has to.
     package func taking<Value: Sendable>(
@@ -71,17 +64,16 @@ package final class Turnstile: Sendable {
     }
 
     private func enter(_ work: OwnerWork) -> (Entry, before: [Entry]) {
-        state.withLock { state in
-            let entry = Entry(number: state.next, work: work)
-            state.next += 1
-            let before = state.entries.filter { !$0.work.goes(beside: work) }
-            state.entries.append(entry)
+        entries.withLock { entries in
+            let entry = Entry(work: work)
+            let before = entries.filter { !$0.work.goes(beside: work) }
+            entries.append(entry)
             return (entry, before)
         }
     }
 
     private func leave(_ entry: Entry) {
-        state.withLock { $0.entries.removeAll { $0.number == entry.number } }
+        entries.withLock { $0.removeAll { $0.left === entry.left } }
         entry.left.fulfil(.success(()))
     }
 }

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 
-package struct ReplicaReport: Codable, Sendable, Equatable {
+package struct ReplicaReport: Codable, Sendable, Equatable, NamedNode {
     package var chunk: String
     package var node: String
     package var label: String

@@ -47,7 +47,7 @@ package struct AuditRequest: Operation {
         if result.challenged == 0, self.node == nil, chunk == nil {
             report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
         }
-        report.name { node.friends.name(of: $0) }
+        report.name(by: node.friends)
         return report
     }
 
@@ -99,7 +99,7 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var wasBrokerUnreachable: Bool?
 }
 
-package struct UnaskedNodeReport: Codable, Sendable, Equatable {
+package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {
     package var node: String
     package var label: String
     /// The holder's copies that this audit would have checked.
@@ -107,7 +107,7 @@ package struct UnaskedNodeReport: Codable, Sendable, Equatable {
     package var name: String?
 }
 
-package struct SlowNodeReport: Codable, Sendable, Equatable {
+package struct SlowNodeReport: Codable, Sendable, Equatable, NamedNode {
     package var node: String
     package var label: String
     /// The fraction of the full audit that is done, from 0 to 1.
@@ -116,7 +116,7 @@ package struct SlowNodeReport: Codable, Sendable, Equatable {
 }
 
 /// A node that did not answer, or not to challenges.
-package struct SilentNodeReport: Codable, Sendable, Equatable {
+package struct SilentNodeReport: Codable, Sendable, Equatable, NamedNode {
     package var node: String
     package var label: String
     /// The holder's copies that this audit would have checked.
@@ -134,20 +134,12 @@ package struct SilentNodeReport: Codable, Sendable, Equatable {
 }
 
 extension AuditReport {
-    fileprivate mutating func name(_ names: (NodeID) -> String?) {
-        for index in lost.indices { lost[index].name = NodeID(hex: lost[index].node).flatMap(names) }
-        suspect = suspect?.map { replica in
-            var named = replica
-            named.name = NodeID(hex: replica.node).flatMap(names)
-            return named
-        }
-        for index in slow.indices { slow[index].name = NodeID(hex: slow[index].node).flatMap(names) }
-        for index in silent.indices { silent[index].name = NodeID(hex: silent[index].node).flatMap(names) }
-        unasked = unasked?.map { holder in
-            var named = holder
-            named.name = NodeID(hex: holder.node).flatMap(names)
-            return named
-        }
+    fileprivate mutating func name(by friends: FriendBook) {
+        lost.name(by: friends)
+        suspect?.name(by: friends)
+        slow.name(by: friends)
+        silent.name(by: friends)
+        unasked?.name(by: friends)
     }
 
     fileprivate init(

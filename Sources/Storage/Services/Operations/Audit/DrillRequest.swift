@@ -32,9 +32,7 @@ package struct DrillRequest: Operation {
 
     private func chosen(_ owner: OwnerService) async throws -> [Snapshot] {
         let newest = try await owner.newestOfEachSet()
-        guard !newest.isEmpty else {
-            throw Failure(.notFound, "there are no snapshots yet", hint: "run `quloud backup FOLDER` to make one")
-        }
+        guard !newest.isEmpty else { throw SnapshotChoice.noSnapshots }
         if let unknown = sets.first(where: { name in !newest.contains { $0.notes.set == name } }) {
             throw DatedSelector.noSnapshots(of: unknown)
         }

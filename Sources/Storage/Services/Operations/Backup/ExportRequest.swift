@@ -52,9 +52,7 @@ extension OwnerService {
     fileprivate func finishExport(to disk: ExportDisk, emit: @escaping Emit) async throws {
         guard try await disk.leave(context) else { return }
         do {
-            try await changingHistory(OperationEvent.observer(emit)) {
-                _ = try await HeadKeeper(context).spread(try await HistoryWriter(context).write(.keep).head)
-            }
+            try await writeHistory(.keep, observer: OperationEvent.observer(emit))
         } catch {
             let failure = Failure(explaining: error)
             guard failure.kind != .interrupted else { throw failure }

@@ -19,11 +19,9 @@ package struct PruneRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PruneReport {
         let owner = try node.owner()
-        let observer = OperationEvent.observer(emit)
         let (result, took) = try await owner.timed {
-            dropsUnfinished == true
-                ? try await owner.pruneUnfinished(isDry: isDry, observer: observer)
-                : try await owner.prune(isDry: isDry, observer: observer)
+            try await owner.prune(
+                isDry: isDry, dropsUnfinished: dropsUnfinished == true, observer: OperationEvent.observer(emit))
         }
         let releases = isDry ? Releases() : try await owner.release()
         // Status is to show the space that this has freed.

@@ -45,10 +45,7 @@ package struct ChangeHostsRequest: Operation {
     }
 
     private func member(_ name: String, in node: NodeServices) throws(Failure) -> NodeID {
-        guard let member = node.friends.node(called: name) else {
-            throw Failure(
-                .notFound, "there is no member named \(name)", hint: "run `quloud friends` to list the members")
-        }
+        let member = try node.member(called: name)
         guard member != node.node else {
             throw Failure(
                 .usage, "\(name) is the broker host, and always runs a server",

@@ -11,8 +11,4 @@ package struct VaultReport: Codable, Sendable, Equatable {
     /// The trustees' names or ids.
     package var trustees: [String] = []
     package var readers: [EntitlementReport] = []
-
-    init(name: String, epochs: Int, begunAt: Int64) {
-        (self.name, self.epochs, self.begunAt) = (name, epochs, begunAt)
-    }
 }

@@ -23,11 +23,9 @@ package struct FriendReport: Codable, Sendable, Equatable {
     package var path: LinksStatus.Path?
     /// Whether a direct link stays on the LAN.
     package var isLocal: Bool?
+}
 
-    package init(name: String, node: String, joinedAt: Int64?) {
-        (self.name, self.node, self.joinedAt) = (name, node, joinedAt)
-    }
-
+extension FriendReport {
     init(_ member: Member) {
         self.init(name: member.name, node: member.node.description, joinedAt: member.joined.milliseconds)
     }

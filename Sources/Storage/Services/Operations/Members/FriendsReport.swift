@@ -23,11 +23,9 @@ package struct FriendsReport: Codable, Sendable, Equatable {
         package var name: String
         package var expiresAt: Int64
     }
+}
 
-    package init(friends: [FriendReport], isHere: String? = nil, nextAddress: String? = nil) {
-        (self.friends, self.isHere, self.nextAddress) = (friends, isHere, nextAddress)
-    }
-
+extension FriendsReport {
     init(_ hub: HubService) async {
         let move = await hub.move
         self.init(
@@ -38,9 +36,7 @@ package struct FriendsReport: Codable, Sendable, Equatable {
             }, nextAddress: move?.address)
         invited = await hub.invited.map { Invited(name: $0.name, expiresAt: $0.expires.milliseconds) }
     }
-}
 
-extension FriendsReport {
     /// How this node reaches each friend, and its guests.
     mutating func addLinks(of node: NodeServices) async {
         if let admitted = node.guests?() {

@@ -19,10 +19,7 @@ package struct GrantRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> FriendReport {
         let holder = try node.requiredHolder().context
-        guard let member = node.friends.node(called: friend) else {
-            throw Failure(
-                .notFound, "there is no member named \(friend)", hint: "run `quloud friends` to list the members")
-        }
+        let member = try node.member(called: friend)
         let end = returnWithinSeconds.map { holder.time.now.advanced(by: .seconds(min(max($0, 0), 1e9))) }
         try holder.grants.set(bytes.map { Grant(bytes: $0, returnBy: end) }, for: member)
         await (try? node.owner())?.note(.grantChanged(member, name: friend, bytes: bytes.map { UInt64(clamping: $0) }))

@@ -13,13 +13,4 @@ package struct InviteReport: Codable, Sendable, Equatable {
     package var otherAddresses: [String]?
     /// Why the invited machine may not reach `address`, and what to do about it.
     package var warning: String?
-
-    package init(name: String, number: UInt16, code: String, isTicket: Bool, address: String, expiresAt: Int64) {
-        self.name = name
-        self.number = number
-        self.code = code
-        self.isTicket = isTicket
-        self.address = address
-        self.expiresAt = expiresAt
-    }
 }

@@ -40,10 +40,6 @@ package struct NotifyTestReport: Codable, Sendable, Equatable {
     /// Why the test message was not delivered; nil if it was.
     package var problem: String?
     package var hint: String?
-
-    package init(name: String, problem: String? = nil, hint: String? = nil) {
-        (self.name, self.problem, self.hint) = (name, problem, hint)
-    }
 }
 
 extension Hook {

@@ -26,7 +26,8 @@ package struct StatusRequest: Operation {
             owner = try await service.status(without: service.unreachableHolders(from: machine, of: node))
             if !isChecked { owner?.isUnchecked = true }
         }
-        owner?.name { node.friends.name(of: $0) }
+        owner?.holders.name(by: node.friends)
+        owner?.fullHolders.name(by: node.friends)
         var holder = try await node.holderStatus()
         holder?.name(by: node.friends)
         machine.links?.name(by: node.friends)
