@@ -84,10 +84,10 @@ import Testing
             "grant garden 1,5 TB --shrink-by 2w",
             GrantCommand(friend: "garden", bytes: 1_500_000_000_000, returnWithin: .days(14))
         ),
-        ("pause 7 days", PauseCommand(duration: .days(7))),
-        ("holdings extend ben --for 6mo", ExtendLeasesCommand(member: "ben", span: .days(180))),
+        ("pause 7 days", PauseRequest(for: .days(7)).asCommand),
+        ("holdings extend ben --for 6mo", ExtendLeasesRequest(of: "ben", for: .days(180)).asCommand),
         ("sets", SetsCommand()), ("sets remove My+Documents", RemoveSetCommand(name: "My Documents")),
-        ("notify", ListChannelsCommand()), ("notify test a b", NotifyCommand(names: ["a", "b"])),
+        ("notify", ListChannelsCommand()), ("notify test a b", NotifyTestRequest(names: ["a", "b"]).asCommand),
         ("notify remove phone", RemoveChannelCommand(name: "phone")),
         ("config get", ConfigCommand.get(nil)), ("config get owner.quorum", ConfigCommand.get("owner.quorum")),
         ("config set capacity 500 GB", ConfigCommand.set("capacity", ["500", "GB"])),

@@ -58,9 +58,9 @@ extension Arguments {
     }
 
     /// Refuses each option that is given to an action which is not among its homes.
-    func require(_ homes: [String: [String]], for action: String) throws(UsageError) {
+    func require(_ homes: [String: [String]], for action: String, separator: String = " and ") throws(UsageError) {
         for (option, homes) in homes.sorted(by: { $0.key < $1.key }) where flag(option) && !homes.contains(action) {
-            let commands = homes.map { "`quloud \(command) \($0)`" }.joined(separator: " and ")
+            let commands = homes.map { "`quloud \(command) \($0)`" }.joined(separator: separator)
             throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
         }
     }
@@ -75,6 +75,15 @@ extension Arguments {
     func refuse(_ options: [String], with action: String) throws(UsageError) {
         guard let option = options.first(where: flag) else { return }
         throw UsageError("--\(option) does not apply to `quloud \(command) \(action)`", hint: helpHint)
+    }
+
+    func refuseBoth(_ first: String, _ second: String) throws(UsageError) {
+        guard flag(first), flag(second) else { return }
+        throw UsageError("--\(first) and --\(second) cannot be combined", hint: "use only one of them")
+    }
+
+    func unknown(action: String) -> UsageError {
+        UsageError("\(command): unknown action \"\(action)\"", hint: helpHint)
     }
 }
 

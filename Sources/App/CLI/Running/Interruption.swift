@@ -1,6 +1,5 @@
 import QuloudCore
 import QuloudSystem
-import Synchronization
 
 /// Ends long work when somebody asks for it.
 enum Interruption {
@@ -10,29 +9,21 @@ enum Interruption {
         stops: AsyncStream<Signals.Stop>, again: @escaping @Sendable () -> Void = { Signals.exitInterrupted() },
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let isInterrupted = Flag()
+        let isInterrupted = Latest(false)
         let task = Task { try await work() }
         // Not a child task: it has to go on listening after the work is cancelled.
         let listener = Task {
             for await _ in stops {
-                if isInterrupted.raise() { task.cancel() } else { again() }
+                let isFirst = !isInterrupted.value
+                isInterrupted.set(true)
+                if isFirst { task.cancel() } else { again() }
             }
         }
         defer { listener.cancel() }
         do {
             return try await task.value
         } catch {
-            throw isInterrupted.isRaised ? Failure.interrupted : error
+            throw isInterrupted.value ? Failure.interrupted : error
         }
     }
-}
-
-/// Goes up once.
-private final class Flag: Sendable {
-    private let value = Atomic(false)
-
-    var isRaised: Bool { value.load(ordering: .acquiring) }
-
-    /// True for the first caller.
-    func raise() -> Bool { !value.exchange(true, ordering: .acquiringAndReleasing) }
 }

@@ -19,16 +19,12 @@ struct Output: Sendable {
 
     /// A result: one JSON object on a line of its own with `--json`, else the text.
     func result(_ json: @autoclosure () -> JSONValue, text: @autoclosure () -> String) {
-        let line = options.json ? json().text : text()
-        guard !line.isEmpty else { return }
-        output(line.hasSuffix("\n") ? line : line + "\n")
+        write(options.json ? json().text : text())
     }
 
     /// The same for a report, with its fields sorted by name.
     func result(_ report: some Encodable, text: @autoclosure () -> String) {
-        let line = options.json ? JSONLine.text(report) : text()
-        guard !line.isEmpty else { return }
-        output(line.hasSuffix("\n") ? line : line + "\n")
+        write(options.json ? JSONLine.text(report) : text())
     }
 
     /// Reports of one kind: a line of JSON for each, or a text for all.
@@ -39,7 +35,11 @@ struct Output: Sendable {
 
     /// Text for people; nothing with `--json`.
     func text(_ text: String) {
-        if !options.json, !text.isEmpty { output(text.hasSuffix("\n") ? text : text + "\n") }
+        if !options.json { write(text) }
+    }
+
+    private func write(_ text: String) {
+        if !text.isEmpty { output(text.hasSuffix("\n") ? text : text + "\n") }
     }
 
     /// A line about the work, to standard error as it is.

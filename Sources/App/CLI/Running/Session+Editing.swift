@@ -12,8 +12,6 @@ extension Session {
         /// nil if no daemon is running.
         let reload: ReloadReport?
 
-        var isReloaded: Bool { reload != nil }
-
         /// To append to the line that says what changed.
         var effect: String { reload?.text ?? "this takes effect when the daemon starts" }
     }

@@ -37,25 +37,15 @@ extension Session {
         }
     }
 
-    /// Lets `work` ask the node one thing after the other.
+    /// Lets `work` ask the node one thing after the other. Its second argument shows progress and notes.
     /// - Parameter withFabric: whether that takes the broker where no node runs.
-    func asking(
-        withFabric: Bool = true, _ work: @escaping @Sendable (any OperationRunner) async throws -> Void
-    ) async throws {
-        let configuration = try existingNode().configuration
-        try await watching { reporter in
-            try await QuloudNode.asking(
-                configuration, withFabric: withFabric, logger: reporter.logger(), work)
-        }
-    }
-
-    /// The same, with progress and notes shown, and with a result.
     func asking<Value: Sendable>(
+        withFabric: Bool = true,
         _ work: @escaping @Sendable (any OperationRunner, @escaping Emit) async throws -> Value
     ) async throws -> Value {
         let configuration = try existingNode().configuration
         return try await watching { reporter in
-            try await QuloudNode.asking(configuration, logger: reporter.logger()) { node in
+            try await QuloudNode.asking(configuration, withFabric: withFabric, logger: reporter.logger()) { node in
                 try await work(node) { reporter.show($0) }
             }
         }

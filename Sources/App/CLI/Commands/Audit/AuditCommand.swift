@@ -61,13 +61,9 @@ struct AuditCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let sample = try arguments.number("sample", in: 1...1_000_000_000)
-        if sample != nil, arguments.flag("all") {
-            throw UsageError("--all and --sample cannot be combined", hint: "use only one of them")
-        }
+        try arguments.refuseBoth("all", "sample")
+        try arguments.refuseBoth("write-card", "card")
         let (newCard, card) = (arguments.values("write-card").first, arguments.values("card").first)
-        if newCard != nil, card != nil {
-            throw UsageError("--write-card and --card cannot be combined", hint: "use only one of them")
-        }
         let fromSource = arguments.flag("from-source")
         if fromSource, newCard != nil || card != nil {
             throw UsageError(

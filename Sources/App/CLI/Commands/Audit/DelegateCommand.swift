@@ -5,7 +5,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud delegate`: repair while this machine is off.
-struct DelegateCommand: Command {
+enum DelegateCommand {
     static let definition = CommandDefinition(
         name: "delegate", summary: "let a member repair your backups while you are away",
         options: [Option("for", value: "TIME")],
@@ -38,48 +38,20 @@ struct DelegateCommand: Command {
         let action = try arguments.nextIfAny("ACTION") ?? "list"
         if action != "add" { try arguments.refuse(["for"], with: action) }
         switch action {
-        case "list": return DelegateCommand()
+        case "list": return OperationCommand(DelegatesRequest(), result: { $0.text(.current) })
         case "add":
             let name = try arguments.next("NAME")
             try arguments.requireUnambiguous("for")
             let span = try arguments.duration("for", in: AddDelegateRequest.spans)
-            return AddDelegateCommand(name: name, span: span ?? .days(365))
-        case "revoke": return RevokeDelegateCommand(name: try arguments.next("NAME"))
-        case "decline": return DeclineTokenCommand(name: try arguments.next("NAME"))
-        case let other: throw UsageError("delegate: unknown action \"\(other)\"", hint: arguments.helpHint)
+            let request = AddDelegateRequest(name, for: span ?? .days(365))
+            return OperationCommand(
+                request, outcome: { $0.additionText(.current) }, shortfall: { $0.additionShortfall })
+        case "revoke":
+            let request = RevokeDelegateRequest(try arguments.next("NAME"))
+            return OperationCommand(request, outcome: { $0.revocationText }, shortfall: { $0.revocationShortfall })
+        case "decline":
+            return OperationCommand(DeclineTokenRequest(try arguments.next("NAME")), result: { $0.text(.current) })
+        case let other: throw arguments.unknown(action: other)
         }
-    }
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(DelegatesRequest())
-        session.output.result(report, text: report.text(.current))
-    }
-}
-
-struct AddDelegateCommand: Command {
-    var name: String
-    var span: Duration
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(AddDelegateRequest(name, for: span))
-        try session.conclude(report, text: report.additionText(.current), report.additionShortfall)
-    }
-}
-
-struct RevokeDelegateCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(RevokeDelegateRequest(name))
-        try session.conclude(report, text: report.revocationText, report.revocationShortfall)
-    }
-}
-
-struct DeclineTokenCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(DeclineTokenRequest(name))
-        session.output.result(report, text: report.text(.current))
     }
 }

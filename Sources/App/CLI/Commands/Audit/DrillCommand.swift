@@ -28,9 +28,8 @@ struct DrillCommand: Command {
               quloud drill photos --files 200
             """
     ) { arguments throws(UsageError) in
-        var command = DrillCommand(files: try arguments.number("files", in: 1...10_000))
-        while let set = try arguments.nextIfAny("SET") { command.sets.append(set) }
-        return command
+        let files = try arguments.number("files", in: 1...10_000)
+        return DrillCommand(sets: try arguments.words("SET"), files: files)
     }
 }
 

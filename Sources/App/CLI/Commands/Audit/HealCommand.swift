@@ -4,9 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud heal`: replace lost replicas now.
-struct HealCommand: Command {
-    var acceptsLosses = false
-
+enum HealCommand {
     static let definition = CommandDefinition(
         name: "heal", summary: "repair backups by replacing lost copies",
         options: [Option("accept-losses")],
@@ -25,12 +23,8 @@ struct HealCommand: Command {
               quloud heal
               quloud heal --json
             """
-    ) { arguments throws(UsageError) in HealCommand(acceptsLosses: arguments.flag("accept-losses")) }
-}
-
-extension HealCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(HealRequest(acceptsLosses: acceptsLosses))
-        try session.conclude(report, text: report.text, report.shortfall)
+    ) { arguments throws(UsageError) in
+        let request = HealRequest(acceptsLosses: arguments.flag("accept-losses"))
+        return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.shortfall })
     }
 }

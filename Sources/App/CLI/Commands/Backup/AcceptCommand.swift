@@ -4,9 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud accept`: confirms that the source of a backup is meant to be as it is.
-struct AcceptCommand: Command {
-    var backup: String
-
+enum AcceptCommand {
     static let definition = CommandDefinition(
         name: "accept", summary: "confirm a change at the source, and end its warnings and holds",
         options: [],
@@ -27,10 +25,7 @@ struct AcceptCommand: Command {
               quloud accept photos
               quloud accept /home/ada/Downloads
             """
-    ) { arguments throws(UsageError) in AcceptCommand(backup: try arguments.next("SET")) }
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(AcceptRequest(backup))
-        session.output.result(report, text: report.text(.current))
+    ) { arguments throws(UsageError) in
+        OperationCommand(AcceptRequest(try arguments.next("SET")), result: { $0.text(.current) })
     }
 }

@@ -3,10 +3,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud plan`: copies or pieces, and how many.
-struct PlanCommand: Command {
-    var nodes: Int?
-    var lostPercent: Int
-
+enum PlanCommand {
     static let definition = CommandDefinition(
         name: "plan", summary: "compare full copies with erasure coding for your peers",
         options: [Option("nodes", value: "N"), Option("lost", value: "PERCENT")],
@@ -27,15 +24,8 @@ struct PlanCommand: Command {
               quloud plan --nodes 8 --lost 5
             """
     ) { arguments throws(UsageError) in
-        PlanCommand(
-            nodes: try arguments.number("nodes", in: 2...30),
-            lostPercent: try arguments.number("lost", in: 1...50) ?? 2)
-    }
-}
-
-extension PlanCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(PlanRequest(nodes: nodes, lostPercent: Double(lostPercent)))
-        session.output.result(report, text: report.text)
+        let nodes = try arguments.number("nodes", in: 2...30)
+        let lost = try arguments.number("lost", in: 1...50) ?? 2
+        return OperationCommand(PlanRequest(nodes: nodes, lostPercent: Double(lost)), result: { $0.text })
     }
 }

@@ -53,7 +53,7 @@ enum ConfigCommand: Command {
         case "unset": return ConfigCommand.set(try arguments.next("KEY"), nil)
         case "check": return ConfigCommand.check
         case "example": return ConfigCommand.example
-        case let other: throw UsageError("config: unknown action \"\(other)\"", hint: arguments.helpHint)
+        case let other: throw arguments.unknown(action: other)
         }
     }
 

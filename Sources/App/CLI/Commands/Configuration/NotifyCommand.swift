@@ -5,9 +5,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud notify`: tests whether messages get through, and parses the actions that change the channels.
-struct NotifyCommand: Command {
-    var names: [String] = []
-
+enum NotifyCommand {
     private static let kinds = ["mail", "ntfy", "gotify", "webhook", "ping", "command"]
     private static let options = [
         Option("name", value: "NAME"), Option("on", value: "WHAT", isRepeatable: true),
@@ -55,7 +53,9 @@ struct NotifyCommand: Command {
         if action != "add" { try arguments.refuse(options.map(\.name), with: action) }
         switch action {
         case "list": return ListChannelsCommand()
-        case "test": return NotifyCommand(names: try arguments.words("NAME"))
+        case "test":
+            let request = NotifyTestRequest(names: try arguments.words("NAME"))
+            return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.shortfall })
         case "remove": return RemoveChannelCommand(name: try arguments.next("NAME"))
         case "add":
             let kind = try arguments.next("KIND").lowercased().replacing("email", with: "mail")
@@ -69,14 +69,7 @@ struct NotifyCommand: Command {
             settings.words["on"] = settings.words["on"]?.flatMap { $0.split(separator: ",").map(\.stripped) }
             settings.words[kind] = [kind == "mail" ? try arguments.phrase("TARGET") : try arguments.next("TARGET")]
             return AddChannelCommand(name: settings.words["name"]?.first ?? kind, settings: settings)
-        default: throw UsageError("notify: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default: throw arguments.unknown(action: action)
         }
-    }
-}
-
-extension NotifyCommand {
-    func run(_ session: Session) async throws {
-        let reports = try await session.perform(NotifyTestRequest(names: names))
-        try session.conclude(reports, text: reports.text, reports.shortfall)
     }
 }

@@ -59,9 +59,7 @@ struct SetsCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION") ?? "list"
-        guard ["list", "add", "edit", "remove"].contains(action) else {
-            throw UsageError("sets: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
+        guard ["list", "add", "edit", "remove"].contains(action) else { throw arguments.unknown(action: action) }
         if action != "edit" { try arguments.refuse(editOptions.map(\.name), with: action) }
         if action == "list" || action == "remove" { try arguments.refuse(options.map(\.name), with: action) }
         if action == "list" { return SetsCommand() }

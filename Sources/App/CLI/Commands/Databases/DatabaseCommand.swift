@@ -1,9 +1,11 @@
+import Glibc
 import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudDatabases
 import QuloudPresentation
 import QuloudServices
+import QuloudSystem
 
 /// `quloud database`: what there is to do with databases.
 enum DatabaseCommand {
@@ -55,17 +57,16 @@ enum DatabaseCommand {
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
         let homes = [
-            "every": "add", "name": "add", "at": "restore", "to": "restore", "all": "restore", "overwrite": "restore",
+            "every": ["add"], "name": ["add"], "at": ["restore"], "to": ["restore"], "all": ["restore"],
+            "overwrite": ["restore"],
         ]
-        for (option, home) in homes.sorted(by: { $0.key < $1.key }) where arguments.flag(option) && action != home {
-            throw UsageError("--\(option) applies only to `quloud database \(home)`", hint: arguments.helpHint)
-        }
+        try arguments.require(homes, for: action)
         switch action {
         case "add":
             return AddDatabaseCommand(
                 path: try arguments.nextPath("PATH"), pause: arguments.value("every") ?? "15m",
                 name: arguments.value("name"))
-        case "list": return ListDatabasesCommand()
+        case "list": return OperationCommand(DatabasesRequest(), list: { $0.text(.current) })
         case "versions": return DatabaseVersionsCommand(database: try arguments.nextPath("DATABASE"))
         case "restore":
             let areAll = arguments.flag("all")
@@ -74,7 +75,7 @@ enum DatabaseCommand {
                 before: try arguments.moment("at")?.upperBound,
                 to: try arguments.required("to", called: "PATH"), overwrite: arguments.flag("overwrite"))
         case "drill": return DrillDatabasesCommand(databases: try arguments.paths("DATABASE"))
-        default: throw UsageError("database: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default: throw arguments.unknown(action: action)
         }
     }
 }
@@ -105,20 +106,50 @@ struct AddDatabaseCommand: Command {
             throw UsageError("a backup set named \(set) already exists", hint: "choose another name with --name NAME")
         }
         let added = DatabaseSet(path: path, set: set, schedule: schedule)
-        let isRunning = try await QuloudNode.add(added, to: try session.existingFile(), paths: session.paths) {
+        try append(added, session)
+        var next = ""
+        do {
             _ = try await session.perform(ReloadRequest())
+        } catch let failure as Failure where failure.kind == .notFound {
+            next = ", once the daemon is running"
         }
-        let next = isRunning ? "" : ", once the daemon is running"
         try session.conclude(
             added, text: "added the backup set \(set): \(path) will be backed up \(schedule)\(next)", nil)
     }
-}
 
-struct ListDatabasesCommand: Command {
-    func run(_ session: Session) async throws {
-        let reports = try await session.perform(DatabasesRequest())
-        for report in reports where session.options.json { session.output.result(report, text: "") }
-        session.output.text(reports.text(.current))
+    /// Its retention policy suits a set that is backed up every few minutes.
+    private func append(_ database: DatabaseSet, _ session: Session) throws {
+        let values: [String: ConfigurationValue] = [
+            "name": .text(database.set), "paths": .list([try Self.checked(database.path)]),
+            "schedule": .text(database.schedule), "keep.within": .text("2d"), "keep.daily": .number(30),
+            "keep.monthly": .number(12),
+        ]
+        var edit = try ConfigurationEdit(session.existingFile())
+        edit.append(ConfigurationKey.backupKeys.compactMap { key in values[key.name].map { (key, key.text($0)) } })
+        try edit.save(session.paths)
+    }
+
+    /// The path as text, if a database is there.
+    private static func checked(_ path: RawText) throws -> String {
+        guard let text = path.exactText else {
+            throw Failure(
+                .usage, "the path \(path) is not valid UTF-8",
+                hint: "back up its folder instead; databases in it are detected automatically")
+        }
+        let start: [UInt8]
+        do throws(Errno) {
+            let file = try FileDescriptor.open(path.bytes, O_RDONLY | O_NONBLOCK)
+            start = try file.read(at: 0, count: DatabaseFormat.headerCount)
+        } catch {
+            throw Failure(
+                .notFound, "cannot read \(path): \(error.message)", hint: "specify a database that the node can read")
+        }
+        guard DatabaseFormat.isDatabase(start) else {
+            throw Failure(
+                .usage, "\(path) is not an SQLite database, or is encrypted",
+                hint: "back up other databases with a dump command; see \"before\" in `quloud config example`")
+        }
+        return text
     }
 }
 
@@ -127,8 +158,7 @@ struct DatabaseVersionsCommand: Command {
 
     func run(_ session: Session) async throws {
         let reports = try await session.perform(DatabaseVersionsRequest(database, from: session.workingDirectory))
-        for report in reports where session.options.json { session.output.result(report, text: "") }
-        session.output.text(reports.text(.current))
+        session.output.list(reports, text: reports.text(.current))
     }
 }
 

@@ -15,7 +15,7 @@ struct LogAppendCommand: Command {
     var waits = false
 
     func run(_ session: Session) async throws {
-        try await session.asking(withFabric: false) { node in
+        try await session.asking(withFabric: false) { node, _ in
             let sender = EventSender(log: log, node: node, output: session.output)
             if let event {
                 try await sender.send(try events(InputLine(bytes: Array(event.utf8)), isContinuation: false))

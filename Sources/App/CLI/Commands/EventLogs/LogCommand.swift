@@ -66,11 +66,7 @@ enum LogCommand {
             "limit": ["query"], "last": ["tail"], "follow": ["tail"], "before": ["trim"], "owner": ["check"],
             "witness": ["check"],
         ]
-        for (option, homes) in homes.sorted(by: { $0.key < $1.key })
-        where arguments.flag(option) && !homes.contains(action) {
-            let commands = homes.map { "`quloud log \($0)`" }.joined(separator: " and ")
-            throw UsageError("--\(option) applies only to \(commands)", hint: arguments.helpHint)
-        }
+        try arguments.require(homes, for: action)
         switch action {
         case "append":
             return LogAppendCommand(
@@ -85,8 +81,13 @@ enum LogCommand {
             return LogTailCommand(
                 log: try arguments.log(), last: try arguments.number("last", in: 0...1_000_000) ?? 10,
                 fields: try arguments.fields(), follows: arguments.flag("follow"))
-        case "list": return LogListCommand()
-        case "verify": return LogVerifyCommand(log: try arguments.log())
+        case "list":
+            return OperationCommand(
+                LogsRequest(), list: { $0.text(.current) },
+                orNote: "no event logs yet; start one with `quloud log append NAME '{\"text\":\"hello\"}'`")
+        case "verify":
+            let request = LogVerifyRequest(log: try arguments.log())
+            return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.failure })
         case "prove":
             let log = try arguments.log()
             let text = try arguments.next("NUMBER")
@@ -106,9 +107,10 @@ enum LogCommand {
             guard let moment = try arguments.moment("before") else {
                 throw UsageError("log trim needs --before", hint: "add --before TIME, for example --before 2025-01-01")
             }
-            return LogTrimCommand(log: log, before: moment.lowerBound)
+            let request = LogTrimRequest(log: log, before: moment.lowerBound.milliseconds)
+            return OperationCommand(request, result: { $0.trimText })
         default:
-            throw UsageError("log: unknown action \"\(action)\"", hint: arguments.helpHint)
+            throw arguments.unknown(action: action)
         }
     }
 }

@@ -5,16 +5,6 @@ import QuloudEventLogs
 import QuloudPresentation
 import QuloudSystem
 
-/// `quloud log verify`: whether a log is what was appended.
-struct LogVerifyCommand: Command {
-    var log: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(LogVerifyRequest(log: log))
-        try session.conclude(report, text: report.text, report.failure)
-    }
-}
-
 /// `quloud log prove`: a proof that others can check.
 struct LogProveCommand: Command {
     var log: String

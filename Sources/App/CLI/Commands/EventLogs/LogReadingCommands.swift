@@ -21,7 +21,7 @@ struct LogQueryCommand: Command {
         }
         var request = LogQueryRequest(log: log)
         (request.from, request.to, request.fields) = (from?.milliseconds, to?.milliseconds, fields)
-        try await session.asking { [request, output = session.output] node in
+        try await session.asking { [request, output = session.output] node, _ in
             var (request, left) = (request, limit ?? .max)
             while left > 0 {
                 request.limit = min(left, LogQueryRequest.pageSize)
@@ -45,7 +45,7 @@ struct LogTailCommand: Command {
     func run(_ session: Session) async throws {
         var request = LogQueryRequest(log: log)
         (request.fields, request.last) = (fields, last)
-        try await session.asking { [request, output = session.output] node in
+        try await session.asking { [request, output = session.output] node, _ in
             var request = request
             while true {
                 let page: LogQueryRequest.Report
@@ -69,28 +69,5 @@ extension Output {
     fileprivate func show(_ events: [LogEventReport]) {
         guard !events.isEmpty else { return }
         result(.text(events.map(\.json).joined(separator: "\n")), text: events.text(.current))
-    }
-}
-
-/// `quloud log list`: the logs that there are.
-struct LogListCommand: Command {
-    func run(_ session: Session) async throws {
-        let logs = try await session.perform(LogsRequest())
-        guard !logs.isEmpty else {
-            return session.output.note(
-                "no event logs yet; start one with `quloud log append NAME '{\"text\":\"hello\"}'`")
-        }
-        session.output.list(logs, text: logs.text(.current))
-    }
-}
-
-/// `quloud log trim`: lets old events go.
-struct LogTrimCommand: Command {
-    var log: String
-    var before: Timestamp
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(LogTrimRequest(log: log, before: before.milliseconds))
-        session.output.result(report, text: report.trimText)
     }
 }

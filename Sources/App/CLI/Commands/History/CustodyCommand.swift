@@ -33,45 +33,21 @@ enum CustodyCommand {
         let action = try arguments.next("ACTION")
         let limit = try arguments.number("last", in: 1...100_000)
         switch action {
-        case "log": return CustodyLogCommand(about: try arguments.nextIfAny("NAME"), limit: limit)
+        case "log":
+            let request = CustodyLogRequest(about: try arguments.nextIfAny("NAME"), limit: limit ?? 30)
+            return OperationCommand(request, list: { $0.text(.current) })
         case "verify":
-            guard limit == nil else {
-                throw UsageError("--last applies only to `quloud custody log`", hint: arguments.helpHint)
-            }
+            try arguments.require(["last": ["log"]], for: action)
             let name = try arguments.nextIfAny("NAME")
-            var hashes: [String] = []
-            while let hash = try arguments.nextIfAny("HASH") { hashes.append(hash) }
-            return VerifyCustodyCommand(chain: name, hashes: hashes)
-        case let other: throw UsageError("custody: unknown action \"\(other)\"", hint: arguments.helpHint)
+            let request = VerifyCustodyRequest(chain: name, hashes: try arguments.words("HASH"))
+            return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.loss })
+        case let other: throw arguments.unknown(action: other)
         }
     }
 }
 
-struct CustodyLogCommand: Command {
-    var about: String?
-    var limit: Int?
-
-    func run(_ session: Session) async throws {
-        let entries = try await session.perform(CustodyLogRequest(about: about, limit: limit ?? 30))
-        for entry in entries where session.options.json { session.output.result(entry, text: "") }
-        session.output.text(entries.text(.current))
-    }
-}
-
-struct VerifyCustodyCommand: Command {
-    var chain: String?
-    var hashes: [String] = []
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(VerifyCustodyRequest(chain: chain, hashes: hashes))
-        try session.conclude(report, text: report.text, report.loss)
-    }
-}
-
 /// `quloud pointer`: where names lead.
-struct PointerCommand: Command {
-    var name: String
-
+enum PointerCommand {
     static let definition = CommandDefinition(
         name: "pointer", summary: "show the newest version of a backup set or database",
         options: [],
@@ -86,14 +62,7 @@ struct PointerCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
-        guard action == "show" else {
-            throw UsageError("pointer: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
-        return PointerCommand(name: try arguments.next("NAME"))
-    }
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(PointerRequest(name))
-        session.output.result(report, text: report.text(.current))
+        guard action == "show" else { throw arguments.unknown(action: action) }
+        return OperationCommand(PointerRequest(try arguments.next("NAME")), result: { $0.text(.current) })
     }
 }

@@ -69,10 +69,8 @@ extension SnapshotsCommand {
                     : "no snapshots; run `quloud backup FOLDER` to create one, "
                         + "or `quloud snapshots --forgotten` to list forgotten ones"
             )
-        } else if session.options.json {
-            for snapshot in snapshots { session.output.result(snapshot, text: "") }
         } else {
-            session.output.text(snapshots.text(.current))
+            session.output.list(snapshots, text: snapshots.text(.current))
         }
     }
 

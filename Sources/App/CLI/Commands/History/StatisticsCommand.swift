@@ -4,7 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud stats`: what snapshots take, and what they share.
-struct StatisticsCommand: Command {
+enum StatisticsCommand {
     static let definition = CommandDefinition(
         name: "stats", summary: "show snapshot sizes and deduplication",
         options: [],
@@ -19,12 +19,5 @@ struct StatisticsCommand: Command {
               quloud stats
               quloud stats --json
             """
-    ) { _ throws(UsageError) in StatisticsCommand() }
-}
-
-extension StatisticsCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(StatisticsRequest())
-        session.output.result(report, text: report.text(.current))
-    }
+    ) { _ throws(UsageError) in OperationCommand(StatisticsRequest(), result: { $0.text(.current) }) }
 }

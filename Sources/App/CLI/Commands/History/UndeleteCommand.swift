@@ -4,9 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud undelete`: bring a forgotten snapshot back.
-struct UndeleteCommand: Command {
-    var snapshot: SnapshotSelector
-
+enum UndeleteCommand {
     static let definition = CommandDefinition(
         name: "undelete", summary: "bring back a forgotten snapshot",
         options: [],
@@ -21,13 +19,7 @@ struct UndeleteCommand: Command {
               quloud undelete 3f9c
             """
     ) { arguments throws(UsageError) in
-        UndeleteCommand(snapshot: SnapshotSelector(try arguments.next("SNAPSHOT")))
-    }
-}
-
-extension UndeleteCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(UndeleteRequest(snapshot: snapshot.text))
-        try session.conclude(report, text: report.text(.current), report.loss)
+        let request = UndeleteRequest(snapshot: try arguments.next("SNAPSHOT"))
+        return OperationCommand(request, outcome: { $0.text(.current) }, shortfall: { $0.loss })
     }
 }

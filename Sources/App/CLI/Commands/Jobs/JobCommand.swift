@@ -76,7 +76,7 @@ enum JobCommand {
             return VerifyJobCommand(
                 file: try arguments.nextPath("FILE"), owner: arguments.values("owner").first,
                 reruns: arguments.flag("rerun"))
-        default: throw UsageError("job: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default: throw arguments.unknown(action: action)
         }
     }
 

@@ -61,9 +61,11 @@ enum WorkerCommand {
                 }
             }
             return ApproveWorkerCommand(request: request)
-        case "list": return WorkerListCommand()
-        case "revoke": return RevokeWorkerCommand(name: try arguments.next("NAME"))
-        default: throw UsageError("worker: unknown action \"\(action)\"", hint: arguments.helpHint)
+        case "list": return OperationCommand(WorkersRequest(), list: { $0.text }, orNote: "no approved workers")
+        case "revoke":
+            let request = RevokeWorkerRequest(try arguments.next("NAME"))
+            return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.trusts.policyShortfall })
+        default: throw arguments.unknown(action: action)
         }
     }
 }
@@ -81,22 +83,5 @@ struct ApproveWorkerCommand: Command {
     func run(_ session: Session) async throws {
         let report = try await session.perform(request).get()
         try session.conclude(report, text: report.approvalText, report.trusts.policyShortfall)
-    }
-}
-
-struct WorkerListCommand: Command {
-    func run(_ session: Session) async throws {
-        let workers = try await session.perform(WorkersRequest())
-        guard !workers.isEmpty else { return session.output.note("no approved workers") }
-        session.output.list(workers, text: workers.text)
-    }
-}
-
-struct RevokeWorkerCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(RevokeWorkerRequest(name))
-        try session.conclude(report, text: report.text, report.trusts.policyShortfall)
     }
 }

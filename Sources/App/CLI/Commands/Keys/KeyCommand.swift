@@ -59,11 +59,7 @@ enum KeyCommand {
             "reseal": ["rotate"], "root": ["rotate"], "qr": ["show"], "paper": ["show", "split"],
             "remove": ["passphrase"], "new-file": ["passphrase"], "need": ["split"], "of": ["split"], "to": ["join"],
         ]
-        for (option, homes) in homes.sorted(by: { $0.key < $1.key })
-        where arguments.flag(option) && !homes.contains(action) {
-            let commands = homes.map { "`quloud key \($0)`" }.joined(separator: " and ")
-            throw UsageError("--\(option) applies only to \(commands)", hint: arguments.helpHint)
-        }
+        try arguments.require(homes, for: action)
         switch action {
         case "show": return KeyShowCommand(showsCode: arguments.flag("qr"), paper: arguments.values("paper").first)
         case "split":
@@ -75,19 +71,16 @@ enum KeyCommand {
             }
             return KeySplitCommand(needed: numbers[0], total: numbers[1], paper: arguments.values("paper").first)
         case "join":
-            var files: [RawText] = []
-            while let file = try arguments.nextPathIfAny("FILE") { files.append(file) }
-            return KeyJoinCommand(files: files, target: arguments.values("to").first)
+            return KeyJoinCommand(files: try arguments.paths("FILE"), target: arguments.values("to").first)
         case "passphrase":
-            if arguments.flag("remove"), arguments.flag("new-file") {
-                throw UsageError("--remove and --new-file cannot be combined", hint: "use only one of them")
-            }
+            try arguments.refuseBoth("remove", "new-file")
             return KeyPassphraseCommand(removes: arguments.flag("remove"), file: arguments.values("new-file").first)
-        case "list": return VaultListCommand()
+        case "list": return VaultCommand.list
         case "rotate":
             let vault = try arguments.nextIfAny("VAULT")
             guard arguments.flag("root") else {
-                return KeyRotateCommand(vault: vault ?? KeyRing.usual, reseals: arguments.flag("reseal"))
+                let request = RotateRequest(vault: vault ?? KeyRing.usual, reseals: arguments.flag("reseal"))
+                return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.loss })
             }
             guard vault == nil, !arguments.flag("reseal") else {
                 throw UsageError(
@@ -96,17 +89,7 @@ enum KeyCommand {
             }
             return KeyRootCommand()
         default:
-            throw UsageError("key: unknown action \"\(action)\"", hint: arguments.helpHint)
+            throw arguments.unknown(action: action)
         }
-    }
-}
-
-struct KeyRotateCommand: Command {
-    var vault: String
-    var reseals = false
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(RotateRequest(vault: vault, reseals: reseals))
-        try session.conclude(report, text: report.text, report.loss)
     }
 }

@@ -14,17 +14,15 @@ struct KeyJoinCommand: Command {
         guard !session.options.json else {
             throw Failure(.usage, "the recovery phrase cannot be printed as JSON", hint: "omit --json")
         }
-        try await WordsTerminal.pool.run {
-            try WordsTerminal.explaining {
-                let words = files.isEmpty ? try Self.asking { try Terminal.ask($0) } : try read(session)
-                guard let target else {
-                    return try KeyShowCommand.show(words) { try Terminal.show($0) }
-                }
-                try QuloudNode.writeSecret(words.joined(separator: " ") + "\n", to: session.absolute(target))
-                session.output.note(
-                    "wrote the recovery phrase to \(target); "
-                        + "run `quloud recover --words-file \(Wording.argument(target.text))`, then delete the file")
+        try await WordsTerminal.run {
+            let words = files.isEmpty ? try Self.asking { try Terminal.ask($0) } : try read(session)
+            guard let target else {
+                return try KeyShowCommand.show(words) { try Terminal.show($0) }
             }
+            try QuloudNode.writeSecret(words.joined(separator: " ") + "\n", to: session.absolute(target))
+            session.output.note(
+                "wrote the recovery phrase to \(target); "
+                    + "run `quloud recover --words-file \(Wording.argument(target.text))`, then delete the file")
         }
     }
 

@@ -8,21 +8,14 @@ import QuloudSystem
 /// `quloud key rotate --root`: new recovery words.
 struct KeyRootCommand: Command {
     func run(_ session: Session) async throws {
-        guard !session.options.json else {
-            throw Failure(
-                .usage, "the recovery phrase cannot be printed as JSON",
-                hint: "run the command on a terminal, without --json")
-        }
+        try WordsTerminal.refuseJSON(for: "the recovery phrase", session)
         let configuration = try session.existingNode().configuration
         let copies = try await session.watching { reporter in
             try await QuloudNode.changeRoot(configuration, logger: reporter.logger(), emit: { reporter.show($0) }) {
                 words in
-                try await WordsTerminal.pool.run {
-                    try WordsTerminal.explaining {
-                        try Self.confirm(words, number: Int.random(in: 1...words.count), ask: { try Terminal.ask($0) })
-                        {
-                            try Terminal.show($0)
-                        }
+                try await WordsTerminal.run {
+                    try Self.confirm(words, number: Int.random(in: 1...words.count), ask: { try Terminal.ask($0) }) {
+                        try Terminal.show($0)
                     }
                 }
             }

@@ -17,25 +17,19 @@ struct KeyShowCommand: Command {
 
 extension KeyShowCommand {
     func run(_ session: Session) async throws {
-        guard !session.options.json else {
-            throw Failure(
-                .usage, "the recovery phrase cannot be printed as JSON",
-                hint: "run the command on a terminal, without --json")
-        }
+        try WordsTerminal.refuseJSON(for: "the recovery phrase", session)
         let configuration = try session.existingNode().configuration
         let words = try await QuloudNode.recoveryWords(configuration)
         let steps = session.recoveryInstructions(configuration, in: try session.existingFile())
-        try await WordsTerminal.pool.run {
-            try WordsTerminal.explaining {
-                try Self.confirm { try Terminal.ask($0) }
-                if let paper {
-                    try QuloudNode.writeSecret(try sheet(words, configuration, steps), to: session.absolute(paper))
-                    try Terminal.show("\(paper) contains your recovery phrase. Print it, then delete it.\n")
-                }
-                if paper == nil || showsCode {
-                    try Self.show(words, withCode: showsCode) { try Terminal.show($0) }
-                    try Terminal.show("\n" + steps.text)
-                }
+        try await WordsTerminal.run {
+            try Self.confirm { try Terminal.ask($0) }
+            if let paper {
+                try QuloudNode.writeSecret(try sheet(words, configuration, steps), to: session.absolute(paper))
+                try Terminal.show("\(paper) contains your recovery phrase. Print it, then delete it.\n")
+            }
+            if paper == nil || showsCode {
+                try Self.show(words, withCode: showsCode) { try Terminal.show($0) }
+                try Terminal.show("\n" + steps.text)
             }
         }
     }
@@ -80,9 +74,15 @@ extension KeyShowCommand {
 enum WordsTerminal {
     static let pool = BlockingPool(label: "quloud.words", width: 1)
 
-    static func explaining<Value>(_ work: () throws -> Value) throws -> Value {
+    static func refuseJSON(for secret: String, _ session: Session) throws(Failure) {
+        guard session.options.json else { return }
+        throw Failure(
+            .usage, "\(secret) cannot be printed as JSON", hint: "run the command on a terminal, without --json")
+    }
+
+    static func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
         do {
-            return try work()
+            return try await pool.run(work)
         } catch let error as TerminalError {
             throw Failure(
                 .failed, "this command needs a terminal: \(error)",

@@ -13,32 +13,26 @@ struct KeySplitCommand: Command {
     var paper: RawText?
 
     func run(_ session: Session) async throws {
-        guard !session.options.json else {
-            throw Failure(
-                .usage, "recovery shares cannot be printed as JSON",
-                hint: "run the command on a terminal, without --json")
-        }
+        try WordsTerminal.refuseJSON(for: "recovery shares", session)
         let configuration = try session.existingNode().configuration
         let parts = try KeyParts.split(
             try await QuloudNode.recoveryWords(configuration), needed: needed, total: total)
         let steps = session.recoveryInstructions(configuration, in: try session.existingFile())
-        try await WordsTerminal.pool.run {
-            try WordsTerminal.explaining {
-                try KeyShowCommand.confirm { try Terminal.ask($0) }
-                guard let paper else {
-                    return try Self.show(parts, needed: needed, ask: { _ = try Terminal.ask($0) })
-                }
-                let sheets = KeyPartSheets(
-                    parts: parts, needed: needed, host: KeyShowCommand.host(configuration),
-                    date: TimeText.current.date(TimeText.current.now), instructions: steps)
-                guard let html = sheets.html else {
-                    throw Failure(.failed, "cannot encode the recovery shares as QR codes")
-                }
-                try QuloudNode.writeSecret(html, to: session.absolute(paper))
-                try Terminal.show(
-                    "\(paper) contains all the shares, one per page, so it is as secret as the recovery phrase. "
-                        + "Print it, then delete it.\n")
+        try await WordsTerminal.run {
+            try KeyShowCommand.confirm { try Terminal.ask($0) }
+            guard let paper else {
+                return try Self.show(parts, needed: needed, ask: { _ = try Terminal.ask($0) })
             }
+            let sheets = KeyPartSheets(
+                parts: parts, needed: needed, host: KeyShowCommand.host(configuration),
+                date: TimeText.current.date(TimeText.current.now), instructions: steps)
+            guard let html = sheets.html else {
+                throw Failure(.failed, "cannot encode the recovery shares as QR codes")
+            }
+            try QuloudNode.writeSecret(html, to: session.absolute(paper))
+            try Terminal.show(
+                "\(paper) contains all the shares, one per page, so it is as secret as the recovery phrase. "
+                    + "Print it, then delete it.\n")
         }
     }
 

@@ -4,7 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud friends`: who may use the broker.
-struct FriendsCommand: Command {
+enum FriendsCommand {
     static let definition = CommandDefinition(
         name: "friends", summary: "list, rename or remove members of the network",
         options: [Option("force"), Option("withdraw")],
@@ -43,57 +43,18 @@ struct FriendsCommand: Command {
         if action != "remove" { try arguments.refuse(["force"], with: action) }
         if action != "admit" { try arguments.refuse(["withdraw"], with: action) }
         switch action {
-        case "list": return FriendsCommand()
+        case "list": return OperationCommand(FriendsRequest(), result: { $0.text(.current) })
         case "rename":
-            return RenameFriendCommand(name: try arguments.next("NAME"), newName: try arguments.next("NEW-NAME"))
-        case "remove": return RemoveFriendCommand(name: try arguments.next("NAME"), isForced: arguments.flag("force"))
-        case "lost": return DeclareLostCommand(name: try arguments.next("NAME"))
-        case "admit": return AdmitCommand(node: try arguments.next("NODE-ID"), withdraws: arguments.flag("withdraw"))
-        case let other: throw UsageError("friends: unknown action \"\(other)\"", hint: arguments.helpHint)
+            let request = RenameFriendRequest(try arguments.next("NAME"), to: try arguments.next("NEW-NAME"))
+            return OperationCommand(request, result: { $0.text(.current) })
+        case "remove":
+            let request = RemoveFriendRequest(try arguments.next("NAME"), isForced: arguments.flag("force"))
+            return OperationCommand(request, result: { $0.removalText })
+        case "lost": return OperationCommand(DeclareLostRequest(try arguments.next("NAME")), result: { $0.text })
+        case "admit":
+            let request = AdmitRequest(try arguments.next("NODE-ID").stripped, withdraws: arguments.flag("withdraw"))
+            return OperationCommand(request, result: { $0.text(.current) })
+        case let other: throw arguments.unknown(action: other)
         }
-    }
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(FriendsRequest())
-        session.output.result(report, text: report.text(.current))
-    }
-}
-
-struct RenameFriendCommand: Command {
-    var name: String
-    var newName: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(RenameFriendRequest(name, to: newName))
-        session.output.result(report, text: report.text(.current))
-    }
-}
-
-struct DeclareLostCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(DeclareLostRequest(name))
-        session.output.result(report, text: report.text)
-    }
-}
-
-struct AdmitCommand: Command {
-    var node: String
-    var withdraws = false
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(AdmitRequest(node.stripped, withdraws: withdraws))
-        session.output.result(report, text: report.text(.current))
-    }
-}
-
-struct RemoveFriendCommand: Command {
-    var name: String
-    var isForced = false
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(RemoveFriendRequest(name, isForced: isForced))
-        session.output.result(report, text: report.removalText)
     }
 }

@@ -5,7 +5,7 @@ import QuloudServices
 import QuloudSystem
 
 /// `quloud holdings`: what this node keeps for others.
-struct HoldingsCommand: Command {
+enum HoldingsCommand {
     static let definition = CommandDefinition(
         name: "holdings", summary: "show what this node stores for its peers",
         options: [Option("for", value: "TIME")],
@@ -33,49 +33,23 @@ struct HoldingsCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION")
-        guard action == "extend" || arguments.value("for") == nil else {
-            throw UsageError("--for applies only to `quloud holdings extend`", hint: arguments.helpHint)
-        }
-        guard let action else { return HoldingsCommand() }
+        try arguments.require(["for": ["extend"]], for: action ?? "")
+        guard let action else { return OperationCommand(HoldingsRequest(), result: { $0.text(.current) }) }
         switch action {
         case "extend":
             try arguments.requireUnambiguous("for")
             let span = try arguments.duration("for", in: .seconds(1)...Limits.leaseMax) ?? .days(365)
-            return ExtendLeasesCommand(member: try arguments.next("MEMBER"), span: span)
-        case "unlock": return UnlockCommand(member: try arguments.next("MEMBER"))
-        default: throw UsageError("holdings: unknown action \"\(action)\"", hint: arguments.helpHint)
+            let request = ExtendLeasesRequest(of: try arguments.next("MEMBER"), for: span)
+            return OperationCommand(request, outcome: { $0.text(.current) })
+        case "unlock":
+            return OperationCommand(UnlockRequest(try arguments.next("MEMBER")), outcome: { $0.text(.current) })
+        default: throw arguments.unknown(action: action)
         }
     }
 }
 
-struct ExtendLeasesCommand: Command {
-    var member: String
-    var span: Duration
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(ExtendLeasesRequest(of: member, for: span))
-        try session.conclude(report, text: report.text(.current), nil)
-    }
-}
-
-struct UnlockCommand: Command {
-    var member: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(UnlockRequest(member))
-        try session.conclude(report, text: report.text(.current), nil)
-    }
-}
-
-extension HoldingsCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(HoldingsRequest())
-        session.output.result(report, text: report.text(.current))
-    }
-}
-
 /// `quloud scrub`: reads every chunk of others back now.
-struct ScrubCommand: Command {
+enum ScrubCommand {
     static let definition = CommandDefinition(
         name: "scrub", summary: "check the data that this node stores for its peers",
         options: [],
@@ -89,12 +63,7 @@ struct ScrubCommand: Command {
             Examples:
               quloud scrub
             """
-    ) { _ throws(UsageError) in ScrubCommand() }
-}
-
-extension ScrubCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(ScrubRequest())
-        try session.conclude(report, text: report.text, report.damaged > 0 ? Failure(.loss, []) : nil)
+    ) { _ throws(UsageError) in
+        OperationCommand(ScrubRequest(), outcome: { $0.text }, shortfall: { $0.damaged > 0 ? Failure(.loss, []) : nil })
     }
 }

@@ -4,11 +4,8 @@ import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 
-/// `quloud hub`: parses all its actions, and carries out `move`.
-struct HubCommand: Command {
-    /// nil: it stays.
-    var address: String?
-
+/// `quloud hub`: parses all its actions.
+enum HubCommand {
     static let definition = CommandDefinition(
         name: "hub", summary: "run the broker on several machines, move it, or take it over",
         options: [
@@ -64,9 +61,7 @@ struct HubCommand: Command {
             "status": [], "offer": ["cancel", "route-port"], "add": [], "remove": [], "takeover": ["listen", "force"],
             "follow": ["force"], "move": ["cancel"],
         ]
-        guard let options = allowed[action] else {
-            throw UsageError("hub: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
+        guard let options = allowed[action] else { throw arguments.unknown(action: action) }
         try arguments.refuse(
             ["cancel", "route-port", "listen", "force"].filter { !options.contains($0) }, with: action)
         switch action {
@@ -84,8 +79,8 @@ struct HubCommand: Command {
                 name: try arguments.next("NAME"), address: try optionalAddress(&arguments),
                 isForced: arguments.flag("force"))
         default:
-            if arguments.flag("cancel") { return HubCommand(address: nil) }
-            return HubCommand(address: try HostAndPort.broker(arguments.next("ADDRESS")).description)
+            let address = arguments.flag("cancel") ? nil : try HostAndPort.broker(arguments.next("ADDRESS"))
+            return OperationCommand(MoveHubRequest(to: address?.description), result: { $0.text(.current) })
         }
     }
 
@@ -103,11 +98,6 @@ struct HubCommand: Command {
             request: OfferHostRequest(
                 host: address?.host, port: address?.port ?? HostAndPort.brokerPort, routePort: routePort,
                 withdraws: withdraws))
-    }
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(MoveHubRequest(to: address))
-        session.output.result(report, text: report.text(.current))
     }
 }
 

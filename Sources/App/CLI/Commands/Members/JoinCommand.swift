@@ -54,8 +54,7 @@ struct JoinCommand: Command {
               quloud join hub.example 8-copper-arctic --recover
             """
     ) { arguments throws(UsageError) in
-        var words = [try arguments.next("CODE")]
-        while let word = try arguments.nextIfAny("CODE") { words.append(word) }
+        var words = try [arguments.next("CODE")] + arguments.words("CODE")
         // A code alone, or an address before it.
         let isAlone = InviteCode.isMeant(by: words.joined(separator: "-"))
         let address = isAlone ? nil : try HostAndPort.broker(words.removeFirst())
@@ -82,9 +81,7 @@ struct JoinCommand: Command {
             }
             return JoinCommand(address: address, code: code, node: node, isForced: isForced)
         }
-        guard node.owner else {
-            throw UsageError("--recover and --no-owner cannot be combined", hint: "use only one of them")
-        }
+        try arguments.refuseBoth("recover", "no-owner")
         let recovery = RecoverCommand(words: RecoverCommand.Words(file: file))
         return JoinCommand(address: address, code: code, node: node, recovery: recovery, isForced: isForced)
     }

@@ -4,10 +4,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud events`: what happened at this node.
-struct EventsCommand: Command {
-    var limit: Int?
-    var after: Int?
-
+enum EventsCommand {
     static let definition = CommandDefinition(
         name: "events", summary: "list recent events on this node",
         options: [Option("last", value: "N"), Option("after", value: "NUMBER")],
@@ -27,15 +24,8 @@ struct EventsCommand: Command {
               quloud events --last 500 --json
             """
     ) { arguments throws(UsageError) in
-        EventsCommand(
-            limit: try arguments.number("last", in: 1...JournalRule.eventsMax),
-            after: try arguments.number("after", in: 0...Int.max))
-    }
-}
-
-extension EventsCommand {
-    func run(_ session: Session) async throws {
-        let events = try await session.perform(EventsRequest(limit: limit ?? 30, after: Int64(after ?? 0)))
-        session.output.result(events, text: events.text(.current))
+        let limit = try arguments.number("last", in: 1...JournalRule.eventsMax) ?? 30
+        let after = try arguments.number("after", in: 0...Int.max) ?? 0
+        return OperationCommand(EventsRequest(limit: limit, after: Int64(after)), result: { $0.text(.current) })
     }
 }

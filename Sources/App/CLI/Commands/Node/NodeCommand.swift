@@ -46,19 +46,21 @@ struct NodeCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION")
-        let homes = ["by": "drain", "cancel": "drain", "force": "retire"]
-        for (option, home) in homes.sorted(by: { $0.key < $1.key }) where arguments.flag(option) && action != home {
-            throw UsageError("--\(option) applies only to `quloud node \(home)`", hint: arguments.helpHint)
-        }
+        try arguments.require(["by": ["drain"], "cancel": ["drain"], "force": ["retire"]], for: action ?? "")
         guard let action else { return NodeCommand(requiresBroker: arguments.flag("require-broker")) }
         if arguments.flag("require-broker") {
             throw UsageError(
                 "--require-broker applies only to `quloud node` without an action", hint: arguments.helpHint)
         }
         switch action {
-        case "drain": return try DrainCommand(arguments)
-        case "retire": return RetireCommand(isForced: arguments.flag("force"))
-        default: throw UsageError("node: unknown action \"\(action)\"", hint: arguments.helpHint)
+        case "drain":
+            try arguments.refuseBoth("by", "cancel")
+            let span = try arguments.duration("by", in: .zero ... .days(366)) ?? .days(14)
+            let request = DrainRequest(within: arguments.flag("cancel") ? nil : span)
+            return OperationCommand(request, result: { $0.text(.current) })
+        case "retire":
+            return OperationCommand(RetireRequest(isForced: arguments.flag("force")), result: { $0.text(.current) })
+        default: throw arguments.unknown(action: action)
         }
     }
 }

@@ -32,7 +32,7 @@ struct OperationsCommand: Command {
         let action = try arguments.nextIfAny("ACTION") ?? "list"
         guard action != "list" else { return OperationsCommand() }
         guard let order = ControlOperationRequest.Order(rawValue: action) else {
-            throw UsageError("operations: unknown action \"\(action)\"", hint: arguments.helpHint)
+            throw arguments.unknown(action: action)
         }
         let text = try arguments.next("ID")
         guard let id = Int(text), id > 0 else {

@@ -2,10 +2,7 @@ import QuloudPresentation
 import QuloudServices
 
 /// `quloud pause` and `quloud resume`: whether the running node does anything by itself.
-struct PauseCommand: Command {
-    /// nil: goes on.
-    var duration: Duration?
-
+enum PauseCommand {
     static let definition = CommandDefinition(
         name: "pause", summary: "pause background work for a while",
         options: [],
@@ -24,7 +21,7 @@ struct PauseCommand: Command {
     ) { arguments throws(UsageError) in
         let text = try arguments.phrase("DURATION")
         let duration = try arguments.duration(text, as: "DURATION", in: .seconds(1) ... .days(30))
-        return PauseCommand(duration: duration)
+        return pause(for: duration)
     }
 
     static let resumeDefinition = CommandDefinition(
@@ -38,12 +35,10 @@ struct PauseCommand: Command {
             Examples:
               quloud resume
             """
-    ) { _ throws(UsageError) in PauseCommand() }
-}
+    ) { _ throws(UsageError) in pause(for: nil) }
 
-extension PauseCommand {
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(PauseRequest(for: duration))
-        try session.conclude(report, text: report.hold?.text(.current) ?? "background work resumed", nil)
+    /// - Parameter duration: nil resumes.
+    private static func pause(for duration: Duration?) -> any Command {
+        OperationCommand(PauseRequest(for: duration), outcome: { $0.hold?.text(.current) ?? "background work resumed" })
     }
 }

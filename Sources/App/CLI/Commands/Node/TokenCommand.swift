@@ -47,7 +47,7 @@ enum TokenCommand {
         case "create": return try create(&arguments)
         case "list": return TokenListCommand()
         case "revoke": return RevokeTokenCommand(name: try arguments.next("NAME"))
-        default: throw UsageError("token: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default: throw arguments.unknown(action: action)
         }
     }
 

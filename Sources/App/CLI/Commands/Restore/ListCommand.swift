@@ -40,7 +40,7 @@ struct ListCommand: Command {
 extension ListCommand {
     func run(_ session: Session) async throws {
         let output = session.output
-        let found = FoundEntries()
+        let found = Mutex<[EntryReport]>([])
         let request = ListRequest(
             snapshot: snapshot.text, path: path.map(session.expanded), directory: session.workingDirectory,
             isDeep: isDeep)
@@ -48,18 +48,10 @@ extension ListCommand {
             if session.options.json {
                 for entry in entries { output.result(entry, text: "") }
             } else {
-                found.add(entries)
+                found.withLock { $0 += entries }
             }
         }
         let listing = Listing(isLong: long, time: .current)
-        output.text(listing.text(found.all))
+        output.text(listing.text(found.withLock { $0 }))
     }
-}
-
-/// What came so far, in the order of the snapshot.
-final class FoundEntries: Sendable {
-    private let entries = Mutex<[EntryReport]>([])
-
-    var all: [EntryReport] { entries.withLock { $0 } }
-    func add(_ more: ArraySlice<EntryReport>) { entries.withLock { $0 += more } }
 }

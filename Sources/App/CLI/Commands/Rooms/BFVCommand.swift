@@ -31,9 +31,7 @@ enum BFVCommand: String, Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
-        guard let command = BFVCommand(rawValue: action) else {
-            throw UsageError("bfv: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
+        guard let command = BFVCommand(rawValue: action) else { throw arguments.unknown(action: action) }
         return command
     }
 

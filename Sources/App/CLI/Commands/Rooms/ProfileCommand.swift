@@ -45,7 +45,7 @@ enum ProfileCommand: Command {
                 throw UsageError("profile set needs a NAME, and then KEY=VALUE", hint: arguments.helpHint)
             }
             return ProfileCommand.set(request)
-        case let action: throw UsageError("profile: unknown action \"\(action)\"", hint: arguments.helpHint)
+        case let action: throw arguments.unknown(action: action)
         }
     }
 

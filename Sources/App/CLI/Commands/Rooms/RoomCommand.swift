@@ -85,7 +85,7 @@ enum RoomCommand {
                 organiser: arguments.values("organiser").first, isCSV: arguments.flag("csv"))
         default:
             guard let known = ChangeRoomRequest.Action(rawValue: action) else {
-                throw UsageError("room: unknown action \"\(action)\"", hint: arguments.helpHint)
+                throw arguments.unknown(action: action)
             }
             var request = ChangeRoomRequest(known, try arguments.next("ROOM"))
             request.profile = arguments.value("profile")

@@ -62,7 +62,7 @@ enum TableCommand: Command {
             return TableCommand.query(request)
         case "list": return TableCommand.list
         case "drop": return TableCommand.drop(try arguments.next("NAME"))
-        default: throw UsageError("table: unknown action \"\(action)\"", hint: arguments.helpHint)
+        default: throw arguments.unknown(action: action)
         }
     }
 

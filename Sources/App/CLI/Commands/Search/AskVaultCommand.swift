@@ -108,10 +108,9 @@ enum SearchCommands: CommandExtension {
                 name: try arguments.next("NAME"), owner: arguments.values("of").first, clears: arguments.flag("clear"))
         case "ask":
             let name = try arguments.next("NAME")
-            var words = [try arguments.next("QUESTION")]
-            while let word = try arguments.nextIfAny("QUESTION") { words.append(word) }
+            let question = try arguments.phrase("QUESTION")
             return AskVaultCommand(
-                name: name, question: words.joined(separator: " "), program: arguments.value("with"),
+                name: name, question: question, program: arguments.value("with"),
                 owner: arguments.values("of").first, continues: arguments.flag("continue"),
                 showsPassages: arguments.flag("no-answer"))
         default: return nil

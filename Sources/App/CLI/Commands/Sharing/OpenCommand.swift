@@ -47,11 +47,9 @@ struct OpenCommand: Command {
     private func text(_ session: Session) async throws -> String {
         switch code.count {
         case 0:
-            try await WordsTerminal.pool.run {
-                try WordsTerminal.explaining {
-                    try WordsInput.asking(for: "share code", count: TypedWords.shareCount) { try Terminal.ask($0) }
-                        .joined(separator: " ")
-                }
+            try await WordsTerminal.run {
+                try WordsInput.asking(for: "share code", count: TypedWords.shareCount) { try Terminal.ask($0) }
+                    .joined(separator: " ")
             }
         case 1:
             TypedWords.shareCode(in: try session.text(in: code[0]))

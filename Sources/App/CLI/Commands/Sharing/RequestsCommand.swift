@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudPresentation
+import QuloudServices
 import QuloudSharing
 
 /// `quloud requests`: who asks trustees for keys to this owner's vaults.
@@ -22,10 +23,9 @@ struct RequestsCommand: Command {
             """
     ) { arguments throws(UsageError) in
         guard let action = try arguments.nextIfAny("ACTION") else { return RequestsCommand() }
-        guard action == "veto" else {
-            throw UsageError("requests: unknown action \"\(action)\"", hint: arguments.helpHint)
-        }
-        return VetoCommand(request: try arguments.next("ID"))
+        guard action == "veto" else { throw arguments.unknown(action: action) }
+        let request = VetoRequest(try arguments.next("ID"))
+        return OperationCommand(request, outcome: { $0.vetoText(.current) }, shortfall: { $0.vetoShortfall })
     }
 
     func run(_ session: Session) async throws {
@@ -37,15 +37,6 @@ struct RequestsCommand: Command {
             session.output.list(requests, text: requests.text(.current))
         }
         try session.conclude(gap)
-    }
-}
-
-struct VetoCommand: Command {
-    var request: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(VetoRequest(request))
-        try session.conclude(report, text: report.vetoText(.current), report.vetoShortfall)
     }
 }
 

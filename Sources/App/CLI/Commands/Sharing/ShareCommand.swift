@@ -2,6 +2,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
+import QuloudServices
 import QuloudSharing
 
 /// `quloud share`: lets somebody read a part of a snapshot.
@@ -57,7 +58,7 @@ struct ShareCommand: Command {
             guard !["for", "to", "paper", "reseal"].contains(where: { arguments.flag($0) }) else {
                 throw UsageError("`quloud share end` takes no options", hint: "quloud share end ID")
             }
-            return EndShareCommand(share: try arguments.next("ID"))
+            return OperationCommand(EndShareRequest(share: try arguments.next("ID")), result: { $0.text })
         }
         if arguments.flag("to"), arguments.flag("paper") {
             throw UsageError(
@@ -95,18 +96,8 @@ struct ShareCommand: Command {
     }
 }
 
-/// `quloud share end`.
-struct EndShareCommand: Command {
-    var share: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(EndShareRequest(share: share))
-        session.output.result(report, text: report.text)
-    }
-}
-
 /// `quloud shares`: what others may read.
-struct SharesCommand: Command {
+enum SharesCommand {
     static let definition = CommandDefinition(
         name: "shares", summary: "list active shares", options: [],
         help: """
@@ -120,11 +111,7 @@ struct SharesCommand: Command {
               quloud shares
               quloud shares --json
             """
-    ) { _ throws(UsageError) in SharesCommand() }
-
-    func run(_ session: Session) async throws {
-        let shares = try await session.perform(SharesRequest())
-        guard !shares.isEmpty || session.options.json else { return session.output.note("no active shares") }
-        session.output.list(shares, text: shares.text(.current))
+    ) { _ throws(UsageError) in
+        OperationCommand(SharesRequest(), list: { $0.text(.current) }, orNote: "no active shares")
     }
 }

@@ -4,41 +4,6 @@ import QuloudPresentation
 import QuloudServices
 import QuloudSharing
 
-struct CreateVaultCommand: Command {
-    var name: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(CreateVaultRequest(name))
-        session.output.result(
-            report,
-            text:
-                "vault \(name) is ready; back up into it with `quloud backup --vault \(Wording.argument(name)) FOLDER`")
-    }
-}
-
-/// `quloud vault list`.
-struct VaultListCommand: Command {
-    func run(_ session: Session) async throws {
-        let vaults = try await session.perform(VaultsRequest())
-        guard !vaults.isEmpty else { return session.output.note("no vaults yet; the first backup creates one") }
-        session.output.list(vaults, text: vaults.text(.current))
-    }
-}
-
-struct TrustVaultCommand: Command {
-    var name: String
-    /// None: nobody from now on.
-    var friends: [String]
-    var needed: Int?
-    var owner: String?
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(
-            TrustVaultRequest(name, trustees: friends, needed: needed, owner: owner))
-        try session.conclude(report, text: report.text(.current), report.trustShortfall)
-    }
-}
-
 struct EntitleCommand: Command {
     var name: String
     /// nil with a passphrase.
@@ -62,16 +27,6 @@ struct EntitleCommand: Command {
         var report = try await session.perform(request)
         // There is nobody to compare them with.
         if key != nil { report.cardWords = nil }
-        try session.conclude(report, text: report.text(.current), report.shortfall)
-    }
-}
-
-struct EndEntitlementCommand: Command {
-    var name: String
-    var person: String
-
-    func run(_ session: Session) async throws {
-        let report = try await session.perform(EndEntitlementRequest(person, to: name))
         try session.conclude(report, text: report.text(.current), report.shortfall)
     }
 }

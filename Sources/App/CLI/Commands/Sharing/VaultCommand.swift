@@ -1,8 +1,19 @@
 import QuloudCore
+import QuloudPresentation
 import QuloudServices
+import QuloudSharing
 
 /// `quloud vault`: parts of one's data with keys of their own, and who may have those keys.
 enum VaultCommand {
+    private static let homes = [
+        "need": ["trust"], "name": ["trust", "entitle"], "nobody": ["trust"], "end": ["entitle"], "from": ["entitle"],
+        "until": ["entitle"], "delay": ["entitle"], "transferable": ["entitle"],
+        "of": ["request", "open", "transfer", "index", "ask", "history"],
+        "via": ["request", "open"], "snapshot": ["open"], "to": ["open"], "overwrite": ["open"],
+        "with": ["ask"], "continue": ["ask"], "no-answer": ["ask"], "clear": ["history"], "jobs-only": ["entitle"],
+        "passphrase": ["entitle", "request", "open"], "passphrase-file": ["entitle", "request", "open"],
+    ]
+
     static let definition = CommandDefinition(
         name: "vault", summary: "give others ongoing or emergency access to part of your data",
         options: [
@@ -95,10 +106,13 @@ enum VaultCommand {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
-        try arguments.requireHomes(of: action)
+        try arguments.require(homes, for: action, separator: ", ")
         switch action {
-        case "create": return CreateVaultCommand(name: try arguments.next("NAME"))
-        case "list": return VaultListCommand()
+        case "create":
+            let name = try arguments.next("NAME")
+            let next = "back up into it with `quloud backup --vault \(Wording.argument(name)) FOLDER`"
+            return OperationCommand(CreateVaultRequest(name), result: { _ in "vault \(name) is ready; \(next)" })
+        case "list": return list
         case "trust": return try trust(&arguments)
         case "entitle": return try entitle(&arguments)
         case "request":
@@ -119,14 +133,17 @@ enum VaultCommand {
             for one in CommandExtensions.all {
                 if let command = try one.vaultAction(action, &arguments) { return command }
             }
-            throw UsageError("vault: unknown action \"\(action)\"", hint: arguments.helpHint)
+            throw arguments.unknown(action: action)
         }
     }
 
+    /// `quloud key list` is the same.
+    static let list: any Command = OperationCommand(
+        VaultsRequest(), list: { $0.text(.current) }, orNote: "no vaults yet; the first backup creates one")
+
     private static func trust(_ arguments: inout Arguments) throws(UsageError) -> any Command {
         let (name, total) = (try arguments.next("NAME"), 15)
-        var friends: [String] = []
-        while let friend = try arguments.nextIfAny("FRIEND") { friends.append(friend) }
+        let friends = try arguments.words("FRIEND")
         guard friends.isEmpty == arguments.flag("nobody") else {
             throw UsageError(
                 "vault trust needs either a list of trustees or --nobody",
@@ -140,7 +157,8 @@ enum VaultCommand {
             throw UsageError(
                 "--need \(needed) exceeds the number of trustees named (\(friends.count))", hint: arguments.helpHint)
         }
-        return TrustVaultCommand(name: name, friends: friends, needed: needed, owner: arguments.value("name"))
+        let request = TrustVaultRequest(name, trustees: friends, needed: needed, owner: arguments.value("name"))
+        return OperationCommand(request, outcome: { $0.text(.current) }, shortfall: { $0.trustShortfall })
     }
 
     private static func entitle(_ arguments: inout Arguments) throws(UsageError) -> any Command {
@@ -149,7 +167,8 @@ enum VaultCommand {
             try arguments.refuse(
                 ["from", "until", "delay", "transferable", "jobs-only", "passphrase", "passphrase-file", "name"],
                 with: "entitle --end")
-            return EndEntitlementCommand(name: name, person: person)
+            let request = EndEntitlementRequest(person, to: name)
+            return OperationCommand(request, outcome: { $0.text(.current) }, shortfall: { $0.shortfall })
         }
         if arguments.flag("jobs-only") { try arguments.refuse(["transferable"], with: "entitle --jobs-only") }
         let passphrase = arguments.passphrase
@@ -169,25 +188,7 @@ enum VaultCommand {
 }
 
 extension Arguments {
-    private static let homes = [
-        "need": ["trust"], "name": ["trust", "entitle"], "nobody": ["trust"], "end": ["entitle"], "from": ["entitle"],
-        "until": ["entitle"], "delay": ["entitle"], "transferable": ["entitle"],
-        "of": ["request", "open", "transfer", "index", "ask", "history"],
-        "via": ["request", "open"], "snapshot": ["open"], "to": ["open"], "overwrite": ["open"],
-        "with": ["ask"], "continue": ["ask"], "no-answer": ["ask"], "clear": ["history"], "jobs-only": ["entitle"],
-        "passphrase": ["entitle", "request", "open"], "passphrase-file": ["entitle", "request", "open"],
-    ]
-
     fileprivate var passphrase: VaultPassphrase? {
         flag("passphrase") || flag("passphrase-file") ? VaultPassphrase(file: values("passphrase-file").first) : nil
-    }
-
-    /// Complains about options that other actions take.
-    fileprivate func requireHomes(of action: String) throws(UsageError) {
-        for (option, homes) in Self.homes.sorted(by: { $0.key < $1.key }) where flag(option) && !homes.contains(action)
-        {
-            let commands = homes.map { "`quloud vault \($0)`" }.joined(separator: ", ")
-            throw UsageError("--\(option) applies only to \(commands)", hint: helpHint)
-        }
     }
 }

@@ -98,7 +98,4 @@ struct HelpPage: Sendable, Equatable {
 
 extension CommandDefinition {
     var page: HelpPage { HelpPage(help) }
-
-    /// Those of the command, then those that all take.
-    var allOptions: [Option] { options + Option.global.filter { $0.name != "version" } }
 }
