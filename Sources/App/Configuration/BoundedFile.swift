@@ -145,24 +145,16 @@ package enum BoundedFile {
         // Not blocking, so that a FIFO is refused instead of waited for.
         let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw FileReadError(path: path, reason: .system(errno)) }
-        defer { close(descriptor) }
+        let file = FileDescriptor(descriptor)
         var status = stat()
         guard fstat(descriptor, &status) == 0 else { throw FileReadError(path: path, reason: .system(errno)) }
         guard status.st_mode & S_IFMT == S_IFREG else { throw FileReadError(path: path, reason: .notRegular) }
         if let reason = check(status) { throw FileReadError(path: path, reason: reason) }
-        // A file may grow while it is read, and some, such as those in /proc, say that they are empty.
-        var bytes = [UInt8](repeating: 0, count: min(sizeMax, max(Int(clamping: status.st_size), 64 << 10)) + 1)
-        var filled = 0
-        while filled <= sizeMax {
-            if filled == bytes.count { bytes += [UInt8](repeating: 0, count: min(filled, sizeMax + 1 - filled)) }
-            let count = bytes.withUnsafeMutableBytes { buffer in
-                Glibc.read(descriptor, buffer.baseAddress?.advanced(by: filled), buffer.count - filled)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw FileReadError(path: path, reason: .system(errno)) }
-            if count == 0 { return Array(bytes[..<filled]) }
-            filled += count
+        do throws(Errno) {
+            return try file.readToEnd(sizeMax: sizeMax)
+        } catch {
+            throw FileReadError(
+                path: path, reason: error.code == EFBIG ? .tooLarge(sizeMax: sizeMax) : .system(error.code))
         }
-        throw FileReadError(path: path, reason: .tooLarge(sizeMax: sizeMax))
     }
 }

@@ -56,6 +56,10 @@ package struct Configuration: Sendable, Equatable {
     /// The defaults, with paths as the example file shows them.
     package init() {}
 
+    /// The defaults, with the entry that the keys of its list read.
+    package init(backup: Backup) { self.backup = backup }
+    package init(notify: Notify) { self.notify = notify }
+
     /// Settings for the node as a whole.
     package struct Node: Sendable, Equatable {
         package var dataDirectory = "~/.local/share/quloud"

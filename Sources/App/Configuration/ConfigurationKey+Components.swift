@@ -41,19 +41,10 @@ extension Configuration {
     /// The keys whose values differ. A key of a list differs if it does in any entry, or their number does.
     package func changedKeys(since old: Configuration) -> [ConfigurationKey] {
         func values(of key: ConfigurationKey, in all: Configuration) -> [ConfigurationValue] {
-            var one = all
             switch key.section {
-            case ConfigurationKey.backup:
-                return all.backups.map { entry in
-                    one.backup = entry
-                    return key.read(one)
-                }
-            case ConfigurationKey.notify:
-                return all.notifies.map { entry in
-                    one.notify = entry
-                    return key.read(one)
-                }
-            default: return [key.read(all)]
+            case ConfigurationKey.backup: all.backups.map { key.read(Configuration(backup: $0)) }
+            case ConfigurationKey.notify: all.notifies.map { key.read(Configuration(notify: $0)) }
+            default: [key.read(all)]
             }
         }
         let keys = ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys)

@@ -47,8 +47,7 @@ package struct ConfiguredSet: Encodable, Sendable {
     package let options: [String: String]
 
     package init(_ set: Configuration.Backup) {
-        var one = Configuration()
-        one.backup = set
+        let one = Configuration(backup: set)
         let others = ConfigurationKey.backupKeys.filter { key in
             !["name", "paths", "schedule", "excludes"].contains(key.name) && !key.name.hasPrefix("keep.")
                 && key.read(one) != key.defaultValue

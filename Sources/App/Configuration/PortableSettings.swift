@@ -40,15 +40,15 @@ package struct PortableSettings: Sendable {
         return Array((lines.joined() + backupTables + notifyTables).utf8)
     }
 
-    package var backupTables: String { Self.tables(backups, at: \.backup, ConfigurationKey.backupKeys) }
-    package var notifyTables: String { Self.tables(notifies, at: \.notify, ConfigurationKey.notifyKeys) }
+    package var backupTables: String {
+        Self.tables(backups.map(Configuration.init(backup:)), ConfigurationKey.backupKeys)
+    }
+    package var notifyTables: String {
+        Self.tables(notifies.map(Configuration.init(notify:)), ConfigurationKey.notifyKeys)
+    }
 
-    private static func tables<Element>(
-        _ elements: [Element], at place: WritableKeyPath<Configuration, Element>, _ keys: [ConfigurationKey]
-    ) -> String {
-        elements.map { element in
-            var one = Configuration()
-            one[keyPath: place] = element
+    private static func tables(_ entries: [Configuration], _ keys: [ConfigurationKey]) -> String {
+        entries.map { one in
             let lines = changed(keys, in: one).map { "\($0.key.name) = \($0.key.text($0.value))\n" }
             return "\n[[\(keys.first?.section ?? "")]]\n" + lines.joined()
         }.joined()

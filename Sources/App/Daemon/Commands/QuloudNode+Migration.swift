@@ -24,30 +24,26 @@ package struct MigrationSource: Sendable, Equatable {
 
 extension QuloudNode {
     /// Imports another program's snapshots. That program runs as whoever called this.
-    ///
-    /// - Throws: `Failure`.
     package static func migrate(
         from source: MigrationSource, _ options: Migration.Options, configuration: Configuration,
         environment: [String: String], logger: Logger, emit: @escaping Emit
     ) async throws -> MigrationReport {
-        try await explained {
-            let directory = configuration.directory
-            try directory.requireNode()
-            let user = ProcessUser.owner(of: directory.path).flatMap { ProcessUser.isRoot && $0 != 0 ? $0 : nil }
-            let workspace = try await Workspace(
-                in: source.scratch ?? directory.path,
-                reserve: source.scratch == nil ? Int64(configuration.holder.reserveFree) : 0, for: user)
-            do {
-                let repository = try await source.open(environment, isShared: user != nil, in: workspace)
-                let report = try await asking(configuration, withFabric: !options.isDry, logger: logger) { node in
-                    try await Migration(from: repository, to: node, options, emit: emit).run()
-                }
-                try await workspace.close()
-                return report
-            } catch {
-                try? await workspace.close()
-                throw error
+        let directory = configuration.directory
+        try directory.requireNode()
+        let user = ProcessUser.owner(of: directory.path).flatMap { ProcessUser.isRoot && $0 != 0 ? $0 : nil }
+        let workspace = try await Workspace(
+            in: source.scratch ?? directory.path,
+            reserve: source.scratch == nil ? Int64(configuration.holder.reserveFree) : 0, for: user)
+        do {
+            let repository = try await source.open(environment, isShared: user != nil, in: workspace)
+            let report = try await asking(configuration, withFabric: !options.isDry, logger: logger) { node in
+                try await Migration(from: repository, to: node, options, emit: emit).run()
             }
+            try await workspace.close()
+            return report
+        } catch {
+            try? await workspace.close()
+            throw error
         }
     }
 }

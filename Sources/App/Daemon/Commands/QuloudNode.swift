@@ -17,122 +17,64 @@ package enum QuloudNode {
     /// - Parameters:
     ///   - overriding: what was given on the command line, for the configuration file.
     ///   - configurationFile: where to write the configuration; absolute.
-    /// - Throws: `Failure`.
     package static func initialise(
         _ configuration: Configuration, overriding: [ConfigurationOverride], configurationFile: String, force: Bool
     ) async throws -> [String]? {
-        try await explained {
-            let setup = NodeSetup(configuration: configuration, overriding: overriding, file: configurationFile)
-            return try await setup.initialise(force: force)
-        }
-    }
-
-    /// Joins the fabric of whoever gave the code: with a new node, whose recovery words are returned, or with the one that is here.
-    ///
-    /// - Parameters:
-    ///   - address: of the broker, `host:port`.
-    ///   - overriding: what was given on the command line, for the configuration file.
-    ///   - isForRecovery: a new node gets no new owner: one comes back from its words afterwards.
-    ///   - isForced: a broker host gives up its own network.
-    /// - Throws: `Failure`.
-    package static func join(
-        _ address: HostAndPort, with code: InviteCode, _ configuration: Configuration,
-        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool = false,
-        isForced: Bool = false
-    ) async throws -> Joined {
-        try await explained {
-            let friends = try configuration.directory.state.members.read()?.list.members ?? []
-            guard isForced || friends.isEmpty || configuration.fabric.broker != .embedded else {
-                let names = friends.map(\.name).sorted().joined(separator: ", ")
-                throw Failure(
-                    .usage,
-                    "cannot join another network: this node runs the broker for \(names)",
-                    hint:
-                        "invite the other machine instead, or first remove each member with "
-                        + "`quloud friends remove NAME`; if they have followed a takeover, add --force"
-                )
-            }
-            let joining = Joining(address: address, code: code)
-            let directory = configuration.directory
-            let fabric = joining.overrides(in: directory)
-            guard directory.hasNode, !directory.isSettingUp else {
-                let setup = NodeSetup(
-                    configuration: configuration, overriding: overriding + fabric, file: configurationFile,
-                    isForRecovery: isForRecovery)
-                let words = try await setup.initialise(force: false, joining: joining)
-                return Joined(welcome: try joining.welcome(), words: words)
-            }
-            try await joining.run(in: directory)
-            try ConfigurationEdit.set(fabric, in: configurationFile)
-            if isForced { try directory.state.forgetHosting() }
-            return Joined(welcome: try joining.welcome(), words: nil)
-        }
+        let setup = NodeSetup(configuration: configuration, overriding: overriding, file: configurationFile)
+        return try await setup.initialise(force: force).words
     }
 
     /// After a node has left whom it joined: from now on it runs a broker of its own.
-    ///
-    /// - Throws: `Failure`.
     package static func forgetFabric(_ configuration: Configuration, configurationFile: String) async throws {
-        try await explained {
-            let directory = configuration.directory
-            guard directory.hasJoined else {
-                throw Failure(
-                    .notFound, "this node did not join a network by invitation",
-                    hint:
-                        "to stop using an external broker, set broker = \"embedded\" under [fabric] in "
-                        + "\(configurationFile)"
-                )
-            }
-            try ConfigurationEdit.set(Joining.none, in: configurationFile)
-            try directory.state.offer.write(nil)
-            try directory.state.escrow.write(nil)
-            for path in [directory.roster, directory.authority, directory.login, directory.peers] {
-                unlink(path)
-            }
+        let directory = configuration.directory
+        guard directory.hasJoined else {
+            throw Failure(
+                .notFound, "this node did not join a network by invitation",
+                hint:
+                    "to stop using an external broker, set broker = \"embedded\" under [fabric] in "
+                    + "\(configurationFile)"
+            )
+        }
+        try ConfigurationEdit.set(Joining.none, in: configurationFile)
+        try directory.state.offer.write(nil)
+        try directory.state.escrow.write(nil)
+        for path in [directory.roster, directory.authority, directory.login, directory.peers] {
+            unlink(path)
         }
     }
 
     /// The recovery words of the owner that is here, for its eyes only.
-    ///
-    /// - Throws: `Failure`.
     package static func recoveryWords(_ configuration: Configuration) async throws -> [String] {
-        try await explained {
-            let directory = configuration.directory
-            try directory.requireNode()
-            guard directory.hasOwner, !directory.isRecovering else {
-                throw Failure(
-                    .notFound, "no owner found in \(directory.path)",
-                    hint: "run `quloud recover` to recover one from its recovery phrase")
-            }
-            try await RootKeys(directory).settle { _ in }
-            let key = OwnerKeyFile(path: directory.ownerKey)
-            return try RecoveryWords.encode(try await key.open(PassphraseSource(configuration)).root)
+        let directory = configuration.directory
+        try directory.requireNode()
+        guard directory.hasOwner, !directory.isRecovering else {
+            throw Failure(
+                .notFound, "no owner found in \(directory.path)",
+                hint: "run `quloud recover` to recover one from its recovery phrase")
         }
+        try await RootKeys(directory).settle { _ in }
+        let key = OwnerKeyFile(path: directory.ownerKey)
+        return try RecoveryWords.encode(try await key.open(PassphraseSource(configuration)).root)
     }
 
     /// Locks the owner's key with a passphrase, or another one; with none, opens it.
     ///
     /// - Parameter path: a file with the new one; asks for it on the terminal without.
-    /// - Throws: `Failure`.
     package static func lockOwnerKey(
         _ configuration: Configuration, newPassphraseIn path: String?, removes: Bool
     ) async throws {
-        try await explained {
-            let directory = configuration.directory
-            try directory.requireNode()
-            try await RootKeys(directory).settle { _ in }
-            // A node that runs keeps others from changing the key, too.
-            let lock =
-                ControlClient(path: directory.controlSocket) == nil
-                ? try DirectoryLock(Array(directory.path.utf8)) : nil
-            defer { lock?.close() }
-            let file = OwnerKeyFile(path: directory.ownerKey)
-            let root = try await file.open(PassphraseSource(configuration)).root
-            try await OwnerKeyFile.pool.run {
-                let lock = removes ? nil : try OwnerKeyFile.Lock(PassphraseSource.new(in: path))
-                try file.write(root, lock: lock, replacing: true)
-                try PassphraseSource(configuration).check(file)
-            }
+        let directory = configuration.directory
+        try directory.requireNode()
+        try await RootKeys(directory).settle { _ in }
+        // A node that runs keeps others from changing the key, too.
+        let lock = directory.daemon.isThere ? nil : try DirectoryLock(Array(directory.path.utf8))
+        defer { lock?.close() }
+        let file = OwnerKeyFile(path: directory.ownerKey)
+        let root = try await file.open(PassphraseSource(configuration)).root
+        try await OwnerKeyFile.pool.run {
+            let lock = removes ? nil : try OwnerKeyFile.Lock(PassphraseSource.new(in: path))
+            try file.write(root, lock: lock, replacing: true)
+            try PassphraseSource(configuration).check(file)
         }
     }
 
@@ -169,7 +111,7 @@ package enum QuloudNode {
         try await explained {
             let directory = configuration.directory
             try directory.requireNode()
-            guard ControlClient(path: directory.controlSocket) == nil else {
+            guard !directory.daemon.isThere else {
                 throw Failure(
                     .locked, "cannot replace the recovery phrase while the node is running",
                     hint: "stop it first, for example with `systemctl stop quloud`, and start it again afterwards")
@@ -219,7 +161,7 @@ package enum QuloudNode {
 
     /// The daemon, for whoever asks it again and again, and does not work in its place while it is away.
     package static func running(_ configuration: Configuration) -> any OperationRunner {
-        RunningNode(socket: configuration.directory.controlSocket)
+        configuration.directory.daemon
     }
 
     /// Carries an operation out in this process even where a daemon runs, for whoever may do what the daemon may not.
@@ -229,7 +171,7 @@ package enum QuloudNode {
         _ operation: Wanted, configuration: Configuration, logger: Logger, emit: @escaping Emit
     ) async throws -> Wanted.Report {
         let directory = configuration.directory
-        guard RunningNode(socket: directory.controlSocket).isThere else {
+        guard directory.daemon.isThere else {
             return try await perform(operation, configuration: configuration, logger: logger, emit: emit)
         }
         return try await explained {
@@ -250,8 +192,7 @@ package enum QuloudNode {
         try await explainedOnceReady {
             let directory = configuration.directory
             try directory.requireNode()
-            let daemon = RunningNode(socket: directory.controlSocket)
-            if daemon.isThere { return try await work(daemon) }
+            if directory.daemon.isThere { return try await work(directory.daemon) }
             return try await Node.withCommand(configuration, withFabric: withFabric, logger: logger) {
                 try await work($0)
             }
@@ -267,9 +208,12 @@ package enum QuloudNode {
             return false
         } catch {
             if case .alreadyLocked = error { return true }
-            return RunningNode(socket: directory.controlSocket).isThere
+            return directory.daemon.isThere
         }
     }
+
+    /// Whether the node was recovered from a friend and has no broker yet.
+    package static func isRescued(_ configuration: Configuration) -> Bool { RescuedNode.isHere(configuration) }
 
     /// Whether a node that was asked will answer in a moment, when it has begun anew.
     package static func isRestarting(_ error: any Error) -> Bool {
@@ -327,9 +271,4 @@ package enum QuloudNode {
     static func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
         do { return try await work() } catch { throw RescuedNode.explaining(Failure(explaining: error)) }
     }
-}
-
-extension QuloudNode {
-    /// Whether the node was recovered from a friend and has no broker yet.
-    package static func isRescued(_ configuration: Configuration) -> Bool { RescuedNode.isHere(configuration) }
 }

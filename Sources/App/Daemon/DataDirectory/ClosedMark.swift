@@ -19,10 +19,11 @@ struct ClosedMark: Sendable {
     }
 
     /// Closes a database, and puts the mark when that went well.
-    func closing(_ close: () async throws -> Void) async {
+    /// - Parameter isWhole: false leaves the mark away, so that the next start checks.
+    func closing(isWhole: Bool = true, _ close: () async throws -> Void) async {
         do {
             try await close()
-            try AtomicFile.write([], to: Array(path.utf8), permissions: 0o600)
+            if isWhole { try AtomicFile.write([], to: Array(path.utf8), permissions: 0o600) }
         } catch {
             // Without the mark the next start checks: that is all that is to be done about it.
         }

@@ -1,5 +1,6 @@
 import Glibc
 import QuloudConfiguration
+import QuloudControl
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
@@ -77,6 +78,7 @@ package struct DataDirectory: Sendable {
     var recoveredSettings: String { path + "/recovered-settings.toml" }
     var pageKey: String { path + "/page.key" }
     var controlSocket: String { path + "/control.sock" }
+    var daemon: RunningNode { RunningNode(socket: controlSocket) }
     var pageSocket: String { path + "/page.sock" }
 
     func blobs(_ holder: Configuration.Holder) -> String {
@@ -104,17 +106,17 @@ package struct DataDirectory: Sendable {
     func nodeKeys() throws -> NodeKeys { try NodeKeys(secret: SecretFile.node.read(nodeKey)) }
 
     /// There is a node here: its key exists.
-    var hasNode: Bool { faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 }
-    var hasOwner: Bool { faccessat(AT_FDCWD, ownerKey, F_OK, AT_EACCESS) == 0 }
-    var hasJoined: Bool { faccessat(AT_FDCWD, roster, F_OK, AT_EACCESS) == 0 }
-    var hasCatalog: Bool { faccessat(AT_FDCWD, catalog, F_OK, AT_EACCESS) == 0 }
-    var hasIndex: Bool { faccessat(AT_FDCWD, index, F_OK, AT_EACCESS) == 0 }
+    var hasNode: Bool { FileAccess.permits(F_OK, nodeKey) }
+    var hasOwner: Bool { FileAccess.permits(F_OK, ownerKey) }
+    var hasJoined: Bool { FileAccess.permits(F_OK, roster) }
+    var hasCatalog: Bool { FileAccess.permits(F_OK, catalog) }
+    var hasIndex: Bool { FileAccess.permits(F_OK, index) }
     /// The index is not whole yet.
-    package var isRebuilding: Bool { faccessat(AT_FDCWD, rebuildMark, F_OK, AT_EACCESS) == 0 }
+    package var isRebuilding: Bool { FileAccess.permits(F_OK, rebuildMark) }
     /// The making of a node was interrupted, or is under way.
-    var isSettingUp: Bool { faccessat(AT_FDCWD, setupMark, F_OK, AT_EACCESS) == 0 }
+    var isSettingUp: Bool { FileAccess.permits(F_OK, setupMark) }
     /// A recovery is under way, or was interrupted.
-    var isRecovering: Bool { faccessat(AT_FDCWD, recoveryMark, F_OK, AT_EACCESS) == 0 }
+    var isRecovering: Bool { FileAccess.permits(F_OK, recoveryMark) }
 
     func requireNode() throws(Failure) {
         guard !isSettingUp else {
@@ -122,7 +124,7 @@ package struct DataDirectory: Sendable {
                 .notFound, "the setup of the node in \(path) did not finish", hint: "run `quloud init` again")
         }
         guard !hasNode else { return }
-        guard faccessat(AT_FDCWD, nodeKey, F_OK, AT_EACCESS) == 0 || errno != EACCES else {
+        guard FileAccess.permits(F_OK, nodeKey) || errno != EACCES else {
             throw Failure(
                 .failed, "cannot access \(path): permission denied",
                 hint: "run quloud as root or as the node's user")
@@ -143,8 +145,7 @@ package struct DataDirectory: Sendable {
     /// An index on a file system without working locks or durable writes loses data.
     func checkFileSystem(_ holder: Configuration.Holder, withBlobs: Bool = true) throws(Failure) {
         guard !holder.allowUnsafeFilesystem else { return }
-        for directory in [path] + (withBlobs ? [blobs(holder)] : [])
-        where faccessat(AT_FDCWD, directory, F_OK, AT_EACCESS) == 0 {
+        for directory in [path] + (withBlobs ? [blobs(holder)] : []) where FileAccess.permits(F_OK, directory) {
             guard let kind = try? FileSystemKind.detect(at: Array(directory.utf8)), let reason = kind.unsafeForIndex
             else { continue }
             throw Failure(
@@ -180,15 +181,17 @@ package enum SecretFile: String, CaseIterable, Sendable {
             throw Failure(
                 .wrongKey, "\(path) is not a Quloud \(kind) key file", hint: "restore the correct key file")
         }
-        guard lines.count == 2, let key = Bytes32(hex: String(lines[1])) else {
-            throw Failure(
-                .wrongKey, "\(path) is damaged: its key cannot be read",
-                hint: self == .owner
-                    ? "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
-                        + "recovery phrase"
-                    : "restore it from a backup")
-        }
+        guard lines.count == 2, let key = Bytes32(hex: String(lines[1])) else { throw damage(at: path) }
         return SecretBytes(copying: key)
+    }
+
+    func damage(at path: String) -> Failure {
+        Failure(
+            .wrongKey, "\(path) is damaged: its key cannot be read",
+            hint: self == .owner
+                ? "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
+                    + "recovery phrase"
+                : "restore it from a backup")
     }
 }
 

@@ -32,7 +32,7 @@ final class DirectoryHold: Sendable {
         while true {
             do { return try DirectoryHold(directory, logger: logger) } catch {
                 let isLocked = Failure(explaining: error).kind == .locked
-                let isServed = RunningNode(socket: directory.controlSocket).isThere
+                let isServed = directory.daemon.isThere
                 guard isLocked, !isServed, ContinuousClock.now < end else { throw error }
                 try await Task.sleep(for: .milliseconds(100))
             }

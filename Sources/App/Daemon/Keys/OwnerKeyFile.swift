@@ -91,14 +91,7 @@ package struct LockedOwnerKey: Sendable {
             salt.count == Argon2id.saltCount,
             sealed.count == AEAD.nonceCount + OwnerKeys.rootCount + AEAD.tagCount,
             let parameters = try? Argon2id.Parameters(opsLimit: passes, memLimit: memory)
-        else {
-            throw Failure(
-                .wrongKey, "\(path) is damaged: its key cannot be read",
-                hint:
-                    "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
-                    + "recovery phrase"
-            )
-        }
+        else { throw SecretFile.owner.damage(at: path) }
         (headKey, self.parameters, self.salt, self.sealed) = (HeadKey(key), parameters, salt, sealed)
     }
 

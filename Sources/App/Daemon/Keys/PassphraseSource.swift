@@ -35,8 +35,13 @@ struct PassphraseSource: Sendable {
             }
             return opened
         }
+        let hint =
+            "set [owner] passphrase_file, or give the service a systemd credential: "
+            + "LoadCredential=\(Self.credential):FILE"
         for _ in 0..<3 {
-            if let opened = try key.opened(with: Self.ask("passphrase for \(path): ")) { return opened }
+            let typed = try Self.ask(
+                "passphrase for \(path): ", for: "the passphrase for owner.key", else: .wrongKey, hint: hint)
+            if let opened = try key.opened(with: typed) { return opened }
         }
         throw Failure(
             .wrongKey, "wrong passphrase for \(path)",
@@ -61,17 +66,16 @@ struct PassphraseSource: Sendable {
     /// Asks once, unless it is in a file.
     static func known(in file: String?, asking question: String) throws -> SecretBytes {
         if let file { return try read(file) }
-        do throws(TerminalError) {
-            var typed = try Terminal.askSecret(question)
-            return SecretBytes(wiping: &typed)
-        } catch {
-            throw Failure(
-                .failed, "cannot prompt for the passphrase: \(error)", hint: "pass it with `--passphrase-file FILE`")
-        }
+        return try ask(question, for: "the passphrase", hint: "pass it with `--passphrase-file FILE`")
     }
 
     /// Asks twice, unless it is in a file.
     static func new(in file: String?, lengthMin: Int = 8, words: String = "four or five") throws -> SecretBytes {
+        func askNew(_ question: String) throws -> SecretBytes {
+            try ask(
+                question, for: "the new passphrase",
+                hint: "pass it in a file, with `--new-file FILE` or, for a vault, `--passphrase-file FILE`")
+        }
         let given = try file.map { try read($0) } ?? askNew("new passphrase: ")
         guard given.count >= lengthMin, !given.withUnsafeBytes({ $0.contains { $0 < 0x20 } }) else {
             throw Failure(
@@ -84,17 +88,6 @@ struct PassphraseSource: Sendable {
         return given
     }
 
-    private static func askNew(_ question: String) throws -> SecretBytes {
-        do throws(TerminalError) {
-            var typed = try Terminal.askSecret(question)
-            return SecretBytes(wiping: &typed)
-        } catch {
-            throw Failure(
-                .failed, "cannot prompt for the new passphrase: \(error)",
-                hint: "pass it in a file, with `--new-file FILE` or, for a vault, `--passphrase-file FILE`")
-        }
-    }
-
     /// A node that starts by itself would not.
     func check(_ key: OwnerKeyFile) throws {
         guard let file, let locked = try LockedOwnerKey(KeyFile.read(Array(key.path.utf8)), path: key.path),
@@ -105,17 +98,14 @@ struct PassphraseSource: Sendable {
             hint: "put the new passphrase in \(file)")
     }
 
-    static func ask(_ question: String) throws -> SecretBytes {
+    private static func ask(
+        _ question: String, for secret: String, else kind: Failure.Kind = .failed, hint: String
+    ) throws -> SecretBytes {
         do throws(TerminalError) {
             var typed = try Terminal.askSecret(question)
             return SecretBytes(wiping: &typed)
         } catch {
-            throw Failure(
-                .wrongKey, "cannot prompt for the passphrase for owner.key: \(error)",
-                hint:
-                    "set [owner] passphrase_file, or give the service a systemd credential: "
-                    + "LoadCredential=\(credential):FILE"
-            )
+            throw Failure(kind, "cannot prompt for \(secret): \(error)", hint: hint)
         }
     }
 }

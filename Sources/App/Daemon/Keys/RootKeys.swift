@@ -16,9 +16,7 @@ struct RootKeys: Sendable {
 
     /// The same where nobody has the catalog open: a node that runs has settled it when it opened.
     func settle(_ log: @Sendable (Note) -> Void) async throws {
-        guard access(directory.nextOwnerKey, F_OK) == 0, directory.hasCatalog,
-            ControlClient(path: directory.controlSocket) == nil
-        else { return }
+        guard access(directory.nextOwnerKey, F_OK) == 0, directory.hasCatalog, !directory.daemon.isThere else { return }
         let lock = try DirectoryLock(Array(directory.path.utf8))
         defer { lock.close() }
         let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)

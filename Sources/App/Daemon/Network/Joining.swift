@@ -6,7 +6,6 @@ import QuloudFiles
 import QuloudMembership
 import QuloudNATS
 import QuloudRuntime
-import Synchronization
 
 /// What came of joining.
 package struct Joined: Sendable {
@@ -16,19 +15,11 @@ package struct Joined: Sendable {
 }
 
 /// Joins a fabric with a code: proves to know it, and takes home a login and whom to trust.
-final class Joining: Sendable {
-    private let address: HostAndPort
-    private let code: InviteCode
-    private let result = Mutex<Welcome?>(nil)
-
-    init(address: HostAndPort, code: InviteCode) { (self.address, self.code) = (address, code) }
+struct Joining: Sendable {
+    let address: HostAndPort
+    let code: InviteCode
 
     private var url: String { "tls://\(address)" }
-
-    func welcome() throws -> Welcome {
-        guard let welcome = result.withLock({ $0 }) else { throw JoinError.garbled }
-        return welcome
-    }
 
     /// How the node reaches the fabric from now on.
     func overrides(in directory: DataDirectory) -> [ConfigurationOverride] {
@@ -44,7 +35,7 @@ final class Joining: Sendable {
     ].map { ConfigurationOverride(key: $0.0, value: $0.1, flag: "leave") }
 
     /// With the keys of the node in `directory`. What it writes there is of use only together with the configuration.
-    func run(in directory: DataDirectory) async throws {
+    func run(in directory: DataDirectory) async throws -> Welcome {
         let keys = try directory.nodeKeys()
         let login = try Ed25519.KeyPair(seed: keys.login)
         let shown = try await BrokerDoor.authority(at: url)
@@ -67,6 +58,6 @@ final class Joining: Sendable {
         // With a roster the node can return to a recovered host even if it has not run in between. It asks again later.
         let told = try? await BrokerDoor.ask(HostMessage([]), as: keys.identity, at: broker).content
         try directory.state.roster.write(KnownRoster(told ?? [], of: welcome.fabricKey))
-        result.withLock { $0 = welcome }
+        return welcome
     }
 }

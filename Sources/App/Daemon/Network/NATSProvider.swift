@@ -251,13 +251,13 @@ struct NATSProvider: Sendable {
         let broker = configuration.broker
         var config = BrokerConfig(directory: directory.broker)
         config.size(by: broker)
-        guard let colon = broker.listen.lastIndex(of: ":") else {
+        guard let listen = HostAndPort(broker.listen, allowingPortZero: true) else {
             throw Failure(
                 .usage, "[broker] listen: \(broker.listen) is not host:port", hint: "use a value such as 127.0.0.1:4222"
             )
         }
-        config.listenHost = String(broker.listen[..<colon]).trimmed(of: ["[", "]"])
-        config.port = UInt16(broker.listen[broker.listen.index(after: colon)...]).flatMap { $0 == 0 ? nil : $0 }
+        config.listenHost = listen.host
+        config.port = listen.port == 0 ? nil : listen.port
         if !broker.user.isEmpty {
             config.login = BrokerConfig.Login(user: broker.user, password: try secret(broker.passwordFile))
         }
@@ -294,14 +294,5 @@ extension BrokerConfig {
     mutating func size(by broker: Configuration.Broker) {
         serverPath = broker.server.isEmpty ? nil : broker.server
         (memoryStoreMax, fileStoreMax) = (NATSProvider.shareOfChunks(broker.memoryMax), Int64(broker.storeMax))
-    }
-}
-
-extension String {
-    func trimmed(of characters: Set<Character>) -> String {
-        var text = self[...]
-        while let last = text.last, characters.contains(last) { text.removeLast() }
-        while let first = text.first, characters.contains(first) { text.removeFirst() }
-        return String(text)
     }
 }

@@ -118,10 +118,7 @@ final class PageHost: Sendable {
     }
 
     func stop() async {
-        let server = server.withLock { server in
-            defer { server = nil }
-            return server
-        }
+        let server = server.withLock { $0.take() }
         await server?.stop()
         if let socket { unlink(socket.path) }
     }

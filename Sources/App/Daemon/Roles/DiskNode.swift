@@ -67,14 +67,9 @@ package struct DiskNode: Sendable {
     /// What it kept, for another node to take over.
     func open() async throws -> ForeignStore {
         let lock = try lock(for: "import")
-        do {
-            let keys = try directory.nodeKeys()
-            let blobs = try await FileBlobStore.open(Array((directory.path + "/blobs").utf8))
-            return ForeignStore(keys: keys, blobs: blobs) { lock.close() }
-        } catch {
-            lock.close()
-            throw error
-        }
+        let keys = try directory.nodeKeys()
+        let blobs = try await FileBlobStore.open(Array((directory.path + "/blobs").utf8))
+        return ForeignStore(keys: keys, blobs: blobs) { lock.close() }
     }
 
     var isThere: Bool { ProcessUser.owner(of: directory.nodeKey) != nil }

@@ -66,11 +66,7 @@ struct HolderRole: Sendable {
             return HolderRole(service: service, index: index, closed: directory.indexClosed, store: store)
         } catch {
             // With the mark, the next attempt need not check an index that was whole.
-            if opened.mayLackRows {
-                try? await index.close()
-            } else {
-                await directory.indexClosed.closing { try await index.close() }
-            }
+            await directory.indexClosed.closing(isWhole: !opened.mayLackRows) { try await index.close() }
             throw error
         }
     }
@@ -140,15 +136,13 @@ struct HolderRole: Sendable {
     }
 
     func close() async {
+        var isWhole = true
         if case .bucket(let upkeep) = store {
             await upkeep.saveReads()
             // Without the mark, the next start completes the index.
-            guard upkeep.indexed.current != nil else {
-                try? await index.close()
-                return
-            }
+            isWhole = upkeep.indexed.current != nil
         }
-        await closed.closing { try await index.close() }
+        await closed.closing(isWhole: isWhole) { try await index.close() }
         if case .disk(_, _, let lock) = store { lock.close() }
     }
 

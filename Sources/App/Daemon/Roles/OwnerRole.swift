@@ -38,11 +38,7 @@ struct OwnerRole: Sendable {
         } catch {
             // With the mark, the next attempt need not check the catalog again.
             let isSound = isWhole && !(error is CatalogError)
-            if isSound {
-                await directory.catalogClosed.closing { try await catalog.close() }
-            } else {
-                try? await catalog.close()
-            }
+            await directory.catalogClosed.closing(isWhole: isSound) { try await catalog.close() }
             throw error
         }
     }

@@ -13,14 +13,12 @@ extension SettingsReport {
         overridden = BrowserKeys.general.filter { environment[$0.key.environmentName] != nil }.map(\.name)
         warnings = running.warnings.map(\.message)
         sets = written.backups.map { set in
-            var one = Configuration()
-            one.backup = set
+            let one = Configuration(backup: set)
             let hasCommands = !(set.before + set.after).isEmpty
             return Section(name: set.name, values: Self.values(BrowserKeys.set, in: one), hasCommands: hasCommands)
         }
         channels = written.notifies.map { channel in
-            var one = Configuration()
-            one.notify = channel
+            let one = Configuration(notify: channel)
             return Section(
                 name: channel.title, values: Self.values(BrowserKeys.channel, in: one),
                 hasCommands: !channel.command.isEmpty)

@@ -11,7 +11,7 @@ import QuloudSystem
 /// Makes a new node, or an owner anew from its words.
 struct NodeSetup: Sendable {
     let configuration: Configuration
-    let overriding: [ConfigurationOverride]
+    var overriding: [ConfigurationOverride]
     let file: String
     /// The owner comes back from its words afterwards.
     var isForRecovery = false
@@ -20,14 +20,14 @@ struct NodeSetup: Sendable {
 
     var directory: DataDirectory { configuration.directory }
 
-    /// The recovery words of the new owner, or nil without one. All of it or nothing: what fails is undone, and what a crash
-    /// leaves counts for nothing until it was begun anew.
+    /// All of it or nothing: what fails is undone, and what a crash leaves counts for nothing until it was begun anew.
     /// - Parameter joining: what else has to succeed before there is a node.
-    func initialise(force: Bool, joining: Joining? = nil) async throws -> [String]? {
+    /// - Returns: the recovery words of the new owner, if there is one, and what came of `joining`.
+    func initialise(force: Bool, joining: Joining? = nil) async throws -> (words: [String]?, welcome: Welcome?) {
         if force, directory.hasNode, !directory.isSettingUp {
             // Keys stay as they are, whatever becomes of the configuration.
             try writeConfiguration()
-            return nil
+            return (nil, nil)
         }
         _ = try whatIsThere(force: force, isJoining: joining != nil)
         try directory.create()
@@ -41,10 +41,10 @@ struct NodeSetup: Sendable {
             // Whatever keys there are from here on, an init made that did not come to its end.
             if isUnfinished { removeKeys() }
             let words = try makeKeys()
-            try await joining?.run(in: directory)
+            let welcome = try await joining?.run(in: directory)
             try writeConfiguration()
             _ = try AtomicFile.remove(Array(directory.setupMark.utf8))
-            return words
+            return (words, welcome)
         } catch {
             removeKeys()
             if !hadConfiguration { unlink(file) }

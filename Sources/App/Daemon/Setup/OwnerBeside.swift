@@ -64,7 +64,7 @@ struct OwnerBeside: Sendable {
     private func passOn(_ faults: RetrievalFaults, emit: @escaping Emit) async {
         do {
             for request in RetrievalFaultsRequest.requests(for: faults) {
-                _ = try await RunningNode(socket: running.controlSocket).perform(request, emit: emit)
+                _ = try await running.daemon.perform(request, emit: emit)
             }
         } catch {
             let text =
@@ -80,7 +80,7 @@ struct OwnerBeside: Sendable {
         do {
             let entries = try await catalog.proposals(limit: .max).map(\.entry).filter { !earlier.contains($0) }
             guard let request = NoteRestoresRequest(entries) else { return }
-            _ = try await RunningNode(socket: running.controlSocket).perform(request, emit: emit)
+            _ = try await running.daemon.perform(request, emit: emit)
         } catch {
             let text = "could not add the restore to the custody log: \(Failure(explaining: error).message)"
             emit(.note(NoteReport(isWarning: true, text: text)))

@@ -22,14 +22,7 @@ final class AgesWatch: Sendable {
 
     /// As they are known by then.
     func read(within patience: Duration) async -> Ages {
-        if let end = begin() {
-            await withTaskGroup(of: Void.self) { group in
-                group.addTask { _ = try? await end.value() }
-                group.addTask { [time] in try? await time.sleep(for: patience) }
-                await group.next()
-                group.cancelAll()
-            }
-        }
+        try? await begin()?.wait(atMost: patience, time)
         return state.withLock { $0.known }
     }
 
