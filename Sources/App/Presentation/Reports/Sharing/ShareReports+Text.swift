@@ -53,10 +53,3 @@ extension EndedShareReport {
         return told + left
     }
 }
-
-extension ContactReport {
-    package var text: String {
-        "\(card)\n\nThis line is your contact card: anyone who has it can share files with you.\n"
-            + "Compare these verification words by phone:\n  \(words.joined(separator: " "))\n"
-    }
-}

@@ -2,8 +2,8 @@ import QuloudCore
 import QuloudServices
 
 /// docs/reference/events.md, made from the tables that the program works with.
-package enum EventsPage {
-    package static var text: String {
+enum EventsPage {
+    static var text: String {
         """
         # Events and findings
 

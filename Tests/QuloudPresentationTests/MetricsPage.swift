@@ -1,6 +1,8 @@
+import QuloudPresentation
+
 /// docs/reference/metrics.md, made from the table that the program works with.
-package enum MetricsPage {
-    package static var text: String {
+enum MetricsPage {
+    static var text: String {
         let rows = Metric.allCases.map { metric in
             let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")
             return "| `\(metric.rawValue)` | \(metric.kind.rawValue) | \(labels) | \(metric.help) |"
