@@ -29,6 +29,7 @@ def play(browser, household, client):
     awkward_files_come_back(browser, household)
     an_emptied_folder_leads_to_its_files(browser, household)
     a_locked_key_stops_no_node(browser, household, file)
+    work_is_paused_and_cancelled(browser, household)
     nothing_reaches_a_shell(client, household, file)
     below_a_path(browser, client.port)
 
@@ -177,7 +178,7 @@ def an_emptied_folder_leads_to_its_files(browser, household):
 
 def a_locked_key_stops_no_node(browser, household, file):
     key, passphrase = household.folder / "ada/data/owner.key", household.folder / "passphrase"
-    plain, before = key.read_bytes(), file.read_text()
+    plain = key.read_bytes()
     passphrase.write_text("a long passphrase here")
     passphrase.chmod(0o600)
     household.ada("key", "passphrase", "--new-file", str(passphrase))
@@ -185,10 +186,33 @@ def a_locked_key_stops_no_node(browser, household, file):
     browser.press("Change: Site name")
     browser.type("Site name", "shed")
     browser.press("Save")
-    browser.sees("passphrase.*the change was undone")
-    browser.press("Cancel")
-    check(file.read_text() == before, "a change is undone if the node could not unlock its key afterwards")
+    browser.sees("Site name.shed")
+    household.ada("backup", "photos")
+    before = file.read_text()
+    household.ada("config", "set", "owner.read_only", "true", status=12)
+    check(file.read_text() == before, "a change is undone if the node would have to unlock its key for it")
     key.write_bytes(plain)
+    household.ada("config", "unset", "node.label")
+
+
+def work_is_paused_and_cancelled(browser, household):
+    def operations():
+        return household.ada("operations")
+    household.ada("sets", "add", "slow", str(household.folder / "home/Documents"), "--schedule", "manual",
+                  "-o", "before=sleep 600")
+    browser.press("Backups")
+    browser.press("slow")
+    browser.press("Back up slow now")
+    browser.press("Pause")
+    browser.sees("Resume")
+    check("paused" in operations(), "a backup is paused in the browser")
+    household.ada("config", "set", "holder.trash", "8d")
+    browser.press("Resume")
+    browser.sees_no("Resume")
+    browser.press("Cancel")
+    browser.sees("was cancelled")
+    check("slow" not in operations(), "it outlives a reload, and is resumed and cancelled")
+    household.ada("sets", "remove", "slow")
 
 
 def notifications_are_tested(browser, household, file):

@@ -2,6 +2,8 @@ import Foundation
 import QuloudCore
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
+import QuloudTestKit
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct ComponentTests {

@@ -1,7 +1,9 @@
 import Foundation
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Overwrites each file of a data directory in turn, and starts the node.
@@ -23,7 +25,6 @@ import Testing
     /// Those that the node reads only when it is asked to, each with a command that does.
     private static let readers = [
         "blobs/": ["scrub"], "texts-": ["vault", "ask", "papers", "plaintext"],
-        "repair/listed-": ["delegate", "add", "member"],
     ]
 
     @Test(.longForm) func eachIsReportedAndStopsOnlyItsFeature() async throws { try await damage { _ in true } }
@@ -36,7 +37,7 @@ import Testing
         try await Pair.with { pair in
             try await fill(pair)
             var seen: Set<String> = []
-            for node in [pair.member, pair.host] {
+            for node in [pair.host, pair.member] {
                 await node.stop()
                 let whole = node.folder + "/whole"
                 try await copy(node.data, to: whole, on: node)
@@ -72,8 +73,8 @@ import Testing
             said += try await node.run(reader.value).text
         }
         let name = String(file.split(separator: "/").last ?? "")
-        let sign = file.hasPrefix("blobs/") && name != "format" ? "1 damaged" : name
-        #expect((said + node.log).contains(sign), "\(file) is not reported: \(said)\n\(node.log)")
+        let sign = file.hasPrefix("blobs/") && name != "format" ? "1 chunk damaged" : name
+        try await eventually("\(file) is reported", within: .seconds(20)) { [said] in (said + node.log).contains(sign) }
     }
 
     /// The quota of 0 bytes that `fill` has set is unreadable, and the default would allow more.

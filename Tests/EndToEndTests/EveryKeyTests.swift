@@ -1,21 +1,19 @@
 import Foundation
 import QuloudConfiguration
-import QuloudCore
 import QuloudCrypto
 import QuloudServices
+import QuloudSystem
+import QuloudTestKit
 import Testing
 
 /// Changes every key of the configuration, and changes it back, on a node that is backing up.
 @Suite(.timeLimit(.minutes(20))) struct EveryKeyTests {
     /// They replace the owner role, or the way in which it reaches holders.
-    private static let interrupting: Set = [
-        "owner.enabled", "owner.read_only", "links.enabled", "fabric.broker", "broker.user", "broker.password_file",
-        "broker.tls_cert_file", "broker.tls_key_file",
-    ]
+    private static let interrupting: Set = ["owner.enabled", "owner.read_only", "links.enabled", "fabric.broker"]
 
     /// What the node says instead of applying them.
     private static let refused = [
-        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory", "holder.store": "bucket",
+        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory",
     ]
 
     /// No component has them, because each command reads them anew.
@@ -24,19 +22,19 @@ import Testing
     @Test func eachKeyAppliesOrSaysWhyNotAndTheBackupGoesOn() async throws {
         try await Pair.with { pair in
             let values = try Self.values(in: pair)
-            let backup = try await pair.beginSlowBackup()
-            for key in ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys) {
+            let keys = ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys)
+            var backup = try await pair.beginSlowBackup()
+            for key in keys where !Self.interrupting.contains(key.path) {
                 let changes = try #require(
                     values[key.path] ?? Self.drawnValue(for: key, pair), "give \(key.path) a value")
                 let starts = pair.starts
                 try await check(key, changes, on: pair)
-                let back = try await pair.reload()
-                try #require(back.exit == .code(0), "\(key.path): \(back)")
-                guard Self.interrupting.contains(key.path) else {
-                    #expect(pair.starts == starts, "\(key.path) has interrupted the backup")
-                    continue
-                }
-                try await eventually("the backup continues after \(key.path)") { pair.starts > starts }
+                #expect(pair.starts == starts && backup.process.exit == nil, "\(key.path) has interrupted the backup")
+            }
+            for key in keys where Self.interrupting.contains(key.path) {
+                let changes = try #require(values[key.path] ?? Self.drawnValue(for: key, pair))
+                try await check(key, changes, on: pair)
+                if backup.process.exit != nil { backup = try await pair.host.begin("backup", "slow") }
             }
             #expect(try await pair.host.status().machine.failures == nil)
             _ = try await pair.reload(["backup.up": "[]"])
@@ -47,6 +45,8 @@ import Testing
 
     private func check(_ key: ConfigurationKey, _ changes: Pair.Settings, on pair: Pair) async throws {
         let outcome = try await pair.reload(changes)
+        let back = try await pair.reload()
+        try #require(back.exit == .code(0), "\(key.path): \(back)")
         if let reason = Self.refused[key.path] {
             #expect(outcome.exit != .code(0) && outcome.text.contains(reason), "\(key.path): \(outcome)")
             return
@@ -77,11 +77,12 @@ import Testing
     /// For the other keys, each with the keys that it needs.
     private static func values(in pair: Pair) throws -> [String: Pair.Settings] {
         let folder = pair.folder.path
-        let keys = try FabricKeys(secret: SecretBytes(random: FabricKeys.secretCount))
-        let begin = Timestamp(seconds: Int64(Date().timeIntervalSince1970) - 3600)
+        let now = Int64(Date().timeIntervalSince1970)
+        let (chain, key) = try Certificates.forBrowsers(
+            named: "localhost", alternatives: ["IP:127.0.0.1"], Certificates.Span(begin: now - 3600, end: now + 86_400))
         let files = [
-            "secret": Array("0123456789abcdef0123456789abcdef\n".utf8), "ca.pem": try keys.authorityCertificate(),
-            "cert.pem": try keys.brokerCertificate(from: begin, for: .seconds(86_400)), "key.pem": try keys.brokerKey(),
+            "secret": Array("0123456789abcdef0123456789abcdef\n".utf8), "ca.pem": chain, "cert.pem": chain,
+            "key.pem": key,
             "s3": Array("[default]\naws_access_key_id = a\naws_secret_access_key = b\n".utf8),
             "excludes": Array("*.tmp\n".utf8),
         ]
@@ -103,15 +104,15 @@ import Testing
             "broker.public_host": "'localhost'", "links.listen": "'127.0.0.1:0'", "links.public_host": "'localhost'",
             "holder.blob_dir": "'\(folder)/other-disk'", "holder.when_missed": "'true'", "holder.s3_endpoint": nowhere,
             "holder.s3_region": "'eu-central-1'", "holder.s3_credentials_file": "'\(folder)/s3'",
-            "owner.passphrase_file": secret, "owner.pieces": "'2+1'", "owner.excludes": "['*.tmp']",
+            "owner.passphrase_file": secret, "owner.pieces": "'2 of 3'", "owner.excludes": "['*.tmp']",
             "limits.only_if": "'true'", "page.listen": "'127.0.0.2:0'", "page.hosts": "['nas.example']",
-            "page.token_file": secret, "search.runtime": "'\(folder)'", "search.model_file": secret,
-            "search.embedding_model_file": secret, "worker.runtime": "'\(folder)'", "worker.tpm": "'device:/dev/null'",
+            "page.token_file": secret, "search.runtime": "'\(folder)'", "backup.keep.within": "'2d'",
+            "worker.runtime": "'\(folder)'", "worker.tpm": "'device:/dev/null'",
             "attestation.ca_files": "['\(folder)/ca.pem']", "tables.evaluate_for": "['member']",
             "bfv.folder": "'\(folder)'",
             "backup.name": "'renamed'", "backup.paths": "['\(folder)/documents/many']", "backup.schedule": "'yearly'",
             "backup.excludes": "['*.tmp']", "backup.exclude_file": "'\(folder)/excludes'", "backup.tags": "['a']",
-            "backup.vault": "'other'", "backup.pieces": "'2+1'", "backup.before": "'true'", "backup.after": "'true'",
+            "backup.vault": "'other'", "backup.pieces": "'2 of 3'", "backup.before": "'true'", "backup.after": "'true'",
             "backup.keep.tags": "['a']", "notify.name": "'renamed'", "notify.on": "['loss']",
             "notify.command": "'true'",
         ]
@@ -129,6 +130,7 @@ import Testing
                 "holder.store": "'s3://bucket'", "holder.s3_endpoint": nowhere,
                 "holder.s3_credentials_file": "'\(folder)/s3'",
             ],
+            ["search.runtime": "'\(folder)'", "search.model_file": secret, "search.embedding_model_file": secret],
             ["search.endpoint": nowhere, "search.endpoint_model": "'a'", "search.endpoint_embedding_model": "'b'"],
             noCommand.merging(["notify.mail": "'ada@example.org'"]) { $1 },
             noCommand.merging(["notify.webhook": nowhere, "notify.secret_file": secret]) { $1 },

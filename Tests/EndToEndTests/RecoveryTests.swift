@@ -302,8 +302,6 @@ extension Node {
         return outcome.text
     }
 
-    fileprivate func status() async throws -> StatusReport { try await run("status", "--json").object() }
-
     fileprivate func gaps() async throws -> [RecoveryGap]? { try await status().machine.recoveryGaps }
 
     fileprivate func friends() async throws -> [FriendReport] {

@@ -30,8 +30,10 @@ import Testing
 
     /// Says what was found where, and what to do; so does doctor.
     private func requireRefusal(_ holder: Node, _ blobs: String, _ what: String) async throws {
-        let refused = try await holder.run("node")
-        try require(refused.exit == .code(10), "\(refused)")
+        try await holder.start()
+        let refused = try await holder.run("status")
+        await holder.stop()
+        try require(refused.exit == .code(3), "\(refused)")
         let doctor = try await holder.run("doctor")
         try require(doctor.exit == .code(3), "\(doctor)")
         for outcome in [refused, doctor] {

@@ -284,7 +284,7 @@ def missed_removal(internet):
     garden.sudo("systemctl stop quloud")
     hub.sudo("quloud friends remove shed --force")
     eventually("attic knows of the removal", lambda: "shed" not in names(attic))
-    hub.destroy()
+    hub.sudo("systemctl stop quloud")
     readme.start(garden)
 
     def a_takeover_does_not_roll_back_a_removal():
@@ -295,7 +295,13 @@ def missed_removal(internet):
         attic.sudo(follow)
         expect("shed" not in names(attic), "shed stays out")
 
+    def a_host_that_returns_is_told_of_the_takeover():
+        readme.start(hub)
+        eventually("hub has heard", lambda: "broker_takeover" in findings(hub))
+        hub.sudo("quloud status", None).says("garden has started a new broker in place of this node")
+
     yield a_takeover_does_not_roll_back_a_removal
+    yield a_host_that_returns_is_told_of_the_takeover
 
 
 STORIES = {

@@ -48,11 +48,9 @@ def lan(internet):
 
     def a_node_stops_and_reloads_while_the_broker_is_silent():
         # Neither node has noticed the silence yet. The stop must fit into the unit's TimeoutStopSec.
-        before = desk.starts
         with hub.home.dropping():
-            desk.sudo("systemctl reload quloud")
+            desk.sudo("quloud config set fabric.connect_timeout 6s").says("restarted")
             storage.sudo("systemctl stop quloud")
-            eventually("desk serves again", lambda: desk.starts > before)
             readme.start(storage)
         eventually("both are back at the broker",
                    lambda: not any(peers.status(one)["machine"]["isBrokerAway"] for one in (desk, storage)))
@@ -61,7 +59,7 @@ def lan(internet):
         # The broker's greeting is small enough to pass, and its certificate is not.
         before = desk.starts
         with hub.home.dropping(f"tcp sport {BROKER_PORT} meta length gt 700"):
-            desk.sudo("systemctl reload quloud")
+            desk.sudo("systemctl restart quloud")
             eventually("desk serves again", lambda: desk.starts > before)
         eventually("desk is back at the broker", lambda: not peers.status(desk)["machine"]["isBrokerAway"])
 
@@ -96,9 +94,7 @@ def nat(internet):
         soonest = 0.8 * size / rate
 
         def limit(direction, value):
-            before = hub.starts
             hub.sudo(f"quloud config {'set' if value else 'unset'} limits.{direction} {value}")
-            eventually("the host serves again", lambda: hub.starts > before)
 
         def await_members():
             eventually("the members are back at the broker",

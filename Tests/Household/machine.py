@@ -186,7 +186,7 @@ class Machine:
 
     @property
     def starts(self):
-        """How often the node has begun to serve, after a start or a reload."""
+        """How often the node has started."""
         return self.log.read_text().count("node.started") if self.log.exists() else 0
 
     def _unit(self, directive):

@@ -261,6 +261,8 @@ class Tour:
         self.sudo("quloud metrics").says("quloud_node_paused 1")
         self.sudo("quloud resume")
         self.sudo("quloud metrics").says("quloud_node_paused 0")
+        self.sudo("quloud operations")
+        self.sudo("quloud operations pause 999", 10).says("no running operation")
 
     def the_rest_of_the_readme_works(self):
         for line in readme.remaining_commands():

@@ -1,6 +1,7 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit

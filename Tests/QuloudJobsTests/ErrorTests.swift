@@ -91,7 +91,8 @@ import Testing
 
         // These change the office, in which Mia then asks.
         case .datasetMismatch:
-            let damage = ChunkUnavailable(chunk: ChunkID(Bytes32()), attempts: ["attic sent corrupt data"])
+            let damage = ChunkUnavailable(
+                chunk: ChunkID(Bytes32()), attempts: ["attic sent corrupt data"], metDamage: true)
             office.papers.change { $0.failure = damage }
         case .modelMismatch: office.papers.change { $0.contents["/small.gguf"]?[9] ^= 1 }
         case .runtimeMismatch: work.sandbox.runtime.value = Bytes32()

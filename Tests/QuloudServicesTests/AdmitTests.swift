@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudTestKit
 import Synchronization
 import Testing

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudHolder
+import QuloudMembership
 import QuloudOwner
 import QuloudTestKit
 import QuloudTestTraits

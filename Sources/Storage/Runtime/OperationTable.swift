@@ -96,7 +96,7 @@ package final class OperationTable: Sendable {
         guard operation.canPause else {
             throw Failure(
                 .usage, "this \(operation.title) cannot be paused, because it could not continue afterwards",
-                hint: "let it finish, or run `quloud operations cancel \(id)`")
+                hint: "let it finish, or run `quloud operations cancel \(Wording.argument(String(id)))`")
         }
         change(id) { $0.operation.isPaused = true }
         interrupt(id)

@@ -163,8 +163,8 @@ package final class Supervisor<Settings: Sendable>: Sendable {
             return
         }
         entry.state.phase = .starting(since: time.uptime)
-        // Detached, or it would inherit the task-local values of whichever operation caused the start.
-        entry.task = Task.detached { await self.run(component, with: settings) }
+        // The component does not work for whichever operation has caused its start.
+        entry.task = OperationTable.$current.withValue(nil) { Task { await self.run(component, with: settings) } }
     }
 
     private func run(_ component: any Component<Settings>, with settings: Settings) async {

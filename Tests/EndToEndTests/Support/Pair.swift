@@ -1,6 +1,7 @@
 import Foundation
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
 import QuloudTestKit
 
 /// A broker host and a member, both with both roles. The host's settings are all in its file.
@@ -46,12 +47,14 @@ struct Pair {
         try write(settings)
         try await host.start()
         let invitation = try await host.run("invite", "member", "--ticket", "--json").object(InviteReport.self)
-        try await member.make(with: ["join", invitation.address, invitation.code, "--quorum", "1"])
+        _ = try await member.make(with: ["join", invitation.address, invitation.code, "--quorum", "1"])
         try await member.start()
     }
 
     func write(_ settings: Settings) throws {
-        let sections = Dictionary(grouping: settings.keys.sorted()) { String($0.prefix { $0 != "." }) }
+        // A backup set needs the owner role.
+        let paths = settings.keys.filter { settings["owner.enabled"] != "false" || !$0.hasPrefix("backup.") }
+        let sections = Dictionary(grouping: paths.sorted()) { String($0.prefix { $0 != "." }) }
         var text = ""
         for (section, paths) in sections.sorted(by: { $0.key < $1.key }) {
             text += ["backup", "notify"].contains(section) ? "[[\(section)]]\n" : "[\(section)]\n"
@@ -63,7 +66,7 @@ struct Pair {
     /// Reloads the host with its usual settings and these.
     func reload(_ changes: Settings = [:]) async throws -> Outcome {
         try write(settings.merging(changes) { $1 })
-        return try await host.run("reload", "--json")
+        return try await host.with(["QULOUD_NODE_DATA_DIR": host.data]).run("reload", "--json")
     }
 
     func text(of name: String) -> String {

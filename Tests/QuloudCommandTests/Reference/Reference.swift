@@ -6,6 +6,7 @@ import QuloudJobs
 import QuloudMembership
 import QuloudPresentation
 import QuloudRooms
+import QuloudRuntime
 import QuloudSearch
 import QuloudServices
 import QuloudSharing
@@ -96,6 +97,8 @@ enum Reference {
         ("resume", [PauseReport.self]), ("status", [StatusReport.self]), ("page", [PageInvitation.self]),
         ("events", [JournalEvent.self]), ("notify test", [NotifyTestReport.self]), ("holdings", [HoldingsReport.self]),
         ("scrub", [ScrubReport.self]), ("node drain", [DrainReport.self]), ("reload", [ReloadReport.self]),
+        ("operations", [OperationReport.self]), ("operations pause", [RunningOperation.self]),
+        ("operations resume", [RunningOperation.self]), ("operations cancel", [RunningOperation.self]),
         ("migrate", [MigrationReport.self]),
         ("export", [BackupReport.self]), ("import", [ImportReport.self]), ("doctor", [Finding.self]),
         ("custody log", [CustodyEntryReport.self]), ("custody verify", [CustodyReport.self]),

@@ -16,7 +16,10 @@ struct ReportFields {
     private(set) var reports: [String: Report] = [:]
 
     init(root: String) throws {
-        for folder in ["Storage/Services", "Extensions", "App/Presentation", "App/Daemon"] {
+        for folder in [
+            "Storage/Services", "Storage/Runtime", "Storage/Membership", "Extensions", "App/Presentation",
+            "App/Configuration", "App/Daemon",
+        ] {
             let sources = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources/\(folder)")
             for file in sources.sorted() where file.hasSuffix(".swift") {
                 read(try String(contentsOfFile: "\(root)/Sources/\(folder)/\(file)", encoding: .utf8))

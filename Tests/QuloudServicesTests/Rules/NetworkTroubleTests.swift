@@ -130,7 +130,8 @@ import Testing
     ]
 
     @Test func everyOperationHasARow() {
-        let names = StorageOperations.all.filter { $0.fabricNeed != .never }.map { $0.name } + [RecoverRequest.name]
+        let all = StorageOperations.all + RepairExtension.operations
+        let names = all.filter { $0.fabricNeed != .never }.map { $0.name } + [RecoverRequest.name]
         #expect(Set(names) == Set(Self.rows.keys).union(Self.builtOnOthers))
     }
 

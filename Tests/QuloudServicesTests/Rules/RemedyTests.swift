@@ -250,7 +250,8 @@ import Testing
         .storeDamaged, .bucketCapped, .friendMissed, .messagesStuck, .keyAsked, .redundancyWeak,
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
-        .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck,
+        .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,
+        .restartNeeded,
     ]
 
     @Test func everyFindingHasARow() {

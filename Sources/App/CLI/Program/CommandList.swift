@@ -20,7 +20,7 @@ extension CommandDefinition {
             [
                 AuditCommand.definition, HealCommand.definition, DrillCommand.definition, ForgetCommand.definition,
                 PruneCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, KeyCommand.definition,
-                PlanCommand.definition,
+                PlanCommand.definition, OperationsCommand.definition,
             ]
         ),
         (
@@ -34,7 +34,7 @@ extension CommandDefinition {
             "Node",
             [
                 NodeCommand.definition, ConfigCommand.definition, NotifyCommand.definition, ReloadCommand.definition,
-                OperationsCommand.definition, PauseCommand.definition, PauseCommand.resumeDefinition,
+                PauseCommand.definition, PauseCommand.resumeDefinition,
                 DoctorCommand.definition,
                 EventsCommand.definition, MetricsCommand.definition,
             ]

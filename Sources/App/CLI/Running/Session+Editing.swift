@@ -23,14 +23,18 @@ extension Session {
         // Says that there is no node yet. A file with a wrong value can be edited, to correct it.
         if !FileAccess.exists(file) { _ = try existingNode() }
         var edit = try ConfigurationEdit(file)
-        let known = Set((try? edit.before(paths))?.warnings.map(\.message) ?? [])
+        let before = try? edit.before(paths)
+        let known = Set(before?.warnings.map(\.message) ?? [])
         try change(&edit)
-        if let before = try? edit.before(paths), let raise = RedundancyChange(from: before, to: try edit.after(paths)) {
+        if let before, let raise = RedundancyChange(from: before, to: try edit.after(paths)) {
             try await announce(raise)
         }
         let configuration = try edit.save(paths)
         for warning in configuration.warnings where !known.contains(warning.message) { output.warning(warning.message) }
         do {
+            // A daemon that has to refuse a new data directory is found in the old one.
+            let isMoved = before.map { $0.node.dataDirectory != configuration.node.dataDirectory } ?? false
+            if isMoved, let before { _ = try await QuloudNode.reload(before) }
             return Edited(configuration: configuration, reload: try await reload())
         } catch {
             let failure = Failure(explaining: error)

@@ -34,6 +34,8 @@ protocol WiredExtension: NodeExtension {
     static var needs: [ComponentName] { get }
     static func open(_ configuration: Configuration, in environment: NodeEnvironment, beside others: ExtensionList)
         async throws -> Self
+    /// Reports damage in files that the extension would otherwise read only when it needs them.
+    func checkFiles(in environment: NodeEnvironment) async
     func close() async
     /// For `quloud doctor`.
     static func examine(_ configuration: Configuration) async -> [Finding]
@@ -41,6 +43,7 @@ protocol WiredExtension: NodeExtension {
 
 extension WiredExtension {
     static var needs: [ComponentName] { [] }
+    func checkFiles(in environment: NodeEnvironment) async {}
     func close() async {}
     static func examine(_ configuration: Configuration) async -> [Finding] { [] }
 
@@ -71,6 +74,7 @@ struct ExtensionComponent: Component {
         list.set(opened, as: name)
         startup.ready()
         if environment.isDaemon {
+            await opened.checkFiles(in: environment)
             await owner.follow { role in
                 if role != nil { try? await states.awaitRunning(.owner) }
                 await opened.run(in: services())

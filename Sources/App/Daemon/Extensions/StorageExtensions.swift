@@ -1,3 +1,4 @@
+import Glibc
 import QuloudConfiguration
 import QuloudCore
 import QuloudDatabases
@@ -9,6 +10,7 @@ import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 import QuloudStores
+import QuloudSystem
 
 extension DatabaseExtension: WiredExtension {
     static func open(_: Configuration, in _: NodeEnvironment, beside _: ExtensionList) -> Self { Self() }
@@ -19,15 +21,11 @@ extension ObjectExtension: WiredExtension {
 }
 
 extension SharingExtension: WiredExtension {
-    static func open(_ configuration: Configuration, in environment: NodeEnvironment, beside _: ExtensionList) async
-        -> Self
-    {
+    static func open(_ configuration: Configuration, in environment: NodeEnvironment, beside _: ExtensionList) -> Self {
         let logger = environment.logger
         let deeds = FileDeedStore(environment.directory.deeds)
         var sharing = Self(
             trustee: configuration.holder.trustee ? Trustee(environment.keys, over: deeds, note: logger.noting) : nil)
-        // Reports a damaged key share before somebody needs it.
-        if environment.isDaemon { _ = try? await sharing.trustee?.all() }
         sharing.rotateAfter = configuration.owner.rotateAfter
         guard environment.hasOwner(configuration) else { return sharing }
         let file = environment.directory.state.trustees
@@ -36,6 +34,8 @@ extension SharingExtension: WiredExtension {
         }
         return sharing
     }
+
+    func checkFiles(in environment: NodeEnvironment) async { _ = try? await trustee?.all() }
 }
 
 extension EventLogExtension: WiredExtension {
@@ -65,5 +65,20 @@ extension RepairExtension: WiredExtension {
             friends: environment.friends)
         try await repair.checkRevocations()
         return repair
+    }
+
+    func checkFiles(in environment: NodeEnvironment) async {
+        let folder = environment.directory.repair
+        let names = try? await DataDirectory.files.run {
+            try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY).names()
+        }
+        let records = RepairRecords(FileRepairStore(folder), keys: environment.keys)
+        // A name with a dot is a write that has not finished.
+        for bytes in names ?? [] where !bytes.contains(UInt8(ascii: ".")) && !Task.isCancelled {
+            do { _ = try await records.read(String(decoding: bytes, as: UTF8.self)) { try $0.raw($0.remaining) } } catch
+            {
+                environment.logger.noting(Note(.stateDamaged, Failure(explaining: error).message))
+            }
+        }
     }
 }

@@ -1,7 +1,7 @@
 // What the node is doing, and what it has done.
 import { get } from "./api.js";
-import { start } from "./dialogs.js";
-import { address, badge, button, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
+import { button, start } from "./dialogs.js";
+import { address, badge, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
 import { bytes, count, date, relative } from "./format.js";
 import { later, live, overview } from "./state.js";
 

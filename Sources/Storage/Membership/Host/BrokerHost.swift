@@ -155,8 +155,9 @@ package final class BrokerHost: Sendable {
         let notice = try? TakeoverNotice.verified(message.content, from: member, continuing: key)
         rivals.withLock { $0[member] = notice.map { ($0, context.time.uptime) } }
         guard notice == nil else { return HostMessage([]) }
-        if !message.content.isEmpty { try await takeover.value?.arrived(member, at: service) }
         let roster = try await service.answer(message.content, from: member)
+        // Only now: a member whose `hub follow` was interrupted shows its old roster, and needs the door again.
+        if !message.content.isEmpty { try await takeover.value?.arrived(member, at: service) }
         let escrow = try await escrow()?.exchange(message.escrow, with: member, at: service)
         // A split between servers loses pushes without ending any member's connection.
         return HostMessage(roster, escrow: escrow, hostPushes: !broker.isClustered)

@@ -78,7 +78,8 @@ struct GreenMachine: Sendable {
             ? RepairExtension(disk.keys, store: disk.repairStore, canBeDelegate: false, friends: stage.friends) : nil
         extensions.set(repair, as: .delegation)
         let service = OwnerService(
-            context, tree: tree, sets: BackupSets(sets, commands: SilentCommands()), extensions: extensions,
+            context, tree: tree, sets: BackupSets(sets, commands: SilentCommands()), friends: stage.friends,
+            extensions: extensions,
             logger: stage.logger(name).recording(disk.journal.record))
         self.service = service
         services = stage.services(of: disk.node, owner: service, target: target)

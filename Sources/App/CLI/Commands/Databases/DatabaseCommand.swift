@@ -106,27 +106,20 @@ struct AddDatabaseCommand: Command {
             throw UsageError("a backup set named \(set) already exists", hint: "choose another name with --name NAME")
         }
         let added = DatabaseSet(path: path, set: set, schedule: schedule)
-        try append(added, session)
-        var next = ""
-        do {
-            _ = try await session.perform(ReloadRequest())
-        } catch let failure as Failure where failure.kind == .notFound {
-            next = ", once the daemon is running"
-        }
+        let next = try await append(added, session).reload != nil ? "" : ", once the daemon is running"
         try session.conclude(
             added, text: "added the backup set \(set): \(path) will be backed up \(schedule)\(next)", nil)
     }
 
     /// Its retention policy suits a set that is backed up every few minutes.
-    private func append(_ database: DatabaseSet, _ session: Session) throws {
+    private func append(_ database: DatabaseSet, _ session: Session) async throws -> Session.Edited {
         let values: [String: ConfigurationValue] = [
             "name": .text(database.set), "paths": .list([try Self.checked(database.path)]),
             "schedule": .text(database.schedule), "keep.within": .text("2d"), "keep.daily": .number(30),
             "keep.monthly": .number(12),
         ]
-        var edit = try ConfigurationEdit(session.existingFile())
-        edit.append(ConfigurationKey.backupKeys.compactMap { key in values[key.name].map { (key, key.text($0)) } })
-        try edit.save(session.paths)
+        let entry = ConfigurationKey.backupKeys.compactMap { key in values[key.name].map { (key, key.text($0)) } }
+        return try await session.edit { $0.append(entry) }
     }
 
     /// The path as text, if a database is there.

@@ -30,9 +30,10 @@ extension NodeServices {
         let coHosts = await hosting?.status(isFresh: false).hosts.dropFirst() ?? []
         guard let name = coHosts.first(where: { $0.node == member.description })?.name else { return }
         // A broker cannot have two hosts, so the last two co-hosts go together.
-        let names = (coHosts.count == 2 ? coHosts.map(\.name) : [name]).map { Wording.argument($0) }
+        let names = coHosts.count == 2 ? coHosts.map(\.name) : [name]
+        let command = "quloud hub remove " + names.map { Wording.argument($0) }.joined(separator: " ")
         throw Failure(
             .partly, "cannot \(action): \(name) is a co-host of the broker",
-            hint: "first run `quloud hub remove \(names.joined(separator: " "))` on the broker host, or add --force")
+            hint: "first run `\(command)` on the broker host, or add --force")
     }
 }
