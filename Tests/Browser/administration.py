@@ -210,7 +210,7 @@ def work_is_paused_and_cancelled(browser, household):
     browser.press("Resume")
     browser.sees_no("Resume")
     browser.press("Cancel")
-    browser.sees("was cancelled")
+    browser.sees("Stopped.*Cancelled")
     check("slow" not in operations(), "it outlives a reload, and is resumed and cancelled")
     household.ada("sets", "remove", "slow")
 

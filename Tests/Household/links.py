@@ -57,10 +57,9 @@ def lan(internet):
 
     def a_node_starts_although_the_tls_handshake_stalls():
         # The broker's greeting is small enough to pass, and its certificate is not.
-        before = desk.starts
+        desk.sudo("systemctl stop quloud")
         with hub.home.dropping(f"tcp sport {BROKER_PORT} meta length gt 700"):
-            desk.sudo("systemctl restart quloud")
-            eventually("desk serves again", lambda: desk.starts > before)
+            readme.start(desk)
         eventually("desk is back at the broker", lambda: not peers.status(desk)["machine"]["isBrokerAway"])
 
     yield a_new_member_is_announced

@@ -21,9 +21,9 @@ function running(title, text, share, operation) {
 }
 
 /** @type {(job: Job) => HTMLElement} */
-function finished({ title, text, hint, hasProblem, isPartial, warnings, finishedAt = 0 }) {
+function finished({ title, text, hint, hasProblem, isPartial, isCancelled, warnings, finishedAt = 0 }) {
   return h("li", {},
-    h("h3", {}, title, " ", isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(Math.min(finishedAt, overview.now), overview.now))),
+    h("h3", {}, title, " ", isCancelled ? badge("attention", "Stopped") : isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(Math.min(finishedAt, overview.now), overview.now))),
     h("p.lines", {}, prose(text)), hint && h("p.hint", {}, prose(hint)),
     warnings.length > 0 && more(`${count(warnings.length, "warning")} from ${title}`, h("ul.list", {}, warnings.map((line) => h("li", {}, line)))));
 }

@@ -50,7 +50,7 @@ interface Friend {
 interface RunningOperation { id: number; origin: string; canPause: boolean; isPaused: boolean }
 interface Job {
   job: number; title: string; isDone: boolean; text: string; hint: string; hasProblem: boolean; warnings: string[];
-  finishedAt?: number; hasProgress: boolean; isPartial: boolean;
+  finishedAt?: number; hasProgress: boolean; isPartial: boolean; isCancelled: boolean;
 }
 interface Overview {
   headline: string; tone: Tone; host: string; version: string; now: number; status: Status; friends: Friend[];

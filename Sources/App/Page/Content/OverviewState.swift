@@ -72,6 +72,7 @@ struct JobState: Encodable {
     let hasProblem: Bool
     /// It did its work, but not all of it.
     let isPartial: Bool
+    let isCancelled: Bool
     let warnings: [String]
     let finishedAt: Int64?
     /// The overview's `work` shows how far it is.
@@ -81,6 +82,7 @@ struct JobState: Encodable {
         (self.job, title, isDone) = (job.number, job.title, job.outcome != nil)
         (text, hint) = (job.outcome?.text ?? job.note, job.outcome?.hint ?? "")
         (hasProblem, isPartial) = (job.outcome?.problem != nil, job.outcome?.problem == .partly)
+        isCancelled = job.outcome?.problem == .interrupted
         (warnings, finishedAt, hasProgress) = (job.warnings.lines, job.outcome?.at, job.isShownElsewhere)
     }
 }

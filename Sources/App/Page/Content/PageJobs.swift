@@ -73,7 +73,7 @@ package final class PageJobs: Sendable {
         } catch {
             let failure = Failure(explaining: error)
             guard failure != .cancelled else {
-                return Outcome(at: TimeText.current.now, text: "cancelled", problem: .partly)
+                return Outcome(at: TimeText.current.now, text: "cancelled", problem: .interrupted)
             }
             return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", problem: .failed)
         }
