@@ -93,7 +93,7 @@ def play(name, folder):
             work()
         except Skipped as reason:
             print(f"skipped: {name}: {reason}", flush=True)
-        except (Failed, OSError, LookupError, ValueError, subprocess.SubprocessError) as reason:
+        except Exception as reason:  # noqa: BLE001 - any error fails one test, with its traceback
             detail = str(reason) if isinstance(reason, Failed) else traceback.format_exc()
             transcript(f"FAILED: {title}")
             print(f"FAILED: {name}: {title}\n{detail}".rstrip().replace("\n", "\n    "), flush=True)

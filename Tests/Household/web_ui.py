@@ -143,7 +143,9 @@ class Life:
 
     def the_login_survives_a_restart(self):
         self.hub.stop()
+        before = len(self.hub.log.read_text())
         self.hub.start()
+        expect("page.served" in self.hub.log.read_text()[before:], "the service is ready only once it serves the web UI")
         self._visit(self.hub, "Settings")
         self.user.press("Show the phrase")
         self.user.confirm()

@@ -64,8 +64,10 @@ package final class ComponentStates: Sendable {
 
     package func awaitRunning(_ name: ComponentName) async throws { try await all.wait { $0[name]?.phase == .running } }
 
-    /// Returns once every component has started or failed.
-    package func awaitStart() async throws { try await all.wait { $0.values.allSatisfy(\.hasSettled) } }
+    /// Returns once each of the components has started or failed.
+    package func awaitStart(of names: [ComponentName] = ComponentName.allCases) async throws {
+        try await all.wait { states in names.allSatisfy { states[$0]?.hasSettled ?? true } }
+    }
 
     /// Returns once nothing is stopping or starting, except for starts that have taken longer than `patience`.
     /// - Parameter includesRetries: also waits for components that failed before.

@@ -59,8 +59,6 @@ package struct Daemon: Sendable {
             ownComponents(runner) + node.components, settings: environment.configuration.value, states: node.states,
             time: SystemTime(), note: logger.noting, willStop: node.operations.release)
         reloader.supervisor.fulfil(.success(supervisor))
-        // It may wait for its broker for long yet, and answers meanwhile.
-        ServiceManager.tellReady()
         let failure = await withTaskGroup(of: (any Error)?.self) { group in
             group.addTask {
                 do { try await supervisor.watch() } catch { return error }
@@ -114,6 +112,9 @@ package struct Daemon: Sendable {
     }
 
     private func announce(_ node: Node, _ ready: ([String]) -> Void) async {
+        // Commands and browsers get answers from here on, although the node may wait for its broker for long yet.
+        guard (try? await node.states.awaitStart(of: [.page])) != nil else { return }
+        ServiceManager.tellReady()
         guard (try? await node.states.awaitStart()) != nil else { return }
         let isOwner = node.owner.value != nil
         let isHolder = node.holder.value != nil
