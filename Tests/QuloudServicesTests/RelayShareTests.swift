@@ -21,15 +21,41 @@ struct RelayShareTests {
         let share = RelayShare(sharing: limit, time: time)
         limit.charge(100_000)
         let relaying = Task { await share.pay(1000) }
-        await time.waitForSleepers(2)
-        time.advanceToNextSleeper()
+        for _ in 0..<2 {
+            await time.waitForSleepers(2)
+            time.advance(by: .seconds(1))
+        }
         await relaying.value
-        #expect(time.uptime == Duration.seconds(2))
 
         let hosting = Task { try await limit.pass(1) }
-        await time.waitForSleepers(1)
-        time.advanceToNextSleeper()
+        for _ in 2..<101 {
+            await time.waitForSleepers(1)
+            time.advance(by: .seconds(1))
+        }
         try await hosting.value
-        #expect(time.uptime == Duration.seconds(101))
+    }
+
+    @Test(arguments: [nil, 1e9]) func aNewRateAppliesToThoseWhoWait(new: Double?) async throws {
+        let time = ManualTime()
+        let rate = Latest<Double?>(1000)
+        let limit = RateLimit(time) { rate.value }
+        limit.charge(1_000_000)
+        let sending = Task { try await limit.pass(1) }
+        await time.waitForSleepers(1)
+        rate.set(new)
+        time.advance(by: .seconds(1))
+        try await sending.value
+    }
+
+    @Test func whatWasCancelledDelaysNobody() async throws {
+        let time = ManualTime()
+        let limit = RateLimit(time) { 1000 }
+        limit.charge(1000)
+        let sending = Task { try await limit.pass(1_000_000) }
+        await time.waitForSleepers(1)
+        sending.cancel()
+        await #expect(throws: CancellationError.self) { try await sending.value }
+        time.advance(by: .seconds(1))
+        try await limit.pass(1)
     }
 }

@@ -2,10 +2,19 @@ import Synchronization
 
 /// Lets bytes pass at a rate, in the order in which they come; whoever is too early waits.
 package final class RateLimit: Sendable {
+    private struct Debt {
+        /// Let through ahead of the rate.
+        var bytes = 0.0
+        var since = Duration.zero
+    }
+
     private let time: any TimeSource
     package let rate: @Sendable () -> Double?
-    /// When all that was let through has passed.
-    private let free = Mutex(Duration.zero)
+    private let debt = Mutex(Debt())
+    private let turn = ByteGate(capacity: 1)
+
+    /// A new rate applies to those who wait within this time.
+    private static let longestSleep: Duration = .seconds(1)
 
     /// - Parameter rate: bytes in a second, now; nil for as fast as it goes.
     package init(_ time: any TimeSource, rate: @escaping @Sendable () -> Double?) {
@@ -13,22 +22,26 @@ package final class RateLimit: Sendable {
         self.rate = rate
     }
 
-    /// Returns when `bytes` may go.
+    /// Returns when `bytes` may go. If it is cancelled, they do not count.
     package func pass(_ bytes: Int) async throws {
-        let now = time.uptime
-        if let start = take(bytes, now), start > now { try await time.sleep(for: start - now) }
+        guard rate() != nil else { return }
+        try await turn.enter(1)
+        defer { turn.leave(1) }
+        while let wait = add(0) { try await time.sleep(for: min(wait, Self.longestSleep)) }
+        charge(bytes)
     }
 
     /// For what was more than expected, or less: others wait for it, or not so long.
-    package func charge(_ bytes: Int) { _ = take(bytes, time.uptime) }
+    package func charge(_ bytes: Int) { _ = add(bytes) }
 
-    /// When it is the turn of these bytes.
-    private func take(_ bytes: Int, _ now: Duration) -> Duration? {
+    /// Returns how long the debt lasts at the present rate; nil if there is none.
+    private func add(_ bytes: Int) -> Duration? {
         guard let rate = rate(), rate > 0 else { return nil }
-        return free.withLock { free in
-            let start = max(free, now)
-            free = start + .microseconds(Int64(Double(bytes) / rate * 1_000_000))
-            return start
+        return debt.withLock { debt in
+            let now = time.uptime
+            let paid = (now - debt.since).inSeconds * rate
+            debt = Debt(bytes: max(debt.bytes - paid, 0) + Double(bytes), since: now)
+            return debt.bytes < 1 ? nil : .seconds(debt.bytes / rate)
         }
     }
 }

@@ -20,6 +20,7 @@ package struct RelayShare: Sendable {
     package func pay(_ bytes: Int) async {
         guard let rate = limit.rate() else { return }
         let atHalfRate: Duration = .seconds(2 * Double(bytes) / rate)
-        _ = try? await time.limit(atHalfRate) { [limit] in try await limit.pass(bytes) }
+        let passed: Void? = try? await time.limit(atHalfRate) { [limit] in try await limit.pass(bytes) }
+        if passed == nil { limit.charge(bytes) }
     }
 }
