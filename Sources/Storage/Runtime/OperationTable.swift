@@ -21,6 +21,8 @@ package final class OperationTable: Sendable {
     @TaskLocal package static var current: Int?
 
     private let entries = Latest<[Int: Entry]>([:])
+    /// Scheduled work that was paused when its schedule stopped. It is paused again when the schedule takes it up.
+    private let pausedTitles = Mutex<Set<String>>([])
     private let isClosed = Atomic(false)
     private let lastID = Atomic(0)
     private let lastHiddenID = Atomic(0)
@@ -46,6 +48,10 @@ package final class OperationTable: Sendable {
         _ operation: RunningOperation, isListed: Bool = true, _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         var operation = operation
+        try refuseBesidePaused(operation)
+        if operation.origin == .schedule {
+            operation.isPaused = pausedTitles.withLock { $0.remove(operation.title) != nil }
+        }
         // Those that nobody sees use up no id, so that ids stay short.
         let id =
             isListed
@@ -53,17 +59,42 @@ package final class OperationTable: Sendable {
         operation.id = id
         operation.startedAt = time.now.milliseconds
         entries.update { $0[id] = Entry(operation: operation, isListed: isListed) }
-        defer { entries.update { $0[id] = nil } }
+        defer { remove(id) }
+        if operation.isPaused { try await awaitOrder(id) }
         var isEnding: Bool { operation.origin != .schedule && isClosed.load(ordering: .sequentiallyConsistent) }
         while !isEnding {
             do { return try await attempt(id, body) } catch {
                 guard !Task.isCancelled, entries.value[id]?.isInterrupted == true else { throw error }
             }
-            try await entries.wait { $0[id]?.isCancelled == true || $0[id]?.operation.isPaused == false }
-            if entries.value[id]?.isCancelled == true, !isEnding { throw Failure.cancelled }
+            do { try await awaitOrder(id) } catch  where isEnding && !Task.isCancelled { break }
             guard operation.canPause || !isListed else { break }
         }
         throw Failure.interrupted
+    }
+
+    /// Returns once the operation is not paused, and throws if it has been cancelled.
+    private func awaitOrder(_ id: Int) async throws {
+        try await entries.wait { $0[id]?.isCancelled == true || $0[id]?.operation.isPaused == false }
+        if entries.value[id]?.isCancelled == true { throw Failure.cancelled }
+    }
+
+    /// The paused one would find its set busy when it is resumed, and fail.
+    private func refuseBesidePaused(_ new: RunningOperation) throws(Failure) {
+        guard !new.subject.isEmpty, new.origin != .schedule,
+            let paused = all.first(where: { $0.isPaused && $0.title == new.title })
+        else { return }
+        throw Failure(
+            .locked, "a \(new.title) is paused",
+            hint: "run `quloud operations resume \(Wording.argument(String(paused.id)))`, or cancel it first")
+    }
+
+    private func remove(_ id: Int) {
+        if let entry = entries.value[id], entry.operation.origin == .schedule, entry.operation.isPaused,
+            !entry.isCancelled
+        {
+            pausedTitles.withLock { _ = $0.insert(entry.operation.title) }
+        }
+        entries.update { $0[id] = nil }
     }
 
     private func attempt<Value: Sendable>(

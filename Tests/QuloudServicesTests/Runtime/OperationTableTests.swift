@@ -12,9 +12,11 @@ import Testing
     init() { table = OperationTable(time) }
 
     /// It gets the id 1, and returns the number of its attempts.
-    private func begin(canPause: Bool) async throws -> Task<Int, any Error> {
+    private func begin(canPause: Bool, from origin: RunningOperation.Origin = .command) async throws -> Task<
+        Int, any Error
+    > {
         let task = Task {
-            try await table.run(RunningOperation("backup", of: "photos", from: .command, canPause: canPause)) {
+            try await table.run(RunningOperation("backup", of: "photos", from: origin, canPause: canPause)) {
                 table.noteUse(of: .owner)
                 attempts.update { $0 += 1 }
                 try await finish.value()
@@ -41,6 +43,29 @@ import Testing
         _ = try await table.cancel(1)
         await #expect(throws: Failure.cancelled) { try await task.value }
         await #expect(throws: Failure.self) { try await table.cancel(1) }
+    }
+
+    @Test func aPausedBackupIsNotStartedASecondTime() async throws {
+        let task = try await begin(canPause: true)
+        _ = try await table.pause(1)
+        let second = RunningOperation("backup", of: "photos", from: .page, canPause: true)
+        let failure = await #expect(throws: Failure.self) { try await table.run(second) {} }
+        #expect(failure?.hint?.contains("resume 1") == true)
+        task.cancel()
+    }
+
+    @Test func aPauseOutlivesARestartOfTheSchedule() async throws {
+        let first = try await begin(canPause: true, from: .schedule)
+        _ = try await table.pause(1)
+        first.cancel()
+        _ = await first.result
+        let scheduled = RunningOperation("backup", of: "photos", from: .schedule, canPause: true)
+        let second = Task { try await table.run(scheduled) { try await finish.value() } }
+        while table.all.isEmpty { await Task.yield() }
+        #expect(table.all.map(\.isPaused) == [true])
+        finish.fulfil(.success(()))
+        try table.resume(2)
+        try await second.value
     }
 
     @Test func whatCannotContinueRefusesAPause() async throws {

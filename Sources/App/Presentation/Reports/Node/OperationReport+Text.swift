@@ -9,7 +9,8 @@ extension [OperationReport] {
             let origin = operation.origin == .page ? "web UI" : operation.origin.rawValue
             let state = operation.isPaused ? "paused" : report.work?.state ?? "running"
             let title = SafeText.line(operation.title)
-            return "\(operation.id)  \(title) (\(origin), started \(time.words(operation.startedAt))): \(state)\n"
+            let started = time.words(Swift.min(operation.startedAt, time.now))
+            return "\(operation.id)  \(title) (\(origin), started \(started)): \(state)\n"
         }.joined()
     }
 }

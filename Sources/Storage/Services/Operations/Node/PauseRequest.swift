@@ -32,6 +32,11 @@ package struct PauseRequest: Operation {
         } else {
             owner.background.resume()
             owner.logger.tell(.nodeResumed, "resumed background work")
+            for operation in node.operations?.all ?? [] where operation.isPaused && operation.origin != .page {
+                let command = "quloud operations resume \(operation.id)"
+                let text = "the \(operation.title) stays paused; run `\(command)` to continue it"
+                emit(.note(NoteReport(isWarning: true, isNews: false, text: text)))
+            }
         }
         return PauseReport(hold: owner.background.hold)
     }
