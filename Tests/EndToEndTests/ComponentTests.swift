@@ -40,6 +40,26 @@ import Testing
         }
     }
 
+    @Test func aVolumeThatIsMountedAnewIsOpenedAgain() async throws {
+        try await Pair.with { pair in
+            let blobs = pair.host.data + "/blobs"
+            try FileManager.default.copyItem(atPath: blobs, toPath: blobs + ".copy")
+            try FileManager.default.removeItem(atPath: blobs)
+            #expect(try await pair.host.status().holder?.problem != nil)
+            try FileManager.default.moveItem(atPath: blobs + ".copy", toPath: blobs)
+            try await eventually("the holder reopens its store") { pair.host.log.contains("started the holder") }
+            try await pair.member.must("backup", pair.folder.path + "/documents/many")
+        }
+    }
+
+    @Test func anEmptiedFileIsNotApplied() async throws {
+        try await Pair.with { pair in
+            try Data().write(to: URL(filePath: pair.host.configuration))
+            let outcome = try await pair.host.with(["QULOUD_NODE_DATA_DIR": pair.host.data]).run("reload")
+            #expect(outcome.exit != .code(0) && "\(outcome)".contains("is empty"), "\(outcome)")
+        }
+    }
+
     @Test func aMissingDiskStopsOnlyTheHolderUntilItIsBack() async throws {
         try await Pair.with { pair in
             let host = pair.host

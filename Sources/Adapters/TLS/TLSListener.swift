@@ -24,7 +24,9 @@ package enum ListenError: Error, Sendable, Equatable, CustomStringConvertible {
 
 extension ListenError: ExplainedError {
     package var failure: Failure {
-        Failure(.failed, description, hint: "set `[links] listen` to an address of this machine and a free port")
+        Failure(
+            .failed, description,
+            hint: "set `[links] listen` to an address of this machine and a free port, 1024 or above")
     }
 }
 

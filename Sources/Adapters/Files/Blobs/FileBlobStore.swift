@@ -22,18 +22,20 @@ package final class FileBlobStore: BlobStore {
     let staging: BlockingPool
     let writing: BlockingPool
     let reading: BlockingPool
-    private let text: String
+    private let directory: SystemPath
+    private var text: String { directory.text }
     private let fault = Mutex<String?>(nil)
 
     private init(
-        _ layout: BlobLayout, _ kind: FileSystemKind, _ calls: BlobCalls, _ text: String, _ runner: BlockingPool.Runner?
+        _ layout: BlobLayout, _ kind: FileSystemKind, _ calls: BlobCalls, _ directory: SystemPath,
+        _ runner: BlockingPool.Runner?
     ) {
         staging = BlockingPool(label: "quloud.blobs.stage", width: 4, runner: runner)
         writing = BlockingPool(label: "quloud.blobs.write", width: 8, runner: runner)
         reading = BlockingPool(label: "quloud.blobs.read", width: 4, runner: runner)
         self.layout = layout
         self.calls = calls
-        self.text = text
+        self.directory = directory
         fileSystem = kind
         usesUnnamedFiles = calls.unnamedFiles ?? kind.keepsUnnamedFiles
     }
@@ -58,7 +60,7 @@ package final class FileBlobStore: BlobStore {
             try refusing(directory, expected) {
                 let layout = try BlobLayout.open(directory, expecting: expected)
                 let kind = (try? FileSystemKind(of: layout.root)) ?? .other("unknown")
-                return FileBlobStore(layout, kind, calls, directory.text, runner)
+                return FileBlobStore(layout, kind, calls, directory, runner)
             }
         }
     }
@@ -66,6 +68,11 @@ package final class FileBlobStore: BlobStore {
     /// What `open` would say of a store that is there, without changing anything.
     package static func inspect(_ directory: SystemPath, expecting expected: StoreID) throws {
         try refusing(directory, expected) { try BlobLayout.inspect(directory, expecting: expected) }
+    }
+
+    /// Whether the volume was mounted anew, so that only a store that is opened again can reach it.
+    package func isRemounted() async -> Bool {
+        await reading.run { !self.layout.isPresent() && (try? Self.inspect(self.directory, expecting: self.id)) != nil }
     }
 
     private static func refusing<Value>(
@@ -219,7 +226,7 @@ extension FileBlobStore {
 
     private var absence: BlobStoreError {
         BlobStoreError(
-            .absent, "store \(id.short) is no longer in \(text); mount its volume, then restart the node")
+            .absent, "store \(id.short) is no longer in \(text); mount its volume, and the node resumes by itself")
     }
 
     /// - Parameter isSync: the failed call was to make something durable. What it was about to write is lost, and the

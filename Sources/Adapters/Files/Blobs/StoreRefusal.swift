@@ -48,7 +48,7 @@ extension StoreRefusal: ExplainedError {
         let anew = "move index.sqlite* and store.id out of the data directory"
         return switch reason {
         case .missing, .empty, .unmarked:
-            "mount the volume, then start the node again; to start with an empty store instead, \(anew)"
+            "mount the volume, and a running node resumes by itself; to start with an empty store instead, \(anew)"
         case .foreign:
             "mount this node's volume; to serve these blobs instead, \(anew) so that the index is rebuilt from them"
         case .readOnly: "mount it read-write, and check that this user has write permission"

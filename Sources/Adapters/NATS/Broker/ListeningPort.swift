@@ -15,6 +15,8 @@ package enum ListeningPort {
         case free, taken
         /// To this process, because it is a low one.
         case forbidden
+        /// The host is not this machine.
+        case foreign
     }
 
     package static func isFree(_ port: UInt16, on host: String) -> Bool { state(of: port, on: host) == .free }
@@ -25,14 +27,15 @@ package enum ListeningPort {
         case .free: nil
         case .taken: "port \(port) on \(host) is in use by another process"
         case .forbidden: "port \(port) needs the capability CAP_NET_BIND_SERVICE, which the node lacks"
+        case .foreign: "\(host) is not an address of this machine"
         }
     }
 
     static func state(of port: UInt16, on host: String) -> State {
-        guard let address = try? SocketAddress.resolve(host, port: port, isPassive: true).first,
-            let socket = try? FileDescriptor.streamSocket(for: address)
-        else { return .taken }
+        guard let address = try? SocketAddress.resolve(host, port: port, isPassive: true).first else { return .foreign }
+        guard let socket = try? FileDescriptor.streamSocket(for: address) else { return .taken }
         do { try socket.startListening(at: address, waitingMax: 1) } catch {
+            if error.code == EADDRNOTAVAIL { return .foreign }
             return error == Errno(EACCES, "bind") ? .forbidden : .taken
         }
         return .free

@@ -143,7 +143,7 @@ final class PageHost: Sendable {
             return .failure(
                 Failure(
                     .failed, "cannot listen on \(configuration.listen): \(error.message)",
-                    hint: "free the port, or change [page] listen"))
+                    hint: "set [page] listen to an address of this machine and a free port, 1024 or above"))
         }
     }
 

@@ -42,14 +42,21 @@ struct HolderComponent: Component {
         }
         network.noteServing(true)
         slot.set(role)
-        let twin = await withTaskGroup(of: Void.self) { group in
-            group.addTask { await missedWatch(configuration.holder.whenMissed, of: role.service.context)?.run() }
+        let ending = await withThrowingTaskGroup(of: PresenceClaim?.self) { group in
+            group.addTask { await role.service.run { startup.ready() } }
+            group.addTask {
+                async let watching: Void? = missedWatch(configuration.holder.whenMissed, of: role.service.context)?
+                    .run()
+                try await role.watchVolume()
+                await watching
+                return nil
+            }
             defer { group.cancelAll() }
-            return await role.service.run { startup.ready() }
+            return await group.nextResult()
         }
         slot.set(nil)
         await role.close()
-        guard let twin else { return }
+        guard let twin = try ending?.get() else { return }
         throw FatalFailure(
             Failure(
                 .locked, "another process is running as node \(twin.node.short), with a copy of its node.key",

@@ -135,6 +135,14 @@ struct HolderRole: Sendable {
         return status
     }
 
+    /// Returns when cancelled, and throws once the store has to be opened again.
+    func watchVolume() async throws {
+        while (try? await Task.sleep(for: .seconds(5))) != nil {
+            guard case .disk(let blobs, _, _) = store, context.watch.problem != nil else { continue }
+            if await blobs.isRemounted() { throw Failure(.failed, "its volume was mounted again; reopening the store") }
+        }
+    }
+
     func close() async {
         var isWhole = true
         if case .bucket(let upkeep) = store {

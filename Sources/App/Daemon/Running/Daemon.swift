@@ -51,7 +51,7 @@ package struct Daemon: Sendable {
     ) async throws {
         let environment = node.environment
         let logger = environment.logger
-        let reloader = Reloader(of: node, load: load)
+        let reloader = Reloader(of: node, file: file, load: load)
         let runner = DaemonRunner(node: node, reloader: reloader)
         let control = try ControlServer(
             path: environment.directory.controlSocket, service: runner, operations: NodeExtensions.operations)

@@ -19,6 +19,7 @@ final class Reloader: Sendable {
     let load: @Sendable () throws -> Configuration
 
     private let node: Node
+    private let file: String?
     private let state: Mutex<State>
     private let turn = ByteGate(capacity: 1)
     private let startedWithNice: Int
@@ -26,9 +27,10 @@ final class Reloader: Sendable {
     /// Commands such as `quloud join` change their files, or they hold the configuration for everything else.
     private static let alwaysAffected: Set<ComponentName> = [.process, .membership, .links, .connection]
 
-    init(of node: Node, load: @escaping @Sendable () throws -> Configuration) {
+    init(of node: Node, file: String?, load: @escaping @Sendable () throws -> Configuration) {
         let configuration = node.environment.configuration.value
         self.node = node
+        self.file = file
         self.load = load
         state = Mutex(State(files: Self.files(of: configuration)))
         startedWithNice = configuration.limits.nice
@@ -40,6 +42,7 @@ final class Reloader: Sendable {
     func reload() async throws -> ReloadReport {
         try await turn.enter(1)
         defer { turn.leave(1) }
+        try refuseEmptyFile()
         let new = try await DataDirectory.files.run(load)
         try await check(new)
         let changed = new.changedKeys(since: running)
@@ -88,6 +91,16 @@ final class Reloader: Sendable {
         } catch {
             return MachineStatus.ConfigurationChange(problem: Failure(explaining: error).message)
         }
+    }
+
+    /// An editor leaves one on a full disk.
+    private func refuseEmptyFile() throws(Failure) {
+        guard let file, (try? BoundedFile.read(file, sizeMax: ConfigurationLoader.sizeMax))?.isEmpty == true else {
+            return
+        }
+        throw Failure(
+            .usage, "\(file) is empty",
+            hint: "restore it before the node restarts; to use only defaults, put a comment in it")
     }
 
     /// Refuses what would keep the daemon from starting again.

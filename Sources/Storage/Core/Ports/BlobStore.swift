@@ -81,7 +81,7 @@ extension BlobStoreError: ExplainedError {
     package var failure: Failure {
         switch kind {
         case .full: .fullDisk(description)
-        case .absent: Failure(.failed, description, hint: "mount the volume, then restart the node")
+        case .absent: Failure(.failed, description, hint: "mount the volume; the node resumes by itself")
         case .degraded, .tooLarge, .failed:
             Failure(
                 .failed, description,

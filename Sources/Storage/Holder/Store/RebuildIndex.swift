@@ -59,7 +59,7 @@ extension RebuildError: ExplainedError {
         case .unreadable(let count):
             Failure(
                 .failed, "cannot rebuild the index: \(Wording.count(count, "blob")) could not be read",
-                hint: "check the disk, then start the node again to resume the rebuild")
+                hint: "check the disk; the node retries the rebuild by itself")
         }
     }
 }

@@ -67,6 +67,10 @@ struct NodeCommand: Command {
 
 extension NodeCommand {
     func run(_ session: Session) async throws {
+        // First, because SIGHUP would end a process that is still starting.
+        let (reloads, hangUps) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        let handler = SignalHandler(SIGHUP) { hangUps.yield() }
+        defer { withExtendedLifetime(handler) {} }
         let setup = try requiresBroker ? nil : session.setupMode()
         let firstLogger = session.nodeLogger(try setup?.log ?? session.existingNode().configuration.log)
         let signals = await Signals.listen()
@@ -81,17 +85,18 @@ extension NodeCommand {
         }
         // Releasing the signals would give them back to their default action.
         defer { withExtendedLifetime(signals) { listener.cancel() } }
-        guard let setup else { return try await serve(session, after: nil, firstLogger, until: stopped) }
+        guard let setup else { return try await serve(session, after: nil, firstLogger, reloads, until: stopped) }
         let handover = try await setup.run(logger: firstLogger, isStopped: { stopped.current != nil }) {
             session.showSetup($0, firstLogger)
         }
         guard let handover else { return }
         let logger = session.nodeLogger(try session.existingNode().configuration.log)
-        try await serve(session, after: handover, logger, until: stopped)
+        try await serve(session, after: handover, logger, reloads, until: stopped)
     }
 
     private func serve(
-        _ session: Session, after handover: SetupMode.Handover?, _ logger: Logger, until stopped: Promise<Void>
+        _ session: Session, after handover: SetupMode.Handover?, _ logger: Logger, _ reloads: AsyncStream<Void>,
+        until stopped: Promise<Void>
     ) async throws {
         let configuration = try session.existingNode().configuration
         for warning in configuration.warnings { session.output.side("warning: \(warning)") }
@@ -105,10 +110,7 @@ extension NodeCommand {
         }
         // Before the broker starts, which inherits the priority.
         daemon.configureProcess(configuration)
-        let (reloads, hangUps) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         daemon.reloads = reloads
-        let handler = SignalHandler(SIGHUP) { hangUps.yield() }
-        defer { withExtendedLifetime(handler) {} }
         try await daemon.run(configuration) {
             _ = try? await stopped.value()
         } ready: { lines in

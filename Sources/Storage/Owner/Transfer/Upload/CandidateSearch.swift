@@ -239,7 +239,7 @@ extension NoHolders: PeerError {
             let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
             return Failure(
                 .partly, "no peer is online to accept data\(who); nothing was stored",
-                hint: "start `quloud node` on another machine in this network, then try again")
+                hint: "start another node in this network, or check `quloud status` there, then try again")
         }
         var reasons: [String] = []
         var hints: [String] = []
