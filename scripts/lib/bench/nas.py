@@ -1,0 +1,207 @@
+"""NAS: what terabytes cost on hard disks, measured at two sizes and projected to the reference NAS."""
+
+import argparse
+import contextlib
+import dataclasses
+import json
+import os
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import rounds
+import tables
+from machine import Sandbox, disk_use
+from nas_network import HOLDER, OWNER, NASNetwork
+
+GB = 1e9
+# The reference NAS. Its files have 2 MB on average, and its disks sleep after ten minutes.
+OWNED, HELD, FILE_BYTES, UPLINK, SLEEPS_AFTER = 4000 * GB, 8000 * GB, 2_000_000, "20 Mbit/s", 600
+SIZES = 0.6 * GB, 6 * GB
+MANY_FILES, CHANGES = 1_000_000, 10
+# A cost that grows less than this from one size to the other is taken for a fixed one.
+GROWTH_MIN = 1.5
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    title: str
+    unit: float = 1
+    # The bytes that the reference NAS has of what this cost grows with; None for a cost per GB or per change.
+    reference: float | None = None
+
+
+ROWS = {
+    "files": Row("holder: files per GB"),
+    "flushes": Row("holder: flushes per GB"),
+    "audit_seeks": Row("holder: audit seeks per GB"),
+    "memory": Row("nightly backup: memory, MB", 1e6, OWNED),
+    "change": Row("nightly backup: upload per scattered change, MB", 1e6),
+    "status": Row("first status after a start, s", 1, OWNED),
+    "power_cut": Row("holder serves again after a power cut, s", 1, HELD),
+    "index": Row("index, GB", GB, HELD),
+    "catalog": Row("catalog, GB", GB, OWNED),
+    "index_renewal": Row("one renewal writes at the holder, GB", GB, HELD),
+    "catalog_renewal": Row("one renewal writes at the owner, GB", GB, OWNED),
+    "rebuild": Row("index rebuild, hours", 3600, HELD),
+    "recovery": Row("catalog recovery, hours", 3600, OWNED),
+}
+
+
+def fill(folder: Path, files: int, file_bytes: int) -> list[Path]:
+    paths = [folder / f"album{number // 100:05}" / f"{number:07}.jpg" for number in range(files)]
+    for number, path in enumerate(paths):
+        if number % 100 == 0:
+            path.parent.mkdir(parents=True)
+        path.write_bytes(os.urandom(file_bytes))
+    # A file that has only just been written is read again by the next backup.
+    time.sleep(0.3)
+    return paths
+
+
+@contextlib.contextmanager
+def network(options: argparse.Namespace, pieces: bool, has_disks: bool = True) -> Iterator[NASNetwork]:
+    with Sandbox(options.folder) as sandbox, contextlib.closing(NASNetwork(sandbox, options, pieces, has_disks)) as nodes:
+        nodes.begin()
+        yield nodes
+
+
+def nightly(nodes: NASNetwork, source: Path, paths: list[Path]) -> dict[str, float]:
+    for path in paths[::len(paths) // CHANGES][:CHANGES]:
+        path.chmod(0o600)
+    time.sleep(0.3)
+    nodes.restart(OWNER)
+    done = nodes.owner("backup", str(source))
+    return {"memory": done.peaks[OWNER], "change": nodes.value(done, "newSealedBytes") / CHANGES}
+
+
+def starts(nodes: NASNetwork) -> dict[str, float]:
+    nodes.restart(OWNER)
+    with nodes.measuring() as status:
+        subprocess.run(nodes.quloud("status", OWNER), env=nodes.environment, capture_output=True, check=False)
+    nodes.switch_off(HOLDER, is_power_cut=True)
+    with nodes.measuring() as start:
+        nodes.switch_on(HOLDER)
+    return {"status": status.seconds, "power_cut": start.seconds}
+
+
+def renewal(nodes: NASNetwork) -> dict[str, float]:
+    # With a longer lease, the next backup finds all leases due.
+    nodes.call(OWNER, "config", "set", "owner.lease", "365d")
+    with nodes.measuring() as cost:
+        nodes.owner("backup", nodes.phrase)
+    return {"index_renewal": cost.disks[HOLDER].written, "catalog_renewal": cost.disks[OWNER].written}
+
+
+def losses(nodes: NASNetwork) -> dict[str, float]:
+    nodes.switch_off(HOLDER)
+    sizes = {"index": os.path.getsize(f"{nodes.data(HOLDER)}/index.sqlite")}
+    os.remove(f"{nodes.data(HOLDER)}/index.sqlite")
+    with nodes.measuring() as rebuild:
+        nodes.switch_on(HOLDER)
+    nodes.switch_off(OWNER)
+    sizes["catalog"] = os.path.getsize(f"{nodes.data(OWNER)}/catalog.sqlite")
+    with nodes.measuring() as recovery:
+        nodes.recover()
+    return {**sizes, "rebuild": rebuild.seconds, "recovery": recovery.seconds}
+
+
+def at_size(options: argparse.Namespace, size: float, pieces: bool) -> dict[str, float]:
+    rounds.say(f"{size / GB:g} GB, {'4 of 8' if pieces else 'three copies'}")
+    with network(options, pieces) as nodes:
+        source = Path(nodes.sandbox.path("source"))
+        paths = fill(source, max(int(size / FILE_BYTES), CHANGES), FILE_BYTES)
+        with nodes.measuring() as first:
+            nodes.owner("backup", str(source))
+        store = f"{nodes.data(HOLDER)}/blobs"
+        held = disk_use(store)
+        nodes.restart(HOLDER)
+        with nodes.measuring() as audit:
+            nodes.owner("audit")
+        return {
+            "owned": len(paths) * FILE_BYTES, "held": held,
+            "files": sum(len(names) for _, _, names in os.walk(store)) / held * GB,
+            "flushes": first.disks[HOLDER].flushes / held * GB, "audit_seeks": audit.disks[HOLDER].seeks / held * GB,
+            **nightly(nodes, source, paths), **starts(nodes), **renewal(nodes), **losses(nodes),
+        }
+
+
+def projected(name: str, small: dict[str, float], large: dict[str, float]) -> float:
+    reference = ROWS[name].reference
+    if reference is None or large[name] < GROWTH_MIN * small[name]:
+        return large[name]
+    size = "held" if reference == HELD else "owned"
+    slope = (large[name] - small[name]) / (large[size] - small[size])
+    return large[name] + slope * (reference - large[size])
+
+
+def awake_hours(nodes: NASNetwork, minutes: int) -> float:
+    """Of the busier disk, in a day like these minutes."""
+    for name in OWNER, HOLDER:
+        nodes.switch_off(name)
+    nodes.environment.pop("QULOUD_AUDIT_AUTOMATIC")
+    for name in HOLDER, OWNER:
+        nodes.switch_on(name)
+    # Lets the work that follows a start, and the sleep after it, go by.
+    time.sleep(2 * SLEEPS_AFTER)
+    last = {name: (disk.work(), -float(SLEEPS_AFTER)) for name, disk in nodes.disks.items()}
+    awake = dict.fromkeys(nodes.disks, 0)
+    for second in range(minutes * 60):
+        time.sleep(1)
+        for name, disk in nodes.disks.items():
+            if disk.work() != last[name][0]:
+                last[name] = disk.work(), second
+            awake[name] += second - last[name][1] < SLEEPS_AFTER
+    return 24 * max(awake.values()) / (minutes * 60)
+
+
+def on_the_line(options: argparse.Namespace) -> dict[str, float]:
+    rounds.say(f"a first backup at {UPLINK}")
+    with network(options, pieces=False) as nodes:
+        source = Path(nodes.sandbox.path("source"))
+        fill(source, 200, FILE_BYTES)
+        nodes.call(OWNER, "sets", "add", "films", str(source), "-o", f"up={UPLINK}")
+        long = nodes.sandbox.daemon("long", [*nodes.quloud("backup", OWNER), "films"], nodes.environment)
+        time.sleep(30)
+        result = {"wait of another set, s": nodes.owner("backup", nodes.phrase).seconds}
+        long.stop()
+        if options.idle_minutes:
+            result["disks awake on an idle day, hours (projected)"] = awake_hours(nodes, options.idle_minutes)
+        return result
+
+
+def with_many_files(options: argparse.Namespace) -> dict[str, float]:
+    files = int(MANY_FILES * options.scale)
+    rounds.say(f"{files:,} files")
+    with network(options, pieces=False, has_disks=False) as nodes:
+        source = Path(nodes.sandbox.path("source"))
+        paths = fill(source, files, 5000)
+        first = nodes.owner("backup", str(source))
+        night = nightly(nodes, source, paths)
+        what = f"{files:,} files of 5 kB"
+        return {
+            f"{what}: first backup, s": first.seconds, f"{what}: first backup's memory, MB": first.peaks[OWNER] / 1e6,
+            f"{what}: nightly memory, MB": night["memory"] / 1e6,
+            f"{what}: upload per scattered change, MB": night["change"] / 1e6,
+            f"{what}: first status after a start, s": starts(nodes)["status"],
+        }
+
+
+def main(options: argparse.Namespace, machine: dict[str, object]) -> int:
+    sizes = [size * options.scale for size in SIZES]
+    copies = [at_size(options, size, pieces=False) for size in sizes]
+    pieces = [at_size(options, size, pieces=True) for size in sizes]
+    single = on_the_line(options) | with_many_files(options)
+    head = ["", *(f"{size / GB:g} GB" for size in sizes), "projected", "4 of 8, projected"]
+    lines = []
+    for name, row in ROWS.items():
+        values = copies[0][name], copies[1][name], projected(name, *copies), projected(name, *pieces)
+        lines.append([row.title, *(tables.number(value / row.unit) for value in values)])
+    print(f"{machine['cores']} cores, {machine['cpu']}; projected to {OWNED / 1e12:g} TB owned and {HELD / 1e12:g} TB held\n")
+    print(tables.layout(head, lines), end="\n\n")
+    print(tables.layout(["", "measured"], [[title, tables.number(value)] for title, value in single.items()]))
+    if options.json:
+        result = {"machine": machine, "copies": copies, "pieces": pieces, "single": single}
+        Path(options.json).write_text(json.dumps(result, indent=1) + "\n", encoding="utf-8")
+    return 0
