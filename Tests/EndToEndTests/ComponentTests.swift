@@ -40,6 +40,27 @@ import Testing
         }
     }
 
+    @Test func aKilledFirstBackupLeavesAPartialSnapshotAndContinues() async throws {
+        try await Pair.with { pair in
+            let host = pair.host
+            _ = try await pair.reload([
+                "owner.checkpoint_interval": "'1s'", "owner.memory_max": "'8 MiB'", "backup.up": "'1500 kB/s'",
+            ])
+            let backup = try await pair.beginSlowBackup()
+            try await eventually("there is a partial snapshot") {
+                try await host.status().owner?.partialSnapshots != nil
+            }
+            await host.stop(SIGKILL)
+            _ = await backup.outcome()
+            try await host.start()
+            let outcome = try await host.run("restore", "slow", "--to", pair.folder.path + "/partial")
+            #expect(outcome.exit == .code(3) && "\(outcome)".contains("partial snapshot"), "\(outcome)")
+            _ = try await pair.reload(["backup.up": "[]"])
+            try await host.must("backup", "slow")
+            #expect(try await host.status().owner?.partialSnapshots == nil)
+        }
+    }
+
     @Test func aVolumeThatIsMountedAnewIsOpenedAgain() async throws {
         try await Pair.with { pair in
             let blobs = pair.host.data + "/blobs"

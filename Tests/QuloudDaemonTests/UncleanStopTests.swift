@@ -8,6 +8,7 @@ import Testing
 
 @testable import QuloudConfiguration
 @testable import QuloudDaemon
+@testable import QuloudRuntime
 
 /// What a node finds when it starts again after something happened to its databases.
 @Suite(.serialized) struct UncleanStopTests {
@@ -70,6 +71,65 @@ import Testing
             try database.run("DELETE FROM holdings")
             try database.close()
         }
+    }
+
+    /// Makes a database so large that it is checked while its role runs, and takes its mark away.
+    private static func enlarge(_ path: String, _ schema: Schema, _ mark: ClosedMark, then sql: String) throws {
+        unlink(mark.path)
+        let database = try Database.open(at: path, schema: schema)
+        try database.run("CREATE TABLE padding AS SELECT zeroblob(\(LateCheck.earlyBytesMax))")
+        try database.run("CREATE TABLE last_page (value)")
+        try database.run(sql)
+        try database.close()
+    }
+
+    @Test(.timeLimit(.minutes(10)), arguments: [false, true]) func aLargeIndexIsCheckedWhileTheHolderServes(
+        isDamaged: Bool
+    ) async throws {
+        try await Fleet.with(holders: 2) { fleet, owner, _ in
+            let source = fleet.folder + "/source"
+            try FleetTests.makeSource(source)
+            let third = fleet.node("third") { $0.owner.enabled = false }
+            let directory = DataDirectory(path: third.node.dataDirectory)
+            try await fleet.running(third) {
+                _ = try await fleet.perform(BackupRequest(paths: [RawText(source)]), owner)
+            }
+            try Self.enlarge(directory.index, .chunkIndex, directory.indexClosed, then: "DELETE FROM holdings")
+            if isDamaged { try Self.garble(directory.index, page: try Self.pages(of: directory.index)) }
+            try await fleet.running(third) {
+                var isReady = false
+                while !isReady {
+                    try await Task.sleep(for: .milliseconds(100))
+                    let holder = try? await fleet.perform(StatusRequest(), third).holder
+                    isReady = holder?.indexChecked == nil && holder?.chunks ?? 0 > 0
+                }
+                let audit = try await fleet.perform(AuditRequest(), owner)
+                #expect(audit.challenged > 0 && audit.lost.isEmpty)
+            }
+            #expect(try Self.aside(directory).isEmpty == !isDamaged)
+            #expect(access(directory.indexClosed.path, F_OK) == 0)
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aLargeDamagedCatalogStopsTheOwnerOnceItIsFound() async throws {
+        try await Fleet.with(holders: 3) { fleet, owner, _ in
+            let source = fleet.folder + "/source"
+            try FleetTests.makeSource(source)
+            _ = try await fleet.perform(BackupRequest(paths: [RawText(source)]), owner)
+            let directory = DataDirectory(path: owner.node.dataDirectory)
+            try Self.enlarge(directory.catalog, .ownerCatalog, directory.catalogClosed, then: "SELECT 1")
+            try Self.garble(directory.catalog, page: try Self.pages(of: directory.catalog))
+            try await fleet.running(owner) {
+                while try await fleet.perform(StatusRequest(), owner).machine.failures?.first?.component != .owner {
+                    try await Task.sleep(for: .milliseconds(100))
+                }
+            }
+            #expect(access(directory.catalogClosed.path, F_OK) != 0)
+        }
+    }
+
+    private static func pages(of path: String) throws -> Int {
+        try Int(FileDescriptor.open(Array(path.utf8), O_RDONLY).status().size) / 4096
     }
 
     @Test(.timeLimit(.minutes(10))) func anInterruptedRebuildGoesOn() async throws {

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import Synchronization
 import Testing
 
@@ -13,7 +14,7 @@ import Testing
     ) -> (inside: Promise<Void>, out: Promise<Void>, task: Task<Void, any Error>) {
         let (inside, out, turnstile) = (Promise<Void>(), Promise<Void>(), turnstile)
         let task = Task {
-            try await turnstile.taking(work, waiting: waiting) {
+            try await turnstile.taking(work, waiting: waiting) { _ in
                 inside.fulfil(.success(()))
                 try await out.value()
             }
@@ -58,6 +59,27 @@ import Testing
         try await third.inside.value()
         third.out.fulfil(.success(()))
         try await third.task.value
+    }
+
+    @Test(arguments: OwnerWork.allCases, ["same", "other"])
+    func whatGoesBetweenTwoSlices(work: OwnerWork, subject: String) async throws {
+        let (began, arrived, isOver) = (Promise<Void>(), Promise<Void>(), Latest(false))
+        let backup = Task { [turnstile] in
+            try await turnstile.taking(.backup, of: "same") { turn in
+                began.fulfil(.success(()))
+                try await arrived.value()
+                try await turn.pass()
+                isOver.set(true)
+            }
+        }
+        try await began.value()
+        let wentFirst = try await turnstile.taking(work, of: subject, waiting: { _ in arrived.fulfil(.success(())) }) {
+            _ in
+            defer { arrived.fulfil(.success(())) }
+            return !isOver.value
+        }
+        try await backup.value
+        #expect(wentFirst == !([.alone, .resealing].contains(work) || work == .backup && subject == "same"))
     }
 
     @Test func theRuleIsTheSameFromBothSides() {

@@ -163,6 +163,7 @@ package struct Configuration: Sendable, Equatable {
         package var chunking = ChunkingMethod.content
         package var compressionLevel = core.compressionLevel
         package var memoryMax = core.memoryMax
+        package var checkpointInterval = core.checkpointInterval
         package var excludes: [String] = []
         package var oneFileSystem = false
         package var readTimeout = Duration.seconds(120)

@@ -420,6 +420,9 @@ private final class WatchedIndex: ChunkIndex {
         await afterExpired.value()
         return found
     }
+    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
+        try await holdings(after: key, limit: limit).map(\.key)
+    }
     func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await inner.holdings(after: key, limit: limit)
     }

@@ -25,6 +25,18 @@ extension SystemTests {
             try await RebuildIndex(holder.context).run()
         }
 
+        @Test func whileTheIndexIsCheckedNoChunkIsDenied() async throws {
+            try await afterBackup { holder, owner, _, chunks in
+                try await holder.index.remove(holder.holdings().map(\.key))
+                holder.context.indexCheck.set(0)
+                let during = try await owner.audit()
+                #expect(during.lost.isEmpty && during.undecided == chunks)
+                #expect(try await rebuild(holder).adopted == chunks)
+                holder.context.indexCheck.set(nil)
+                #expect(try await owner.audit().valid == 3 * chunks)
+            }
+        }
+
         @Test func aLostIndexComesBackAndEveryPromiseIsKept() async throws {
             try await afterBackup { holder, owner, snapshot, chunks in
                 let before = try await holder.holdings()

@@ -11,6 +11,10 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
         }
     }
 
+    package func lastChunkNumber() throws(CatalogError) -> Int {
+        try first("SELECT ifnull(max(number), 0) FROM chunks") { $0.int(0) } ?? 0
+    }
+
     package func chunks(numberedAfter number: Int, limit: Int) throws(CatalogError) -> [NumberedChunk] {
         try rows(
             """

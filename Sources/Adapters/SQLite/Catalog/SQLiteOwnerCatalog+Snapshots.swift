@@ -88,7 +88,8 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             .blob(snapshot.base), .id(snapshot.manifest.id), .bytes32(snapshot.manifest.contentKey),
             .integer(snapshot.manifest.plainSize), .integer(snapshot.files), .integer(snapshot.directories),
             .integer(snapshot.bytes), .integer(snapshot.problems), .bits(snapshot.manifest.epoch.value),
-            .integer(isLearnt ?? 1), .text(snapshot.notes.set), .text(snapshot.notes.tags.joined(separator: "\n")),
+            .integer(isLearnt ?? 1), .text(snapshot.notes.storedSet),
+            .text(snapshot.notes.tags.joined(separator: "\n")),
             .integer(snapshot.notes.isPinned ? 1 : 0), .integer(snapshot.manifest.sealedSize))
         let key = database.lastInsertedKey
         for (position, root) in snapshot.roots.enumerated() {
@@ -151,7 +152,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         }
     }
 
-    package func snapshots() throws(CatalogError) -> [Snapshot] {
+    package func allSnapshots() throws(CatalogError) -> [Snapshot] {
         try read { (database) throws(DatabaseError) in
             try Self.snapshots("forgotten_at IS NULL", database).map(\.snapshot).inHistoryOrder
         }
@@ -181,7 +182,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
                     plainSize: row.int(9), sealedSize: row.int(19)),
                 files: row.int(10), directories: row.int(11), bytes: row.integer(12), problems: row.int(13),
                 notes: SnapshotNotes(
-                    set: row.text(16), tags: row.text(17).split(separator: "\n").map(String.init),
+                    storedSet: row.text(16), tags: row.text(17).split(separator: "\n").map(String.init),
                     isPinned: row.int(18) != 0))
             return ForgottenSnapshot(snapshot, at: row.time(14))
         }

@@ -131,6 +131,13 @@ extension SQLiteChunkIndex: ChunkIndex {
             key.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.holding)
     }
 
+    package func keys(after key: HoldingKey?, limit: Int) throws(ChunkIndexError) -> [HoldingKey] {
+        try rows(
+            "SELECT key FROM holdings WHERE key > ? ORDER BY key LIMIT ?", key.map { .id($0) } ?? .blob([]),
+            .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in try row.id(0) }
+    }
+
     private static func holding(_ row: Row) throws(DatabaseError) -> Holding {
         Holding(
             key: try row.id(0), chunk: try row.id(1), size: row.int(2), storedSize: row.int(3),

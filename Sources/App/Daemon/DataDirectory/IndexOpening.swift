@@ -32,18 +32,22 @@ package struct IndexOpening: Sendable {
         package let index: SQLiteChunkIndex
         /// Rows may be missing: SQLite drops the end of its log from the first wrong bit on, and finds the rest sound.
         package let mayLackRows: Bool
+        /// Its pages have not been checked yet.
+        var isUnchecked = false
     }
 
-    package func open() async throws -> Opened {
+    /// - Parameter lateCheck: for a holder that can serve while a large index is checked.
+    package func open(with lateCheck: LateCheck? = nil) async throws -> Opened {
         let wasClosed = try directory.indexClosed.take()
         guard directory.hasIndex else {
             try startAnew()
             return Opened(index: try await openIndex(directory.index), mayLackRows: true)
         }
         do {
-            let index = try await checked(unlessClosed: wasClosed)
+            let isUnchecked = !wasClosed && !directory.isRebuilding && lateCheck?.postpones(directory.index) == true
+            let index = try await checked(unless: wasClosed || isUnchecked)
             let isWhole = try await index.storeID() != nil && !directory.isRebuilding
-            return Opened(index: index, mayLackRows: !wasClosed || !isWhole)
+            return Opened(index: index, mayLackRows: !wasClosed || !isWhole, isUnchecked: isUnchecked)
         } catch ChunkIndexError.damaged(let what) {
             let text = "the index is damaged; moving it aside and rebuilding it from the blobs: \(what)"
             log(Note(.indexDamaged, subject: directory.index, text))
@@ -52,10 +56,10 @@ package struct IndexOpening: Sendable {
         }
     }
 
-    private func checked(unlessClosed wasClosed: Bool) async throws -> SQLiteChunkIndex {
+    private func checked(unless isSpared: Bool) async throws -> SQLiteChunkIndex {
         let index = try await openIndex(directory.index)
         do {
-            if !wasClosed {
+            if !isSpared {
                 try await ClosedMark.checking(directory.index, log) { try await index.checkIntegrity() }
             }
             // What the first reads would stumble over is found here.
@@ -98,7 +102,10 @@ package struct IndexOpening: Sendable {
             let chunks = HumanText.count(sum.adopted, "chunk")
             log(Note(.indexRebuilding, subject: directory.index, "\(doing): \(chunks) added so far"))
         }
-        let found = try await RebuildIndex(context).run { sum in meter.update { $0 = sum } }
+        let found = try await RebuildIndex(context).run { sum, share in
+            meter.update { $0 = sum }
+            if opened.isUnchecked { context.indexCheck.set(share) }
+        }
         _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
         guard found != Adoption() else { return found }
         let took = HumanText.duration(time.uptime - start)

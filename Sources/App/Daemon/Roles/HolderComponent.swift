@@ -19,6 +19,7 @@ struct HolderComponent: Component {
     let extensions: ExtensionList
     let owner: Latest<OwnerRole?>
     let slot: Latest<HolderRole?>
+    let lateCheck = LateCheck()
 
     func apply(_ new: Configuration, replacing old: Configuration) -> Bool {
         var applied = old.holder
@@ -47,6 +48,7 @@ struct HolderComponent: Component {
             group.addTask {
                 async let watching: Void? = missedWatch(configuration.holder.whenMissed, of: role.service.context)?
                     .run()
+                try await role.finishOpening(with: lateCheck)
                 try await role.watchVolume()
                 await watching
                 return nil
@@ -56,7 +58,7 @@ struct HolderComponent: Component {
         }
         slot.set(nil)
         await role.close()
-        guard let twin = try ending?.get() else { return }
+        guard !Task.isCancelled, let twin = try ending?.get() else { return }
         throw FatalFailure(
             Failure(
                 .locked, "another process is running as node \(twin.node.short), with a copy of its node.key",
@@ -75,7 +77,9 @@ struct HolderComponent: Component {
         // The links apply the limit on downloads themselves.
         if transport.links != nil { limits = LinkLimits(up: limits.up, down: LinkLimits.none(SystemTime()).down) }
         let own = OwnMailboxes { try await owner.value?.mailboxes.map(\.id) ?? [] }
-        return try await HolderRole.open(configuration.holder, in: environment) { index, blobs, heads in
+        return try await HolderRole.open(
+            configuration.holder, in: environment, lateCheck: environment.isDaemon ? lateCheck : nil
+        ) { index, blobs, heads in
             HolderContext(
                 keys: environment.keys, index: index, heads: heads, blobs: blobs, fabric: transport.holder,
                 time: SystemTime(), entropy: SystemEntropy(), settings: settings(configuration),

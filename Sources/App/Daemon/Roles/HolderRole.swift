@@ -12,8 +12,9 @@ import QuloudSystem
 struct HolderRole: Sendable {
     let service: HolderService
     private var context: HolderContext { service.context }
-    private let index: SQLiteChunkIndex
-    private let closed: ClosedMark
+    private let opening: IndexOpening
+    private let opened: IndexOpening.Opened
+    private var index: SQLiteChunkIndex { opened.index }
     private let store: Store
 
     private enum Store {
@@ -41,12 +42,12 @@ struct HolderRole: Sendable {
 
     /// - Parameter makeContext: gets the index and the stores.
     static func open(
-        _ holder: Configuration.Holder, in environment: NodeEnvironment,
+        _ holder: Configuration.Holder, in environment: NodeEnvironment, lateCheck: LateCheck?,
         makeContext: (SQLiteChunkIndex, any BlobStore, any HeadStore) -> HolderContext
     ) async throws -> HolderRole {
         let directory = environment.directory
         let opening = IndexOpening(directory: directory, log: environment.logger.noting)
-        let opened = try await opening.open()
+        let opened = try await opening.open(with: ConfiguredBucket(holder) == nil ? lateCheck : nil)
         let index = opened.index
         do {
             try await check(index, belongsTo: environment.keys, directory)
@@ -54,7 +55,11 @@ struct HolderRole: Sendable {
             let (blobs, heads, remote) = store.ports
             let context = makeContext(index, blobs, heads)
             if case .disk(_, let saved, _) = store {
-                try await opening.complete(opened, in: context)
+                if opened.isUnchecked {
+                    context.indexCheck.set(0)
+                } else {
+                    try await opening.complete(opened, in: context)
+                }
                 if opened.mayLackRows { try await saved.recall() }
                 for path in await saved.damagedFiles() {
                     environment.logger.noting(
@@ -63,12 +68,21 @@ struct HolderRole: Sendable {
             }
             let service = HolderService(
                 context, scrubWithin: holder.scrubWithin, remote: remote, logger: environment.logger)
-            return HolderRole(service: service, index: index, closed: directory.indexClosed, store: store)
+            return HolderRole(service: service, opening: opening, opened: opened, store: store)
         } catch {
             // With the mark, the next attempt need not check an index that was whole.
             await directory.indexClosed.closing(isWhole: !opened.mayLackRows) { try await index.close() }
             throw error
         }
+    }
+
+    /// Checks the index, if that was left for when the holder serves.
+    func finishOpening(with check: LateCheck) async throws {
+        guard opened.isUnchecked, case .disk(_, let saved, _) = store else { return }
+        try await check.run(on: opening.directory.index, opening.log)
+        try await opening.complete(opened, in: context)
+        try await saved.recall()
+        context.indexCheck.set(nil)
     }
 
     func status(isBrokerAway: Bool) async throws -> HolderStatus {
@@ -79,6 +93,7 @@ struct HolderRole: Sendable {
             usage: try await index.usage(), problem: context.watch.problem, unreadable: values.unreadable,
             capacityBytes: context.settings.capacityBytes, freeBytes: free, leavesAt: context.departure.end,
             dropped: values.dropped)
+        status.indexChecked = context.indexCheck.value
         if case .bucket(let upkeep) = store {
             status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)
             if status.problem == nil, upkeep.indexed.current == nil {
@@ -144,13 +159,13 @@ struct HolderRole: Sendable {
     }
 
     func close() async {
-        var isWhole = true
+        var isWhole = !context.mayLackRows
         if case .bucket(let upkeep) = store {
             await upkeep.saveReads()
             // Without the mark, the next start completes the index.
             isWhole = upkeep.indexed.current != nil
         }
-        await closed.closing(isWhole: isWhole) { try await index.close() }
+        await opening.directory.indexClosed.closing(isWhole: isWhole) { try await index.close() }
         if case .disk(_, _, let lock) = store { lock.close() }
     }
 

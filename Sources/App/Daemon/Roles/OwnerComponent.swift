@@ -17,6 +17,7 @@ struct OwnerComponent: Component {
     let extensions: ExtensionList
     let retirement: NodeRetirement
     let slot: Latest<OwnerRole?>
+    let lateCheck = LateCheck()
 
     /// A daemon's owner also serves while the broker is away.
     var needs: [ComponentName] {
@@ -27,7 +28,9 @@ struct OwnerComponent: Component {
         guard environment.hasOwner(configuration), let transport = network.transport.value else { return }
         if network.control.value != nil, !transport.isRescued { await network.owner.want() }
         if environment.isDaemon, !transport.isRescued { network.owner.isWanted.set(true) }
-        let role = try await OwnerRole.open(configuration, in: environment) { keys, catalog in
+        let role = try await OwnerRole.open(
+            configuration, in: environment, lateCheck: environment.isDaemon ? lateCheck : nil
+        ) { keys, catalog in
             await service(configuration, keys, catalog, over: transport)
         }
         if environment.isDaemon { _ = role.service.context.broker.listen(environment.logger.noting) }
@@ -35,8 +38,17 @@ struct OwnerComponent: Component {
         do { try await retirement.catchUp() } catch {
             environment.logger.tellFailure(of: "retiring former members", error)
         }
-        await startup.offer(role, in: slot)
+        startup.ready()
+        var failure: (any Error)?
+        do {
+            try await role.finishOpening(with: lateCheck)
+            await untilCancelled()
+        } catch {
+            failure = error
+        }
+        slot.set(nil)
         await role.close()
+        if let failure, !Task.isCancelled { throw failure }
     }
 
     func apply(_ new: Configuration, replacing old: Configuration) async throws -> Bool {

@@ -11,13 +11,16 @@ struct OwnerRole: Sendable {
     /// It is replaced when the configuration changes.
     let current: Latest<OwnerService>
     private let catalog: SQLiteOwnerCatalog
-    private let closed: ClosedMark
+    private let directory: DataDirectory
+    private var isUnchecked: Latest<Bool> { service.context.releaseLock.isSuspended }
 
     var service: OwnerService { current.value }
 
-    /// - Parameter makeService: gets the keys and the catalog.
+    /// - Parameters:
+    ///   - lateCheck: for an owner that runs long enough to check a large catalog meanwhile.
+    ///   - makeService: gets the keys and the catalog.
     static func open(
-        _ configuration: Configuration, in environment: NodeEnvironment,
+        _ configuration: Configuration, in environment: NodeEnvironment, lateCheck: LateCheck?,
         makeService: (OwnerKeys, SQLiteOwnerCatalog) async -> OwnerService
     ) async throws -> OwnerRole {
         let directory = environment.directory
@@ -25,8 +28,10 @@ struct OwnerRole: Sendable {
         var isWhole = try directory.catalogClosed.take() || !directory.hasCatalog
         let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)
         do {
-            if !isWhole { try await ClosedMark.checking(directory.catalog, log) { try await catalog.checkIntegrity() } }
-            isWhole = true
+            if !isWhole, lateCheck?.postpones(directory.catalog) != true {
+                try await ClosedMark.checking(directory.catalog, log) { try await catalog.checkIntegrity() }
+                isWhole = true
+            }
             try await RootKeys(directory).settle(by: catalog, log)
             let root = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration)).root
             let keys = try OwnerKeys(root: root)
@@ -34,7 +39,8 @@ struct OwnerRole: Sendable {
             // What the configuration asks for now is what everything is measured by.
             if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
             let service = await makeService(keys, catalog)
-            return OwnerRole(current: Latest(service), catalog: catalog, closed: directory.catalogClosed)
+            service.context.releaseLock.isSuspended.set(!isWhole)
+            return OwnerRole(current: Latest(service), catalog: catalog, directory: directory)
         } catch {
             // With the mark, the next attempt need not check the catalog again.
             let isSound = isWhole && !(error is CatalogError)
@@ -47,7 +53,16 @@ struct OwnerRole: Sendable {
         get async throws { try await catalog.mailboxes() }
     }
 
-    func close() async { await closed.closing { try await catalog.close() } }
+    /// Checks the catalog, if that was left for when the owner runs.
+    func finishOpening(with check: LateCheck) async throws {
+        guard isUnchecked.value else { return }
+        try await check.run(on: directory.catalog, service.logger.noting)
+        isUnchecked.set(false)
+    }
+
+    func close() async {
+        await directory.catalogClosed.closing(isWhole: !isUnchecked.value) { try await catalog.close() }
+    }
 
     /// A catalog made with other keys would mix two owners' histories.
     private static func check(
@@ -89,6 +104,7 @@ extension OwnerSettings {
         cutting = Cutting(rawValue: owner.chunking.rawValue) ?? .content
         compressionLevel = owner.compressionLevel
         memoryMax = owner.memoryMax
+        checkpointInterval = owner.checkpointInterval
         oneFileSystem = owner.oneFileSystem
         readsOnly = owner.readOnly
         coverWithin = configuration.audit.coverWithin

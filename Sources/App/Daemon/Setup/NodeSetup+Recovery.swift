@@ -21,7 +21,7 @@ extension NodeSetup {
             settings = try await catalog.savedSettings()
             isComplete = try await catalog.custody().missing.isEmpty
             grants = try await catalog.grantedBytes()
-            newestSnapshot = try await catalog.snapshots().map(\.number).max() ?? 0
+            newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
         }
     }
 

@@ -128,14 +128,25 @@ extension OwnerStatus {
 
     /// A first backup takes days on many lines: that is no reason for alarm.
     package var makesFirstSnapshot: Bool { snapshots == 0 && work.contains { $0.kind == .backup } }
-    package static let firstSnapshot = "nothing can be restored yet: the first backup is still running"
+    private var firstSnapshot: String {
+        let restorable = partialSnapshots?.last.map { "\(HumanText.count($0.files, "file")) can be restored so far" }
+        return "\(restorable ?? "nothing can be restored yet"): the first backup is still running"
+    }
 
     static let clockExample = "for example with `timedatectl set-ntp true`"
 
     private var chunkFindings: [Finding] {
         var findings: [Finding] = []
         if makesFirstSnapshot {
-            findings.append(Finding(.note, .noSnapshot, Self.firstSnapshot))
+            findings.append(Finding(.note, .noSnapshot, firstSnapshot))
+        } else if snapshots == 0, let partial = partialSnapshots?.last {
+            findings.append(
+                Finding(
+                    .attention, .noSnapshot,
+                    "no backup has finished; \(HumanText.count(partial.files, "file")) can be restored from a partial snapshot",
+                    hint:
+                        "run the backup again to continue it, or `quloud restore \(shortID(partial.id))` if the files are lost"
+                ))
         } else if chunks > chunksUnplaced, snapshots == 0, !storesOnlyLogs {
             findings.append(
                 Finding(
@@ -357,7 +368,7 @@ extension OwnerStatus {
     /// What is to be said when nothing is wrong.
     var calm: String {
         let placed = chunks - chunksUnplaced
-        if makesFirstSnapshot { return Self.firstSnapshot }
+        if makesFirstSnapshot { return firstSnapshot }
         if isUnchecked == true { return "not checked yet: the node has just started" }
         guard placed > 0 else { return "nothing has been backed up yet" }
         if let unsaved = sets.first(where: { $0.snapshots == 0 }) {

@@ -67,6 +67,8 @@ package protocol ChunkIndex: Sendable {
     var takesChanges: Bool { get async }
     /// Holdings in order of key, after `key`.
     func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding]
+    /// Only their keys, which spares a hard disk a seek for each row.
+    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey]
 }
 
 /// The newest catalog head of each owner that asked this node to keep one. A head goes with the

@@ -34,6 +34,8 @@ package final class HolderContext: Sendable {
     let members = MemberWatch()
     package let owners = OwnerProfiles()
     package let watch = StoreWatch()
+    /// Set while the index is checked after an unclean stop: the share of the store that has been compared with it.
+    package let indexCheck = Latest<Double?>(nil)
     package let lanes: LaneTimer
 
     package init(
@@ -69,6 +71,9 @@ package final class HolderContext: Sendable {
     }
 
     package var settings: HolderSettings { liveSettings.value }
+
+    /// Whether a chunk that the index does not know may be here all the same. Owners take a denial for a loss at once.
+    package var mayLackRows: Bool { indexCheck.value != nil }
 
     /// Bytes that may still be taken: what the operator gives, and what the disk has beyond its reserve. None when the
     /// disk or the index takes nothing any more, something is wrong with the store, or the node is leaving.

@@ -19,6 +19,7 @@ package struct ExpireLeases: Sendable {
     /// Empties the trash, and moves expired chunks there if the operator needs their space. Returns how many chunks
     /// were deleted.
     package func sweep() async throws -> Int {
+        guard !context.mayLackRows else { return 0 }
         let removed = try await emptyTrash()
         let now = context.time.now
         let usage = try await context.index.usageByMember()
@@ -38,7 +39,8 @@ package struct ExpireLeases: Sendable {
     /// Deletes released and damaged chunks whose time is over. Returns how many.
     func emptyTrash() async throws -> Int {
         var removed = 0
-        while !Task.isCancelled {
+        // Nothing is deleted on the word of an index that may be damaged.
+        while !Task.isCancelled, !context.mayLackRows {
             let over = try await context.index.discarded(before: context.time.now, limit: Self.batch)
             guard !over.isEmpty else { break }
             removed += try await changingIfUnchanged(over) { try await delete($0) }.count
@@ -55,7 +57,7 @@ package struct ExpireLeases: Sendable {
     /// Makes room for a new chunk by deleting the chunks that expired first. Deletes nothing unless that frees `bytes`.
     /// Returns the bytes freed.
     func reclaim(_ bytes: Int64, of member: [UInt8]?) async throws -> Int64 {
-        guard bytes > 0 else { return 0 }
+        guard bytes > 0, !context.mayLackRows else { return 0 }
         let expired = try await oldest(bytes, of: member)
         guard expired.storedBytes >= bytes else { return 0 }
         let deleted = try await changingIfUnchanged(expired) { holdings in

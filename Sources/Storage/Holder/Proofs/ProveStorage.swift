@@ -15,13 +15,14 @@ struct ProveStorage: Sendable {
         let (request, tags) = try ProofRequest.parse(question.request)
         try context.router.requireFresh(request.context, in: question)
         guard !context.ignoresChallenges() else { return nil }
+        let absent: ProofAnswer = context.mayLackRows ? .busy : .unknown
         let claims = try await claims(request, tags)
         let start = context.time.uptime
         var answers: [ProofAnswer] = []
         var sums = request.wantsSums ? ProofSums() : nil
         for claim in claims {
             guard let claim else {
-                answers.append(.unknown)
+                answers.append(absent)
                 continue
             }
             let isLate = context.time.uptime - start > Self.readingMax

@@ -94,7 +94,9 @@ package struct AnswerQuestions: Sendable {
     private func retrieve(_ question: Question) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, .retrieveRequest)
         guard request.chunks.count == 1 else { throw MessageError.oversized }
+        let mayLackRows = context.mayLackRows
         let found = try await claims(request, proofs, by: \.retrievalKey).first ?? nil
+        if found == nil, mayLackRows { return outcome([.busy], to: question) }
         guard let claim = found, !claim.holding.isOver(at: context.time.now) else {
             context.counters.update { $0.dropped["refused", default: 0] += 1 }
             return outcome([.refused], to: question)
@@ -132,7 +134,10 @@ package struct AnswerQuestions: Sendable {
     /// Renewals, releases and commits: each chunk whose proof holds is changed, all in one transaction.
     private func change(_ question: Question, _ kind: MessageKind) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, kind)
+        let mayLackRows = context.mayLackRows
         let keys = try await claims(request, proofs, by: \.ownershipKey).map(\.?.holding.key)
+        // An owner never repeats a release that was refused.
+        if mayLackRows, kind != .renewRequest, keys.contains(nil) { return nil }
         let answers = try await context.changes.changing(Set(keys.compactMap(\.self))) {
             try await change(keys, of: request, by: question.sender.map(context.keys.memberTag))
         }

@@ -2,12 +2,12 @@ import QuloudCore
 
 /// A stretch of a holder's store in order of name: what the index knows of, and the blobs that it does not know.
 struct StoreStretch: Sendable {
-    let holdings: [Holding]
+    let known: [HoldingKey]
     let orphans: [HoldingKey]
     /// The last name that was looked at; `nil` when there is nothing behind.
     let end: HoldingKey?
 
-    var count: Int { holdings.count + orphans.count }
+    var count: Int { known.count + orphans.count }
 }
 
 /// What became of blobs that the index did not know.
@@ -41,18 +41,14 @@ enum LoneBlob: Sendable {
 
 extension HolderContext {
     func stretch(after position: HoldingKey?, limit: Int) async throws -> StoreStretch {
-        let holdings = try await index.holdings(after: position, limit: limit)
+        let keys = try await index.keys(after: position, limit: limit)
         let names = try await blobs.names(after: position, limit: limit)
         // As far as both are known.
-        var ends: [HoldingKey] = []
-        if holdings.count == limit, let last = holdings.last { ends.append(last.key) }
-        if names.count == limit, let last = names.last { ends.append(last) }
-        let end = ends.min()
-        let known = Set(holdings.map(\.key))
+        let end = [keys, names].filter { $0.count == limit }.compactMap(\.last).min()
+        let known = Set(keys)
         func isInside(_ key: HoldingKey) -> Bool { end.map { key <= $0 } ?? true }
         return StoreStretch(
-            holdings: holdings.filter { isInside($0.key) },
-            orphans: names.filter { isInside($0) && !known.contains($0) }, end: end)
+            known: keys.filter(isInside), orphans: names.filter { isInside($0) && !known.contains($0) }, end: end)
     }
 
     /// Brings blobs into the index that it does not know, or no longer understands. Nothing that is being stored or removed

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 
 package enum RebuildError: Error, Sendable, Equatable {
     /// None of the blobs opens under this node's keys: they are another node's.
@@ -7,12 +8,14 @@ package enum RebuildError: Error, Sendable, Equatable {
     case unreadable(Int)
 }
 
-/// Makes a lost index anew from the blobs, before anybody is served. Every blob is read and checked. What is in the index
-/// already is left alone, so that a rebuild that was interrupted goes on when it is run again.
+/// Brings every blob that the index does not know into it, after reading and checking it. What is in the index already is
+/// left alone, so that a rebuild that was interrupted goes on when it is run again.
 package struct RebuildIndex: Sendable {
     private let context: HolderContext
 
-    /// Names looked at in one step, and rows committed in one transaction.
+    /// Names compared in one step. A store on disk lists a whole directory for each.
+    private static let stretch = 16_384
+    /// Rows committed in one transaction.
     private static let step = 256
     private static let unreadableMax = 64
     /// One or two blobs that do not open are damaged; when none of so many does, the key is wrong.
@@ -20,24 +23,35 @@ package struct RebuildIndex: Sendable {
 
     package init(_ context: HolderContext) { self.context = context }
 
-    /// - Parameter progress: told after each step what was found so far.
-    package func run(progress: @Sendable (Adoption) -> Void = { _ in }) async throws -> Adoption {
+    /// - Parameter progress: told after each step what was found so far, and which share of the store lies behind.
+    package func run(progress: @Sendable (Adoption, Double) -> Void = { _, _ in }) async throws -> Adoption {
         var sum = Adoption()
         var position: HoldingKey?
         var looked = 0
         repeat {
             try Task.checkCancellation()
-            let stretch = try await context.stretch(after: position, limit: Self.step)
-            if position == nil, stretch.holdings.isEmpty { try await refuseForeign(stretch.orphans.prefix(16)) }
-            sum += try await context.adopt(stretch.orphans)
-            looked += stretch.count
-            guard sum.unreadable <= Self.unreadableMax || sum.unreadable * 2 < looked else {
-                throw RebuildError.unreadable(sum.unreadable)
+            let stretch = try await context.stretch(after: position, limit: Self.stretch)
+            if position == nil, stretch.known.isEmpty { try await refuseForeign(stretch.orphans.prefix(16)) }
+            looked += stretch.known.count
+            for start in stride(from: 0, to: stretch.orphans.count, by: Self.step) {
+                try Task.checkCancellation()
+                let orphans = Array(stretch.orphans[start...].prefix(Self.step))
+                sum += try await context.adopt(orphans)
+                looked += orphans.count
+                guard sum.unreadable <= Self.unreadableMax || sum.unreadable * 2 < looked else {
+                    throw RebuildError.unreadable(sum.unreadable)
+                }
+                progress(sum, Self.share(before: orphans.last))
             }
-            progress(sum)
             position = stretch.end
+            progress(sum, Self.share(before: position))
         } while position != nil
         return sum
+    }
+
+    /// Names are hashes, and thus spread evenly.
+    private static func share(before name: HoldingKey?) -> Double {
+        name?.value.bytes.first.map { Double($0) / 256 } ?? 1
     }
 
     private func refuseForeign(_ sample: ArraySlice<HoldingKey>) async throws {

@@ -30,7 +30,7 @@ package actor Scrub {
                 break
             }
             damaged += try await context.adopt(stretch.orphans).quarantined
-            for holding in stretch.holdings {
+            for holding in try await context.index.holdings(after: position, limit: stretch.known.count) {
                 guard mayRead(usage) else { return damaged }
                 if try await isNewlyLost(holding) { damaged += 1 }
             }

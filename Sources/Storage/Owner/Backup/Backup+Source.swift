@@ -29,15 +29,23 @@ extension Backup {
     }
 
     private func names(of numbers: Set<UInt32>, _ kind: AccountKind) async -> [UInt32: String] {
-        let all = await context.accounts?.names(of: numbers, kind) ?? [:]
-        let names = all.filter { $0.value == $0.value.plain(sizeMax: ManifestAnnex.accountNameMax) }
-        let kept = names.sorted { $0.key < $1.key }.prefix(ManifestAnnex.accountsMax)
-        if kept.count < all.count {
-            let text =
-                "the names of \(Wording.count(all.count - kept.count, kind.rawValue)) are not saved, only their numbers"
+        let (names, leftOut) = await context.savedNames(of: numbers, kind)
+        if leftOut > 0 {
+            let text = "the names of \(Wording.count(leftOut, kind.rawValue)) are not saved, only their numbers"
             observer(.note(Note(.backupDoubtful, text)))
         }
-        return Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
+        return names
+    }
+
+    /// Says which partial snapshots of its series a new snapshot has not replaced.
+    func explainPartials(besides snapshot: Snapshot) async throws {
+        for partial in try await context.catalog.allSnapshots().partial where partial.series == snapshot.series {
+            guard !partial.notes.isPinned else { continue }
+            let text =
+                "partial snapshot \(partial.id.short) is kept, because it has more data than this backup; "
+                + "restore what you miss from it, then run `quloud forget \(partial.id.short)`"
+            observer(.note(Note(.backupDoubtful, text)))
+        }
     }
 
     func facts(
@@ -76,6 +84,16 @@ extension Backup {
         for warning in warnings { observer(.note(warning.note)) }
         let hasUnexplainedMarks = !result.marks.isEmpty && result.record.warnings.allSatisfy { $0.baseline == nil }
         progress.update { $0.problems += warnings.count + (hasUnexplainedMarks ? result.marks.count : 0) }
+    }
+}
+
+extension OwnerContext {
+    /// The names of accounts, as far as a manifest has room for them.
+    func savedNames(of numbers: Set<UInt32>, _ kind: AccountKind) async -> (names: [UInt32: String], leftOut: Int) {
+        let all = await accounts?.names(of: numbers, kind) ?? [:]
+        let names = all.filter { $0.value == $0.value.plain(sizeMax: ManifestAnnex.accountNameMax) }
+        let kept = names.sorted { $0.key < $1.key }.prefix(ManifestAnnex.accountsMax)
+        return (Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) }), all.count - kept.count)
     }
 }
 

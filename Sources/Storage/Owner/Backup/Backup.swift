@@ -61,8 +61,10 @@ package struct Backup: Sendable {
     let context: OwnerContext
     let tree: any SourceTree
     let observer: Observer
+    private let turn: Turn
 
-    package init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+    package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
+        self.turn = turn
         self.context = context
         self.tree = tree
         self.observer = observer
@@ -93,8 +95,11 @@ package struct Backup: Sendable {
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
             forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases,
             usesCache: task.importedFrom == nil, suspects: try await suspects())
+        let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
+        let checkpoints = try await Checkpoints(
+            context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn)
         let walk = TreeWalk(
-            context, tree: tree, stage: stage, manifest: manifest,
+            context, tree: tree, stage: stage, manifest: manifest, checkpoints: checkpoints,
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
             progress: progress, note: { [observer] in observer(.note($0)) })
         let look = LookAhead(
@@ -103,10 +108,8 @@ package struct Backup: Sendable {
 
         // Chunks that are known already are to be on as many nodes as those of this run.
         try await context.catalog.setQuorum(to: context.settings.usualQuorum ?? context.settings.quorum)
-        let previous = try await context.catalog.snapshots()
         let createdAt = if let made = task.importedFrom { made } else { try await context.retentionTime() }
         let id = SnapshotID(context.entropy.bytes32())
-        let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let checked = Latest<SourceCheck.Result?>(nil)
         let made = try await beside(history, run) {
             try await count.during(task.countsAhead) { try await walk.run(roots: survey.roots, named: survey.named) }
@@ -118,6 +121,7 @@ package struct Backup: Sendable {
                 return try await writer.draft(.add(snapshot), through: stage)
             }
             if task.checksSource {
+                let previous = try await context.catalog.snapshots()
                 explainNewList(snapshot, after: previous)
                 let facts = await facts(of: walk, manifest, task, survey)
                 let check = SourceCheck(
@@ -131,12 +135,13 @@ package struct Backup: Sendable {
         }
         if let result = checked.value { report(result, progress) }
         progress.finish()
-        return try await publish(made, of: task, checked.value, history, progress.value, await walk.idleExcludes)
+        return try await publish(
+            made, of: task, checked.value, history, checkpoints.log, progress.value, await walk.idleExcludes)
     }
 
     /// Records the snapshot, and has holders keep the head that leads to it.
     private func publish(
-        _ made: Made, of task: BackupTask, _ checked: SourceCheck.Result?, _ history: HistoryGuard,
+        _ made: Made, of task: BackupTask, _ checked: SourceCheck.Result?, _ history: HistoryGuard, _ log: ResumeLog,
         _ progress: BackupProgress, _ idleExcludes: [[UInt8]]
     ) async throws -> BackupResult {
         for note in made.placement.notes { observer(.note(note)) }
@@ -145,6 +150,8 @@ package struct Backup: Sendable {
         try await history.check()
         let written = try await HistoryWriter(context).finish(made.draft)
         guard let snapshot = written.added.first else { throw CancellationError() }
+        try await log.finish()
+        try await explainPartials(besides: snapshot)
         if let record = checked?.record { try await context.keep(record, of: snapshot.series) }
         if task.isRereadable, task.importedFrom == nil { try await clearSuspects(of: snapshot) }
         let copies = try await HeadKeeper(context).spread(written.head)
@@ -154,8 +161,10 @@ package struct Backup: Sendable {
         if await history.hasFoundReverted || copies.hasFoundReverted {
             try await Audit.ofSuspects(context, tree: tree, observer: observer)
         }
-        let protection = try await BackupProtection(context, tree: tree, without: unconfirmed, observer: observer)
-            .complete(snapshot, written.head, after: made.placement)
+        let protection = try await BackupProtection(
+            context, tree: tree, without: unconfirmed, turn: turn, observer: observer
+        )
+        .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
             snapshot: snapshot, progress: progress, placement: made.placement,
             headCopies: try await context.catalog.headKeepers().count, chunksBelowQuorum: protection.chunksBelowQuorum,

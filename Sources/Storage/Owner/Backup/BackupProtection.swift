@@ -11,11 +11,15 @@ struct BackupProtection: Sendable {
     private let context: OwnerContext
     private let tree: any SourceTree
     private let unconfirmed: Set<NodeID>
+    private let turn: Turn
     private let observer: Observer
 
     /// - Parameter unconfirmed: holders whose copies do not count, because they could not be asked.
-    init(_ context: OwnerContext, tree: any SourceTree, without unconfirmed: Set<NodeID>, observer: @escaping Observer)
-    {
+    init(
+        _ context: OwnerContext, tree: any SourceTree, without unconfirmed: Set<NodeID>, turn: Turn = .unshared,
+        observer: @escaping Observer
+    ) {
+        self.turn = turn
         (self.context, self.tree, self.unconfirmed, self.observer) = (context, tree, unconfirmed, observer)
     }
 
@@ -66,7 +70,7 @@ struct BackupProtection: Sendable {
     /// A run that was interrupted leaves chunks on fewer nodes than wanted, and this one found them known.
     private func repair() async throws {
         do {
-            _ = try await Heal(context, tree: tree, observer: observer).run()
+            _ = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
         } catch let error as CatalogError {
             throw error
         } catch {

@@ -18,6 +18,15 @@ struct TakenFile: Sendable {
     var hasTrueSize: Bool { stamp?.size == size }
 }
 
+/// The end of a slice, which may come while a large file is read.
+struct FileBreak: Sendable {
+    /// What an earlier backup has read of the file as it was listed.
+    var earlier: [Segment] = []
+    let isDue: @Sendable () -> Bool
+    /// Gets the runs since the last break, at their places among all runs, and the stamp that they belong to.
+    let take: @Sendable (ArraySlice<PendingSegment>, FileStamp?) async throws -> Void
+}
+
 /// Reads files for a backup, so that content and attributes are those of one moment, or the change is told.
 struct FileIntake: Sendable {
     /// Bytes read of a large file at a time: what the cutter leaves over is copied once for each.
@@ -32,14 +41,15 @@ struct FileIntake: Sendable {
     let progress: ProgressMeter<BackupProgress>
 
     /// - Parameter content: read ahead, with the stamp of the entry before and after.
-    func small(_ entry: SourceEntry, _ content: Result<[UInt8], TreeError>, at path: SystemPath) async throws
+    func small(_ entry: SourceEntry, _ content: Result<[UInt8], TreeError>, at path: SystemPath, _ breaks: FileBreak)
+        async throws
         -> TakenFile
     {
         let bytes: [UInt8]
         switch content {
         case .success(let read): bytes = read
         // It is not what was listed: take it as any file, as it is now.
-        case .failure(let error) where error.kind == .changed: return try await large(entry, at: path)
+        case .failure(let error) where error.kind == .changed: return try await large(entry, at: path, breaks)
         case .failure(let error): throw error
         }
         count(bytes.count)
@@ -48,11 +58,12 @@ struct FileIntake: Sendable {
     }
 
     /// - Parameter entry: as it was listed; when the file has changed since, its attributes are looked at again.
-    func large(_ entry: SourceEntry, at path: SystemPath) async throws -> TakenFile {
+    func large(_ entry: SourceEntry, at path: SystemPath, _ breaks: FileBreak) async throws -> TakenFile {
         let file = try await tree.open(path)
         var (attributes, note) = (entry.attributes, String?.none)
         if file.stamp != entry.stamp { (attributes, note) = try await file.attributes() }
-        let content = try await content(of: file, at: path)
+        let content = try await content(
+            of: file, at: path, after: file.stamp == entry.stamp ? breaks.earlier : [], breaks)
         let now = try await file.currentStamp()
         // Some file systems state sizes that were never true.
         let size = content.endsEarly ? content.end : max(content.end, file.stamp.size)
@@ -77,10 +88,7 @@ struct FileIntake: Sendable {
     /// Whether the file still has all that was read. Then it has at most grown, and the copy is a true state of it.
     private func has(_ runs: [PendingSegment], _ comparison: inout ContentComparison) async throws -> Bool {
         for run in runs {
-            let chunk = try await run.slot.value()
-            let segment = Segment(
-                fileOffset: run.fileOffset, length: run.length, chunk: chunk.ref, chunkOffset: run.chunkOffset,
-                digest: run.digest ?? chunk.digest)
+            let segment = try await run.settled()
             guard await comparison.data(upTo: segment.fileOffset, thenAt: segment.range.upperBound).isEmpty,
                 await comparison.has(segment)
             else { return false }
@@ -96,13 +104,23 @@ struct FileIntake: Sendable {
         var endsEarly = false
     }
 
-    private func content(of file: any AttributedSourceFile, at path: SystemPath) async throws -> Content {
+    private func content(
+        of file: any AttributedSourceFile, at path: SystemPath, after earlier: [Segment], _ breaks: FileBreak
+    ) async throws -> Content {
         var cutting = FileCutter(cutter, path: path)
-        var content = Content()
+        var content = Content(runs: earlier.map(PendingSegment.init), end: earlier.last?.range.upperBound ?? 0)
+        var saved = earlier.count
+        let skipped = earlier.reduce(0) { $0 + Int64($1.length) }
+        if skipped > 0 {
+            progress.update {
+                $0.bytes += skipped
+                $0.securedBytes += skipped
+            }
+        }
         // Some file systems give every file the size 0, and what is in it only to those who read.
         let ranges = file.stamp.size == 0 ? [0..<Int64.max] : try await file.dataRanges()
         for range in ranges where !content.endsEarly {
-            var offset = range.lowerBound
+            var offset = max(range.lowerBound, content.end)
             while offset < range.upperBound {
                 let count = Int(min(range.upperBound - offset, Int64(Self.readSize)))
                 let rest = cutting.rest
@@ -117,6 +135,9 @@ struct FileIntake: Sendable {
                 content.end = max(content.end, offset)
                 self.count(read)
                 for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &content.runs) }
+                guard breaks.isDue() else { continue }
+                try await breaks.take(content.runs[saved...], file.stamp)
+                saved = content.runs.count
             }
         }
         for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &content.runs) }

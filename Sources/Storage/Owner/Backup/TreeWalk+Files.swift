@@ -106,7 +106,11 @@ extension TreeWalk {
                 FileIntake.EarlierDatabase(segments: $0, pages: PageHashes(encoded: pages))
             }
             do {
-                return (try await intake.database(entry, at: system, by: copier, earlier: earlier), true)
+                return (
+                    try await intake.database(
+                        entry, at: system, by: copier, earlier: earlier, breaks(in: file, borrowing: segments ?? [])),
+                    true
+                )
             } catch let error as DatabaseCopyError {
                 if let segments, !pages.isEmpty {
                     keep(
@@ -127,8 +131,10 @@ extension TreeWalk {
                     + "to save the file as it is, back up once with --force-read")
             return (nil, true)
         }
-        guard let content else { return (try await intake.large(entry, at: system), false) }
-        return (try await intake.small(entry, content, at: system), false)
+        var breaks = breaks(in: file)
+        if let content { return (try await intake.small(entry, content, at: system, breaks), false) }
+        breaks.earlier = try await earlierProgress(in: file)
+        return (try await intake.large(entry, at: system, breaks), false)
     }
 
     /// The last good version of a file that was a database at the last backup, and is none now.
@@ -186,29 +192,35 @@ extension TreeWalk {
 
     /// The content of an unchanged file, if holders have all of its chunks.
     private func storedSegments(of file: CachedFile) async throws -> [Segment]? {
-        guard let segments = try? FileContent.decode(file.content),
-            segments.allSatisfy({ epochs.contains($0.chunk.epoch) })
-        else { return nil }
-        // Nearly always none: small files share their chunks.
-        let unknown = Set(segments.lazy.map(\.chunk.id).filter { [stored] in !stored.contains($0) })
-        if !unknown.isEmpty {
-            let known = try await context.catalog.chunks(Array(unknown))
-            guard known.count == unknown.count, known.values.allSatisfy(\.isThere) else { return nil }
-            stored.formUnion(unknown)
-        }
-        return segments
+        guard let segments = try? FileContent.decode(file.content) else { return nil }
+        return try await areStored(segments) ? segments : nil
     }
 
-    /// A file that changed a moment before it was looked at may have changed again without its times telling: it is read again next time.
-    private func cacheTarget(_ taken: TakenFile, of file: File) -> ManifestWriter.CacheTarget? {
-        guard exceptions.usesCache, let stamp = taken.stamp else { return nil }
+    func areStored(_ segments: [Segment]) async throws -> Bool {
+        guard segments.allSatisfy({ epochs.contains($0.chunk.epoch) }) else { return false }
+        // Nearly always none: small files share their chunks.
+        let unknown = Set(segments.lazy.map(\.chunk.id).filter { [stored] in !stored.contains($0) })
+        guard !unknown.isEmpty else { return true }
+        let known = try await context.catalog.chunks(Array(unknown))
+        guard known.count == unknown.count, known.values.allSatisfy(\.isThere) else { return false }
+        if stored.count >= Self.storedMax { stored = [] }
+        stored.formUnion(unknown)
+        return true
+    }
+
+    /// False for a file that changed a moment before it was looked at: it may have changed again without its times telling.
+    func isSettled(_ stamp: FileStamp, of file: File) -> Bool {
         let coarse = stamp.modifiedNanoseconds == 0 && stamp.changedNanoseconds == 0
         let newest = max(
             Self.moment(stamp.modifiedSeconds, stamp.modifiedNanoseconds),
             Self.moment(stamp.changedSeconds, stamp.changedNanoseconds))
-        let isSettled =
-            taken.hasTrueSize && !file.hasMore
-            && file.seenAt.since(newest) > (coarse ? .seconds(2) : .milliseconds(100))
+        return !file.hasMore && file.seenAt.since(newest) > (coarse ? .seconds(2) : .milliseconds(100))
+    }
+
+    /// A file that is not settled is read again next time.
+    private func cacheTarget(_ taken: TakenFile, of file: File) -> ManifestWriter.CacheTarget? {
+        guard exceptions.usesCache, let stamp = taken.stamp else { return nil }
+        let isSettled = taken.hasTrueSize && isSettled(stamp, of: file)
         // The pages of a database are worth remembering all the same.
         guard isSettled || taken.database != nil else { return nil }
         let same = file.cached.flatMap {

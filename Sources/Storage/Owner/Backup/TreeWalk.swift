@@ -41,13 +41,15 @@ actor TreeWalk {
     let progress: ProgressMeter<BackupProgress>
     private let note: @Sendable (Note) -> Void
     let exceptions: Exceptions
-    private let bundle: BundleBuilder
+    let checkpoints: Checkpoints
+    let bundle: BundleBuilder
     let intake: FileIntake
     /// What is remembered of a file counts if it was sealed in one of these: the epochs of the vault.
     let epochs: Set<EpochID>
     var items: [Item] = []
-    /// Chunks that the catalog has been seen to have on holders.
+    /// Chunks that the catalog has lately been seen to have on holders.
     var stored: Set<ChunkID> = []
+    static let storedMax = 16_384
     var links = LinkTable()
     private(set) var volumes = VolumeTable()
     /// Those that are in the snapshot as they were at one moment, in order.
@@ -74,6 +76,7 @@ actor TreeWalk {
 
     init(
         _ context: OwnerContext, tree: any SourceTree, stage: SealingStage, manifest: ManifestWriter,
+        checkpoints: Checkpoints,
         epochs: Set<EpochID>, exceptions: Exceptions, progress: ProgressMeter<BackupProgress>,
         note: @escaping @Sendable (Note) -> Void
     ) {
@@ -82,6 +85,7 @@ actor TreeWalk {
         self.context = context
         self.tree = tree
         self.manifest = manifest
+        self.checkpoints = checkpoints
         self.progress = progress
         self.note = note
         self.exceptions = exceptions
@@ -330,6 +334,7 @@ actor TreeWalk {
                 report(system, "not backed up: the path is too long")
                 continue
             }
+            if checkpoints.slices.isDue { try await endSlice(at: WalkPlace(next: path, counts: progress.value)) }
             if let text = entry.note { report(system, text) }
             let filesBefore = filesSeen
             switch entry.kind {
@@ -362,7 +367,7 @@ actor TreeWalk {
 
     // MARK: Paths and reports
 
-    private func flush(all: Bool) async throws {
+    func flush(all: Bool) async throws {
         let batch = items
         items = []
         try await manifest.add(batch)

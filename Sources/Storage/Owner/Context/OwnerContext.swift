@@ -39,7 +39,7 @@ package final class OwnerContext: Sendable {
     let accounts: (any Accounts)?
     /// It reads what somebody else shares.
     let isReader: Bool
-    let releaseLock: ReleaseLock
+    package let releaseLock: ReleaseLock
     let censuses: CensusCache
 
     package init(
@@ -202,6 +202,8 @@ package struct OwnerSettings: Sendable {
     package var compressionLevel = 3
     /// Bytes of plaintext and sealed chunks in memory at once.
     package var memoryMax = 44 << 20
+    /// How often a long backup saves its place and makes a partial snapshot.
+    package var checkpointInterval: Duration = .seconds(540)
     package var oneFileSystem = false
     /// Every replica is challenged at least this often.
     package var coverWithin: Duration = .seconds(30 * 86_400)

@@ -11,6 +11,8 @@ package final class ReleaseLock: Sendable {
         var freed = Promise<Void>()
     }
     private let state = Mutex(State())
+    /// True while the catalog is checked: nothing is released on the word of one that may be damaged.
+    package let isSuspended = Latest(false)
     /// Long enough for a change of the history. A release that meets a backup stays pending.
     private static let releasePatience: Duration = .seconds(30)
 
@@ -22,6 +24,7 @@ package final class ReleaseLock: Sendable {
 
     /// Returns `nil` without running `body` if uploads go on for too long.
     func releasing<Value>(_ time: any TimeSource, _ body: () async throws -> Value?) async throws -> Value? {
+        guard !isSuspended.value else { return nil }
         let deadline = time.uptime + Self.releasePatience
         while let freed = enter(.release) {
             guard time.uptime < deadline else { return nil }

@@ -5,6 +5,7 @@ import QuloudCore
 package struct HistoryWriter: Sendable {
     package enum Change: Sendable {
         /// A new snapshot gets the next number, and names lead to what it has. Earlier ones get the holds, or lose them.
+        /// The partial snapshots that it replaces are forgotten.
         case add(Snapshot, moving: [Pointer] = [], holds: [SnapshotID: Hold?] = [:])
         /// Leaves out snapshots that are pinned by the time it is written.
         case forget(Set<SnapshotID>)
@@ -67,7 +68,7 @@ package struct HistoryWriter: Sendable {
     func draft(_ change: Change, through stage: SealingStage) async throws -> Draft {
         // Read first: what is written from now on is noticed by it.
         let previous = try await context.catalog.head()
-        var snapshots = try await context.catalog.snapshots()
+        var snapshots = try await context.catalog.allSnapshots()
         var (adding, forgetting): ([Snapshot], Set<SnapshotID>) = ([], [])
         switch change {
         case .add(let snapshot, _, let holds):
@@ -75,6 +76,7 @@ package struct HistoryWriter: Sendable {
             let last = max(previous?.sequence ?? 0, snapshots.map(\.number).max() ?? 0)
             guard last < .max else { throw HistoryError.ended(at: last) }
             adding = [snapshot.numbered(last + 1)]
+            forgetting = Set(snapshots.filter(snapshot.replaces).map(\.id))
             for var earlier in snapshots {
                 guard let hold = holds[earlier.id] else { continue }
                 earlier.notes.hold = hold
@@ -103,6 +105,8 @@ package struct HistoryWriter: Sendable {
     /// What the custody log says of a change.
     private func facts(of change: Change, among snapshots: [Snapshot]) -> [CustodyFact] {
         switch change {
+        // A first backup makes thousands, each of which lives for minutes.
+        case .add(let snapshot, _, _) where snapshot.notes.isPartial: []
         case .add(let snapshot, let pointers, _):
             [.snapshotMade(SnapshotRecord(snapshot))] + pointers.map { .pointerMoved($0) }
         case .bringBack(let snapshot): [.snapshotReturned(SnapshotRecord(snapshot))]

@@ -16,7 +16,7 @@ package struct LearnSnapshots: Sendable {
             let learner = ChunkLearner(context, holders: holders, isForNews: true)
             do { try await LearnCustody(context, learner).run() } catch is ChunkUnavailable {}
         }
-        for snapshot in try await context.catalog.snapshots() where unlearnt.contains(snapshot.id) {
+        for snapshot in try await context.catalog.allSnapshots() where unlearnt.contains(snapshot.id) {
             do {
                 try await ChunkLearner(context, holders: holders, isForNews: true).learn(snapshot)
                 try await context.catalog.noteLearnt(snapshot.id)

@@ -202,7 +202,7 @@ package struct Recover: Sendable {
         // What this machine knew stays; unless history went on from there: what a later list lacks was forgotten.
         let own = try await context.catalog.head()?.mark
         let isOutdated = branches.contains { branch in own.map(branch.list.history.contains) ?? false }
-        let snapshots = isOutdated ? found : SnapshotList.joining([found, try await context.catalog.snapshots()])
+        let snapshots = isOutdated ? found : SnapshotList.joining([found, try await context.catalog.allSnapshots()])
         let history = known.union(try await context.catalog.history())
         try await context.catalog.replace(
             snapshots: snapshots, unlearnt: unlearnt, head: newest.record, history: history.sorted(),

@@ -10,7 +10,7 @@ package struct DamageReport: Sendable {
     package func paths(of chunks: Set<ChunkID>, limit: Int = 1000) async throws -> [String] {
         guard !chunks.isEmpty else { return [] }
         var found: [String] = []
-        for snapshot in try await context.catalog.snapshots() {
+        for snapshot in try await context.catalog.allSnapshots() {
             do {
                 try await search(snapshot, for: chunks, limit: limit, into: &found)
             } catch is ChunkUnavailable {

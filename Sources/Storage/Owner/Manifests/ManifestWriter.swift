@@ -14,6 +14,20 @@ package struct PendingSegment: Sendable {
         (self.fileOffset, self.length, self.slot) = (fileOffset, length, slot)
         (self.chunkOffset, self.digest) = (chunkOffset, digest)
     }
+
+    init(_ settled: Segment) {
+        self.init(
+            fileOffset: settled.fileOffset, length: settled.length, slot: ChunkSlot(settled: settled.chunk),
+            chunkOffset: settled.chunkOffset, digest: settled.digest)
+    }
+
+    /// Waits until its chunk is sealed.
+    func settled() async throws -> Segment {
+        let chunk = try await slot.value()
+        return Segment(
+            fileOffset: fileOffset, length: length, chunk: chunk.ref, chunkOffset: chunkOffset,
+            digest: digest ?? chunk.digest)
+    }
 }
 
 /// Puts the manifest together in the order of the walk. Entries wait for their chunks to be sealed; what is ready is cut
@@ -44,6 +58,21 @@ package actor ManifestWriter {
         var former: [Segment]?
     }
 
+    /// The records that are written so far.
+    private struct Stream {
+        var parts: [[ChunkSlot]] = []
+        /// Those that are in no part yet.
+        var uncut = WireWriter()
+        /// Where they end.
+        var ends: [Int] = []
+        /// The path of each of them, but of those that go on with a file.
+        var paths: [TreePath?] = []
+        /// The chunks that they lead to, each with the end of its record.
+        var chunks: [(end: Int, chunk: ChunkHandle)] = []
+        /// Of chunks that this run cut into pieces, until they are written.
+        var cutNow: [ChunkID: PieceList] = [:]
+    }
+
     private let stage: SealingStage
     private let catalog: any ChunkCatalog & FileCache
     /// What others are given who read it.
@@ -51,16 +80,7 @@ package actor ManifestWriter {
     private let cutter: Cutter
     private static let listsMax = 32
     private var pending: [Item] = []
-    private var stream = WireWriter()
-    /// Where the records of the stream end.
-    private var ends: [Int] = []
-    /// The path of each of them, but of those that go on with a file.
-    private var paths: [TreePath?] = []
-    /// The chunks that they lead to, each with the end of its record.
-    private var chunks: [(end: Int, chunk: ChunkHandle)] = []
-    /// Of chunks that this run cut into pieces, until they are written.
-    private var cutNow: [ChunkID: PieceList] = [:]
-    private var parts: [[ChunkSlot]] = []
+    private var stream = Stream()
     /// The `PathList` of each part that it was not kept of yet.
     private var lists: [(part: ChunkSlot, paths: [UInt8])] = []
     private var changes: [SystemPath: (changed: [CachedFile], removed: [[UInt8]])] = [:]
@@ -85,7 +105,7 @@ package actor ManifestWriter {
         try await write(ready)
     }
 
-    /// Entries that wait for their chunks.
+    /// Entries that wait for their stream.chunks.
     package var backlog: Int { pending.count }
 
     /// Waits until nothing is left to wait for. Every chunk of the entries must have been submitted.
@@ -105,17 +125,37 @@ package actor ManifestWriter {
         try await cut(isEnd: true)
         try await applyChanges()
         try await keepLists()
-        var refs: [[ChunkRef]] = []
-        for part in parts {
-            refs.append([])
-            for chunk in part { refs[refs.count - 1].append(try await chunk.value().ref) }
-        }
-        let root = ManifestRoot.naming(databases, parts: refs, annex: annex).encoded
+        let root = ManifestRoot.naming(databases, parts: try await parts(), annex: annex).encoded
         guard root.count <= SealedChunk.plainSizeMax, (try? ManifestRoot(encoded: root)) != nil else {
             throw ManifestError.tooLarge
         }
         digest = SHA256.hash(root)
         return try await stage.submit(root[...], source: [], purpose: .metadata).value().ref
+    }
+
+    /// The same for the entries so far, after which more may follow. The finished manifest is cut as if this had not happened.
+    func finishCopy(annex: ManifestAnnex) async throws -> ChunkRef {
+        try await write(pending.count)
+        try await cut(isEnd: false)
+        let unfinished = stream
+        defer { stream = unfinished }
+        return try await finish(naming: [], annex: annex)
+    }
+
+    /// Saves the file cache, and returns what the entries so far need: whole parts, and the chunks of the other entries.
+    func save() async throws -> (parts: [[ChunkRef]], chunks: [ChunkID]) {
+        try await write(pending.count)
+        try await applyChanges()
+        return (try await parts(), Set(stream.chunks.map(\.chunk.id)).sorted())
+    }
+
+    private func parts() async throws -> [[ChunkRef]] {
+        var refs: [[ChunkRef]] = []
+        for part in stream.parts {
+            refs.append([])
+            for chunk in part { refs[refs.count - 1].append(try await chunk.value().ref) }
+        }
+        return refs
     }
 
     private static func isReady(_ item: Item) -> Bool {
@@ -141,7 +181,7 @@ package actor ManifestWriter {
                 if let target { remember(target, segments) }
                 if let former = target?.former { reread.compare(former, with: segments, of: path) }
             }
-            if stream.bytes.count >= 4 * cutter.sizeMax { try await cut(isEnd: false) }
+            if stream.uncut.bytes.count >= 4 * cutter.sizeMax { try await cut(isEnd: false) }
         }
         if changeCount >= 2048 { try await applyChanges() }
     }
@@ -151,11 +191,8 @@ package actor ManifestWriter {
         segments.reserveCapacity(waiting.count)
         for segment in waiting {
             let chunk = try await segment.slot.value()
-            if let pieces = chunk.pieces { cutNow[chunk.ref.id] = pieces }
-            segments.append(
-                Segment(
-                    fileOffset: segment.fileOffset, length: segment.length, chunk: chunk.ref,
-                    chunkOffset: segment.chunkOffset, digest: segment.digest ?? chunk.digest))
+            if let pieces = chunk.pieces { stream.cutNow[chunk.ref.id] = pieces }
+            segments.append(try await segment.settled())
         }
         return segments
     }
@@ -170,8 +207,10 @@ package actor ManifestWriter {
     }
 
     private func write(_ record: ManifestRecord) throws(Failure) {
-        record.write(to: &stream)
-        guard !stream.hasOverflowed, stream.bytes.count - (ends.last ?? 0) <= ManifestRecord.encodedMax else {
+        record.write(to: &stream.uncut)
+        guard !stream.uncut.hasOverflowed,
+            stream.uncut.bytes.count - (stream.ends.last ?? 0) <= ManifestRecord.encodedMax
+        else {
             throw Failure(
                 .failed,
                 "cannot save /\(record.path ?? .base): its extended attributes exceed \(Wording.bytes(ManifestRecord.encodedMax))",
@@ -181,9 +220,9 @@ package actor ManifestWriter {
             accounts[kind, default: []].insert(number)
             return number
         }
-        ends.append(stream.bytes.count)
-        for segment in record.segments { chunks.append((stream.bytes.count, segment.chunk.handle)) }
-        paths.append(record.path)
+        stream.ends.append(stream.uncut.bytes.count)
+        for segment in record.segments { stream.chunks.append((stream.uncut.bytes.count, segment.chunk.handle)) }
+        stream.paths.append(record.path)
     }
 
     private func remember(_ target: CacheTarget, _ segments: [Segment]) {
@@ -212,9 +251,9 @@ package actor ManifestWriter {
     }
 
     private func cut(isEnd: Bool) async throws {
-        let bytes = stream.take()
+        let bytes = stream.uncut.take()
         var start = 0
-        var rest = ends[...]
+        var rest = stream.ends[...]
         while start < bytes.count, isEnd || bytes.count - start >= cutter.sizeMax {
             let length = bytes.withUnsafeBytes { cutter.cut(UnsafeRawBufferPointer(rebasing: $0[start...])) }
             let end = Self.end(of: rest, from: start, near: start + length)
@@ -224,27 +263,27 @@ package actor ManifestWriter {
                 let chunk = content[first..<min(first + SealedChunk.plainSizeMax, content.count)]
                 part.append(try await stage.submit(chunk, source: [], purpose: .metadata))
             }
-            parts.append(part)
+            stream.parts.append(part)
             start = end
             let first = rest.startIndex
             rest = rest.drop { $0 <= end }
             if let slot = part.first {
-                lists.append((slot, PathList.encode(paths[first..<rest.startIndex].lazy.compactMap(\.self))))
+                lists.append((slot, PathList.encode(stream.paths[first..<rest.startIndex].lazy.compactMap(\.self))))
             }
         }
-        ends = rest.map { $0 - start }
-        chunks = chunks.map { ($0.end - start, $0.chunk) }
-        paths.removeFirst(paths.count - ends.count)
+        stream.ends = rest.map { $0 - start }
+        stream.chunks = stream.chunks.map { ($0.end - start, $0.chunk) }
+        stream.paths.removeFirst(stream.paths.count - stream.ends.count)
         if lists.count >= Self.listsMax { try await keepLists() }
-        stream.put(raw: bytes[start...])
+        stream.uncut.put(raw: bytes[start...])
     }
 
     /// Where the chunks lie that the records up to there lead to, as far as they lie in pieces.
     private func pieceLists(upTo end: Int) async throws -> [UInt8] {
-        let led = Set(chunks.prefix { $0.end <= end }.map(\.chunk))
+        let led = Set(stream.chunks.prefix { $0.end <= end }.map(\.chunk))
         let named = Set(led.map(\.id))
-        chunks.removeFirst(chunks.prefix { $0.end <= end }.count)
-        var lists = cutNow.filter { named.contains($0.key) }
+        stream.chunks.removeFirst(stream.chunks.prefix { $0.end <= end }.count)
+        var lists = stream.cutNow.filter { named.contains($0.key) }
         let earlier = named.filter { lists[$0] == nil }
         let pieces = try await catalog.pieces(of: Array(earlier))
         if !pieces.isEmpty {
@@ -252,9 +291,9 @@ package actor ManifestWriter {
                 lists[id] = PieceList(of: chunk, pieces[id, default: []])
             }
         }
-        if !cutNow.isEmpty {
-            let waiting = Set(chunks.map(\.chunk.id))
-            cutNow = cutNow.filter { waiting.contains($0.key) || !named.contains($0.key) }
+        if !stream.cutNow.isEmpty {
+            let waiting = Set(stream.chunks.map(\.chunk.id))
+            stream.cutNow = stream.cutNow.filter { waiting.contains($0.key) || !named.contains($0.key) }
         }
         var writer = WireWriter()
         for list in lists.values.sorted(by: { $0.chunk < $1.chunk }) { list.write(to: &writer) }

@@ -31,9 +31,11 @@ package struct HealResult: Sendable, Equatable {
 package struct Heal: Sendable {
     private let context: OwnerContext
     private let tree: any SourceTree
+    private let slices: Slices
     private let observer: Observer
 
-    package init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+    package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
+        slices = Slices(context, turn: turn)
         self.context = context.forNewWork()
         self.tree = tree
         self.observer = observer
@@ -254,8 +256,20 @@ package struct Heal: Sendable {
                             sealed: sealed, chunk: chunk, news: nil, wanted: wanted, excluded: excluded,
                             group: family.group))
                 }
+                guard slices.isDue else { continue }
+                try await endSlice(of: placer)
+                // Other work may change the rest of the page.
+                position = chunk.id
+                break
             }
         }
+    }
+
+    private func endSlice(of placer: Placer) async throws {
+        slices.end()
+        _ = try await placer.flush()
+        try await slices.beginNext()
+        try await placer.resume()
     }
 
     /// Where the other pieces are of the chunk that this is a piece of.

@@ -21,6 +21,8 @@ package struct HolderStatus: Codable, Sendable, Equatable {
     package var missed: [Missed] = []
     /// Members that store data here; empty if the daemon is not running.
     package var members: [HeldMember] = []
+    /// While the index is checked after an unclean shutdown: the share of the store that is done, from 0 to 1.
+    package var indexChecked: Double?
     /// The bucket that has the blobs; nil if they are on disk.
     package var bucket: BucketStatus?
 

@@ -27,7 +27,8 @@ struct DatedSelector: Sendable, Equatable {
     /// All that "latest" chooses from when a path is given, which may be an object's; empty when it does not say so.
     func latest(of all: [Snapshot]) -> [Snapshot] {
         guard moment == "latest" else { return [] }
-        return set.isEmpty ? all : own(all)
+        let meant = all.filter { set.isEmpty || isOfSet($0) }
+        return meant.partial + meant.complete
     }
 
     static func noSnapshots(of set: String) -> Failure {
@@ -60,8 +61,10 @@ struct DatedSelector: Sendable, Equatable {
     }
 
     private func own(_ all: [Snapshot]) -> [Snapshot] {
-        set.isEmpty ? all.ofFiles : all.filter { $0.notes.set == set }
+        set.isEmpty ? all.ofFiles.finishedIfAny : all.filter(isOfSet).finishedIfAny
     }
+
+    private func isOfSet(_ snapshot: Snapshot) -> Bool { snapshot.notes.set == set || snapshot.notes.storedSet == set }
 }
 
 extension Snapshot {
@@ -101,6 +104,9 @@ extension Snapshot {
 }
 
 extension [Snapshot] {
+    /// A partial snapshot is "latest" only if there is nothing else.
+    var finishedIfAny: [Snapshot] { complete.isEmpty ? self : complete }
+
     /// Nobody means a table or an object by "latest", unless there is nothing else.
     var ofFiles: [Snapshot] {
         let others = filter { !$0.isOfProgram }

@@ -196,7 +196,7 @@ package actor OwnerSchedule {
         }
     }
 
-    /// One after the other, except that a paused backup lets the next one go ahead.
+    /// One after the other, except that a long or paused backup lets the next one go ahead.
     private func backUpBySchedule() async {
         let started = Latest<Set<String>>([])
         await withDiscardingTaskGroup { group in
@@ -207,7 +207,9 @@ package actor OwnerSchedule {
                         await self.backUp(set)
                         started.update { $0.remove(set.name) }
                     }
-                    while started.value.contains(set.name), !isPaused(set.name) {
+                    // An `after` command may have a service to start again, which should not wait for other sets.
+                    let end = context.time.uptime + (set.after.isEmpty ? .seconds(30) : .seconds(600))
+                    while started.value.contains(set.name), !isPaused(set.name), context.time.uptime < end {
                         try await context.time.limit(Self.tick) { try await started.wait { !$0.contains(set.name) } }
                     }
                 }

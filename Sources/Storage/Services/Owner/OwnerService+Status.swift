@@ -24,6 +24,9 @@ extension OwnerService {
             sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
             drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
             hold: background.hold)
+        let partial = try await context.catalog.allSnapshots().partial
+        status.partialSnapshots = partial.isEmpty ? nil : partial.map(SnapshotReport.init)
+        status.isCheckingCatalog = context.releaseLock.isSuspended.value ? true : nil
         status.chunksInPieces = try await context.catalog.summary().chunksInPieces
         status.recoverability = try await recoverability(without: unreachable)
         status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()

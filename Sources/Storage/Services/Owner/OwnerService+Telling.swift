@@ -153,7 +153,7 @@ extension OwnerWork {
     /// As it is shown while it goes on; nil for what takes a moment.
     var kind: WorkReport.Kind? {
         switch self {
-        case .backup: .backup
+        case .backup, .resealing: .backup
         case .healing: .healing
         case .audit: .audit
         case .history, .pruning, .alone: nil

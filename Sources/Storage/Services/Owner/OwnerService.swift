@@ -87,8 +87,11 @@ package struct OwnerService: Sendable {
         let context = settings.map(context.with) ?? context
         var task = task
         task.isRereadable = source == nil
-        return try await taking(.backup, for: task.notes.set, observer) { [task] observer in
-            try await history.watching { try await Backup(context, tree: tree, observer: observer).run(task) }
+        return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
+            [task] observer, turn in
+            try await history.watching {
+                try await Backup(context, tree: tree, turn: turn, observer: observer).run(task)
+            }
         }
     }
 
@@ -112,10 +115,10 @@ package struct OwnerService: Sendable {
 
     package func heal(observer: @escaping Observer) async throws -> HealResult {
         let (result, took) = try await timed {
-            try await taking(.healing, observer) { observer in
+            try await takingTurns(.healing, observer) { observer, turn in
                 try await history.watching {
                     try await raiseRedundancy()
-                    let result = try await Heal(context, tree: tree, observer: observer).run()
+                    let result = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
                     // Where there is nothing to do nothing was compared, and what is known of the history stands.
                     if result.chunks == 0 { try await HistoryGuard(context).check() }
                     return result
@@ -148,8 +151,10 @@ package struct OwnerService: Sendable {
             if try await context.catalog.headKeepers().subtracting([node]).isEmpty { try await publishHead() }
             return 0
         }
-        return try await taking(.healing, observer) { observer in
-            try await history.watching { try await Heal(context, tree: tree, observer: observer).evacuate(node) }
+        return try await takingTurns(.healing, observer) { observer, turn in
+            try await history.watching {
+                try await Heal(context, tree: tree, turn: turn, observer: observer).evacuate(node)
+            }
         }
     }
 
@@ -189,10 +194,15 @@ package struct OwnerService: Sendable {
     package func prune(
         isDry: Bool, dropsUnfinished: Bool = false, observer: @escaping Observer
     ) async throws -> PruneResult {
+        if context.releaseLock.isSuspended.value {
+            observer(.note(Note(.workWaits, "waiting for the check of the catalog to finish")))
+            try await context.releaseLock.isSuspended.wait { !$0 }
+        }
         let (result, took) = try await timed {
             try await taking(.pruning, observer) { _ in
                 try await history.watching {
-                    try await Prune(context.forNewWork()).run(isDry: isDry, dropsUnfinished: dropsUnfinished)
+                    try await Prune(context.forNewWork(), running: turnstile.subjects(of: .backup)).run(
+                        isDry: isDry, dropsUnfinished: dropsUnfinished)
                 }
             }
         }
@@ -222,7 +232,7 @@ package struct OwnerService: Sendable {
 
     /// Moves what is there into the newest epoch of a vault.
     package func reseal(_ vault: String, observer: @escaping Observer) async throws -> ResealResult {
-        let result = try await taking(.backup, observer) { _ in
+        let result = try await taking(.resealing, observer) { _ in
             try await history.watching {
                 let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
                 let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
@@ -249,7 +259,7 @@ package struct OwnerService: Sendable {
                 context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, members: members,
                 early: early)
             let result = try await history.watching { try await recovery.run() }
-            try await raiseRedundancy(afterLearning: context.catalog.snapshots())
+            try await raiseRedundancy(afterLearning: context.catalog.allSnapshots())
             return result
         }
     }
@@ -264,24 +274,33 @@ package struct OwnerService: Sendable {
         }
     }
 
+    /// For work that is done in one piece.
     package func taking<Value: Sendable>(
-        _ work: OwnerWork, for set: String = "", _ observer: @escaping Observer,
-        _ body: @Sendable (@escaping Observer) async throws -> Value
+        _ work: OwnerWork, _ observer: @escaping Observer, _ body: @Sendable (@escaping Observer) async throws -> Value
+    ) async throws -> Value {
+        try await takingTurns(work, observer) { observer, _ in try await body(observer) }
+    }
+
+    private func takingTurns<Value: Sendable>(
+        _ work: OwnerWork, for series: Series? = nil, named set: String = "", _ observer: @escaping Observer,
+        _ body: @Sendable (@escaping Observer, Turn) async throws -> Value
     ) async throws -> Value {
         if work != .alone { try requireRight() }
         @Sendable func waiting(for other: OwnerWork) {
             observer(.note(Note(.workWaits, "waiting for \(other.description) to finish")))
         }
         guard let kind = work.kind else {
-            return try await turnstile.taking(work, waiting: waiting) { try await body(observer) }
+            return try await turnstile.taking(work, waiting: waiting) { try await body(observer, $0) }
         }
         return try await board.showing(kind, set, to: observer) { shown in
-            try await turnstile.taking(work) { other in
+            try await turnstile.taking(work, of: series?.key ?? "") { other in
                 shown.waits(for: other)
                 waiting(for: other)
-            } _: {
+            } resting: { other in
+                shown.waits(for: other)
+            } _: { turn in
                 shown.waits(for: nil)
-                return try await body(shown.observer)
+                return try await body(shown.observer, turn)
             }
         }
     }

@@ -81,6 +81,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     /// The broker problem that work is waiting on; nil if nothing is waiting.
     package var brokerProblem: String?
     package var snapshots: Int
+    /// What unfinished backups have saved; nil if there are none. They do not count among `snapshots`.
+    package var partialSnapshots: [SnapshotReport]?
+    /// True while the catalog is checked after an unclean shutdown; otherwise absent.
+    package var isCheckingCatalog: Bool?
     /// Snapshots whose file lists have not been recovered yet.
     package var unlearntSnapshots: Int
     /// Copies whose leases have expired according to the catalog, so holders may delete them. Counted up to 1,000.

@@ -13,7 +13,7 @@ extension OwnerService {
     func raiseRedundancy() async throws {
         guard context.settings.historyCopies > context.settings.quorum else { return }
         let known = redundancy.raised.withLock { $0 }
-        let snapshots = try await context.catalog.snapshots().filter { !known.contains($0.manifest.id) }
+        let snapshots = try await context.catalog.allSnapshots().filter { !known.contains($0.manifest.id) }
         guard !snapshots.isEmpty else { return }
         let unlearnt = try await context.catalog.unlearnt()
         let sets = Dictionary(grouping: snapshots.filter { !unlearnt.contains($0.id) }, by: \.notes.set)

@@ -67,9 +67,22 @@ extension SnapshotChoice {
     package func warn(_ owner: OwnerService, emit: Emit) async throws -> SnapshotCaveats {
         let caveats = try await SnapshotCaveats(of: snapshot, in: paths, owner)
         for note in caveats.notes { emit(.note(note)) }
+        if let partial = try await newerPartial(of: owner) {
+            let text =
+                "partial snapshot \(partial.id.short), from a backup that did not finish, may have files that this one "
+                + "lacks; to get them, restore it too"
+            emit(.note(NoteReport(isWarning: true, subject: "snapshot \(snapshot.id.short)", text: text)))
+        }
         if isLatest, let problem = owner.history.problem {
             emit(OperationEvent(Note(.restoreOutdated, subject: "snapshot \(snapshot.id.short)", problem)))
         }
         return caveats
+    }
+
+    /// nil unless the snapshot is the newest complete one of its series.
+    private func newerPartial(of owner: OwnerService) async throws -> Snapshot? {
+        let all = try await owner.context.catalog.allSnapshots()
+        guard let partial = all.partial.last(where: { $0.series == snapshot.series }) else { return nil }
+        return all.complete.last { $0.series == snapshot.series }?.id == snapshot.id ? partial : nil
     }
 }

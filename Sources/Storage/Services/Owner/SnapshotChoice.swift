@@ -23,7 +23,7 @@ package struct SnapshotChoice: Sendable {
         _ selector: String, having typed: [RawText] = [], from directory: RawText = "/", of owner: OwnerService,
         among known: [Snapshot]? = nil
     ) async throws -> SnapshotChoice {
-        let all = if let known { known } else { try await owner.context.catalog.snapshots() }
+        let all = if let known { known } else { try await owner.context.catalog.allSnapshots() }
         let selector = try DatedSelector.completing(selector, among: all)
         let named = try self.named(selector, among: all, now: owner.context.time.now)
         var paths: [SnapshotPath] = []
@@ -60,7 +60,7 @@ package struct SnapshotChoice: Sendable {
         takesSetName: Bool = true
     ) throws(Failure) -> Snapshot {
         let selector = takesSetName ? try DatedSelector.completing(selector, among: all) : selector
-        guard let last = all.ofFiles.last else { throw noSnapshots }
+        guard let last = all.ofFiles.finishedIfAny.last else { throw noSnapshots }
         if selector == "latest" { return last }
         if selector.contains("@") { return try DatedSelector(selector).newest(of: all, now: now) }
         let matching = all.filter { $0.id.description.hasPrefix(selector.lowercased()) }

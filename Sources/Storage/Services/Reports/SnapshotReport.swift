@@ -11,10 +11,12 @@ package struct SnapshotReport: Codable, Sendable, Equatable {
     package var directories: Int
     package var bytes: Int64
     package var problems: Int
-    /// The backup set; empty if there is none.
+    /// The backup set; empty if there is none. For a partial snapshot, "partial@" comes before it.
     package var set = ""
     package var tags: [String] = []
     package var isPinned = false
+    /// True if it has only what an unfinished backup had read so far; otherwise absent.
+    package var isPartial: Bool?
     /// Retention keeps it until then, because unusually much of its content is missing from the next snapshot.
     package var hold: Held?
     /// Why it may lack files, or good versions of them, that an earlier snapshot has; nil if nothing suggests that.
@@ -35,8 +37,9 @@ extension SnapshotReport {
             host: snapshot.host,
             roots: snapshot.roots.map { RawText(bytes: snapshot.base.appending($0)) },
             files: snapshot.files, directories: snapshot.directories, bytes: snapshot.bytes,
-            problems: snapshot.problems, set: snapshot.notes.set, tags: snapshot.notes.shownTags,
+            problems: snapshot.problems, set: snapshot.notes.storedSet, tags: snapshot.notes.shownTags,
             isPinned: snapshot.notes.isPinned)
+        isPartial = snapshot.notes.isPartial ? true : nil
         hold = snapshot.notes.hold.map { Held(until: $0.until.milliseconds, files: $0.files, bytes: $0.bytes) }
         doubts = snapshot.notes.shrinkMarks.isEmpty ? nil : snapshot.notes.shrinkMarks.map(\.cause)
     }

@@ -222,6 +222,10 @@ extension MountedCatalog: ReleaseCatalog {
         try await look()
         return try await inner.chunks(numberedAfter: number, limit: limit)
     }
+    func lastChunkNumber() async throws(CatalogError) -> Int {
+        try await look()
+        return try await inner.lastChunkNumber()
+    }
     func unfinishedChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
         try await look()
         return try await inner.unfinishedChunks(numberedAfter: number, limit: limit)
@@ -278,9 +282,9 @@ extension MountedCatalog: SnapshotCatalog {
         try await look()
         return try await inner.forgotten()
     }
-    func snapshots() async throws(CatalogError) -> [Snapshot] {
+    func allSnapshots() async throws(CatalogError) -> [Snapshot] {
         try await look()
-        return try await inner.snapshots()
+        return try await inner.allSnapshots()
     }
     func head() async throws(CatalogError) -> HeadRecord? {
         try await look()

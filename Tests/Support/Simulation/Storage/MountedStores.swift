@@ -57,6 +57,9 @@ struct MountedIndex: ChunkIndex, HeadStore {
         try await mount.lookAtIndex()
         try await inner.keep(stockRecord: stockRecord, of: member)
     }
+    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
+        try await holdings(after: key, limit: limit).map(\.key)
+    }
     func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await mount.lookAtIndex()
         return try await inner.holdings(after: key, limit: limit)

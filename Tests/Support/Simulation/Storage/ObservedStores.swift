@@ -73,6 +73,9 @@ struct ObservedIndex: ChunkIndex, HeadStore {
     func keep(stockRecord: [UInt8], of member: [UInt8]) async throws(ChunkIndexError) {
         try await inner.index.keep(stockRecord: stockRecord, of: member)
     }
+    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
+        try await holdings(after: key, limit: limit).map(\.key)
+    }
     func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await inner.index.holdings(after: key, limit: limit)
     }

@@ -83,6 +83,8 @@ final class Story: Sendable {
         settings.guardFor = profile.guardFor
         settings.compressionLevel = 1
         settings.memoryMax = 8 << 20
+        // In a third of the worlds, so that every fault also meets the end of a slice.
+        if profile.actions % 3 == 0 { settings.checkpointInterval = .milliseconds(20) }
         settings.auditBatchBytes = profile.auditBatchBytes
         settings.stockFrom = profile.stockFrom
         settings.chunkSizes =

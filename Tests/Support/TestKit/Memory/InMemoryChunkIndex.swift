@@ -134,6 +134,9 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
             .compactMap { $0.value.max { $0.leaseUntil < $1.leaseUntil } }.filter { $0.leaseUntil < moment }
     }
 
+    package func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
+        try await holdings(after: key, limit: limit).map(\.key)
+    }
     package func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         Array(sorted { holding in key.map { holding.key > $0 } ?? true }.prefix(max(limit, 0)))
     }

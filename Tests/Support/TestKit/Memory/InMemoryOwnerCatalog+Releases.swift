@@ -10,6 +10,8 @@ extension InMemoryOwnerCatalog: ReleaseCatalog {
         }
     }
 
+    package func lastChunkNumber() async throws(CatalogError) -> Int { state.withLock { $0.numbers.values.max() ?? 0 } }
+
     package func chunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
         chunks(after: number, limit: limit, areSettled: true)
     }

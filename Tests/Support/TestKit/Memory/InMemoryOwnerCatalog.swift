@@ -252,7 +252,7 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
         }
     }
 
-    package func snapshots() async throws(CatalogError) -> [Snapshot] {
+    package func allSnapshots() async throws(CatalogError) -> [Snapshot] {
         state.withLock { Array($0.snapshots.values).inHistoryOrder }
     }
 

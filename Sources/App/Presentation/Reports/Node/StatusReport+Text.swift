@@ -43,6 +43,13 @@ extension OwnerStatus {
         var facts = Facts()
         facts.add(
             "snapshots", HumanText.number(snapshots) + (lastSnapshotAt.map { ", latest \(time.relative($0))" } ?? ""))
+        if isCheckingCatalog == true {
+            facts.add("catalog", "being checked after an unclean shutdown; prunes wait until then")
+        }
+        for partial in partialSnapshots ?? [] {
+            let size = "\(HumanText.count(partial.files, "file")) (\(HumanText.bytes(Int(partial.bytes))))"
+            facts.add("partial", "snapshot \(shortID(partial.id)) with \(size), \(time.relative(partial.createdAt))")
+        }
         facts.add("chunks", "\(HumanText.number(chunks)) (\(HumanText.bytes(Int(sealedBytes))) encrypted)")
         if snapshots > 0 {
             facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
@@ -154,6 +161,10 @@ extension HolderStatus {
     package var facts: Facts {
         var facts = Facts()
         if let problem { facts.add("store", problem) }
+        if let indexChecked {
+            facts.add(
+                "index", "being checked after an unclean shutdown (\(Int(indexChecked * 100)) %); peers are served")
+        }
         let trash = trashedChunks > 0 ? ", \(HumanText.number(trashedChunks)) more in the trash" : ""
         facts.add("for peers", "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(storedBytes)))\(trash)")
         facts.add(

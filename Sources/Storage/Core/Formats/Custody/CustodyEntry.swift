@@ -82,7 +82,7 @@ package struct SnapshotRecord: Hashable, Sendable {
 
     package init(_ snapshot: Snapshot) {
         self.init(
-            id: snapshot.id, set: snapshot.notes.set, manifest: snapshot.manifest.id,
+            id: snapshot.id, set: snapshot.notes.storedSet, manifest: snapshot.manifest.id,
             files: UInt64(clamping: snapshot.files), bytes: UInt64(clamping: snapshot.bytes))
     }
 }

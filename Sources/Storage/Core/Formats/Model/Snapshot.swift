@@ -26,6 +26,8 @@ package struct SnapshotNotes: Sendable, Equatable {
     package var tags: [String] = []
     /// No policy forgets it.
     package var isPinned = false
+    /// It has what an unfinished backup had read so far.
+    package var isPartial = false
 
     package init(set: String = "", tags: [String] = [], isPinned: Bool = false) {
         self.set = set

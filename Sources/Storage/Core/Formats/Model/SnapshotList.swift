@@ -129,7 +129,7 @@ extension WireWriter {
         put(UInt64(clamping: snapshot.directories))
         put(snapshot.bytes)
         put(UInt32(clamping: snapshot.problems))
-        put(short: snapshot.notes.set.utf8)
+        put(short: snapshot.notes.storedSet.utf8)
         put(snapshot.notes.tags.count, as: UInt8.self)
         for tag in snapshot.notes.tags { put(short: tag.utf8) }
         put(UInt8(snapshot.notes.isPinned ? 1 : 0))
@@ -157,7 +157,7 @@ extension WireReader {
             try integer(UInt64.self), try integer(UInt64.self), try integer(Int64.self)
         )
         let problems = try integer(UInt32.self)
-        var notes = SnapshotNotes(set: try text())
+        var notes = SnapshotNotes(storedSet: try text())
         for _ in 0..<(try integer(UInt8.self)) { notes.tags.append(try text()) }
         let pinned = try integer(UInt8.self)
         guard pinned <= 1 else { throw .outOfRange("pin of a snapshot") }

@@ -25,6 +25,8 @@ package protocol ReleaseCatalog: Sendable {
     /// Small numbers that stand for chunks, so that a large set of them takes little room. They rise as chunks come in, and stay as
     /// long as their chunks do. Unknown chunks are absent.
     func numbers(of chunks: [ChunkID]) async throws(CatalogError) -> [ChunkID: Int]
+    /// The highest of those numbers; 0 without any chunk.
+    func lastChunkNumber() async throws(CatalogError) -> Int
     /// In order of number, without pieces. Those that came in after the newest snapshot was added are left out: a backup that was interrupted goes on
     /// from them.
     func chunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk]

@@ -97,8 +97,8 @@ package protocol SnapshotCatalog: Sendable {
     ) async throws(CatalogError) -> Bool
     /// Snapshots that were forgotten, in order of their numbers. After a lease's longest time nobody remembers them.
     func forgotten() async throws(CatalogError) -> [ForgottenSnapshot]
-    /// `inHistoryOrder`.
-    func snapshots() async throws(CatalogError) -> [Snapshot]
+    /// With the partial ones, `inHistoryOrder`.
+    func allSnapshots() async throws(CatalogError) -> [Snapshot]
     func head() async throws(CatalogError) -> HeadRecord?
     /// Every head of this owner's history, the newest included; in order.
     func history() async throws(CatalogError) -> [HeadMark]
@@ -142,6 +142,9 @@ package protocol SnapshotCatalog: Sendable {
 }
 
 extension SnapshotCatalog {
+    /// Those of finished backups. Only they count for retention, schedules and status.
+    package func snapshots() async throws(CatalogError) -> [Snapshot] { try await allSnapshots().complete }
+
     /// The same where key ring and custody log stay as they are.
     package func advance(
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>,

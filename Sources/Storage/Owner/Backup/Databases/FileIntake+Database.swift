@@ -20,7 +20,8 @@ extension FileIntake {
     /// - Parameter entry: as it was listed.
     /// - Returns: with the stamp of the entry: what was written since is in the copy, too, and changes the stamp.
     func database(
-        _ entry: SourceEntry, at path: SystemPath, by copier: any DatabaseCopier, earlier: EarlierDatabase?
+        _ entry: SourceEntry, at path: SystemPath, by copier: any DatabaseCopier, earlier: EarlierDatabase?,
+        _ breaks: FileBreak
     ) async throws -> TakenFile {
         let copy = try await copier.copy(path)
         let size = copy.file.stamp.size
@@ -37,7 +38,7 @@ extension FileIntake {
         } else {
             // Both read all of it. If it is damaged, what was placed meanwhile is let go of by the next `prune`.
             async let check = copy.check()
-            let (runs, traces) = try await pages(of: copy, at: path, earlier: earlier)
+            let (runs, traces) = try await pages(of: copy, at: path, earlier: earlier, breaks)
             let warning = try await check
             taken = TakenFile(runs: runs, size: size, attributes: entry.attributes, stamp: entry.stamp, note: warning)
             taken.database = traces
@@ -48,7 +49,7 @@ extension FileIntake {
     }
 
     private func pages(
-        of copy: DatabaseCopy, at path: SystemPath, earlier: EarlierDatabase?
+        of copy: DatabaseCopy, at path: SystemPath, earlier: EarlierDatabase?, _ breaks: FileBreak
     ) async throws -> (runs: [PendingSegment], traces: DatabaseTraces) {
         let size = copy.file.stamp.size
         var whole = SHA256Hasher()
@@ -56,6 +57,7 @@ extension FileIntake {
         var reuse = PageReuse(earlier?.segments ?? [])
         var cutting = FileCutter(cutter, path: path)
         var runs: [PendingSegment] = []
+        var saved = 0
         let unit = hashes.unit
         var following = try await PageStep(of: copy.file, at: 0, unit: unit)
         while !following.bytes.isEmpty {
@@ -83,6 +85,9 @@ extension FileIntake {
             cutting.take(changed, of: ranges)
             for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &runs) }
             following = try await next
+            guard breaks.isDue() else { continue }
+            try await breaks.take(runs[saved...], nil)
+            saved = runs.count
         }
         for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &runs) }
         runs += reuse.runs()

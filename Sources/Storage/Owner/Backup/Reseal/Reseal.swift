@@ -40,7 +40,7 @@ package struct Reseal: Sendable {
         let vault = try await context.vaults.keys(of: newest.id)
         var result = ResealResult()
         // What several sets share lies as the first of them wants it.
-        let snapshots = try await context.catalog.snapshots().reversed()
+        let snapshots = try await context.catalog.allSnapshots().reversed()
         for snapshot in snapshots.sorted(by: { settings($0).spare > settings($1).spare }) {
             guard try await isOf(earlier, snapshot) else { continue }
             let moved = try await move(snapshot, from: earlier, to: vault)

@@ -26,9 +26,13 @@ extension OwnerContext {
     }
 
     package func keep<Record: Observation>(_ record: Record, of series: Series) async throws(CatalogError) {
+        try await keep(record, of: series.key)
+    }
+
+    func keep<Record: Observation>(_ record: Record, of subject: String) async throws(CatalogError) {
         var writer = WireWriter()
         record.write(to: &writer)
-        try await catalog.keep(writer.bytes, as: Record.kind, of: series.key)
+        try await catalog.keep(writer.bytes, as: Record.kind, of: subject)
     }
 }
 

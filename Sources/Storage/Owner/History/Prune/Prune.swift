@@ -22,9 +22,14 @@ package enum PruneError: Error, Sendable, Equatable {
 /// history or place chunks meanwhile.
 package struct Prune: Sendable {
     private let context: OwnerContext
+    private let running: Set<String>
     private static let batch = 512
 
-    package init(_ context: OwnerContext) { self.context = context }
+    /// - Parameter running: the keys of the series whose backups are between two slices.
+    package init(_ context: OwnerContext, running: Set<String> = []) {
+        self.context = context
+        self.running = running
+    }
 
     /// - Parameters:
     ///   - isDry: changes nothing.
@@ -43,7 +48,8 @@ package struct Prune: Sendable {
             try await wanted.add(head)
         }
         try await wanted.addCustody()
-        for snapshot in try await context.catalog.snapshots() { try await wanted.add(snapshot) }
+        for snapshot in try await context.catalog.allSnapshots() { try await wanted.add(snapshot) }
+        try await addUnfinished(to: &wanted, isDry: isDry, dropsStopped: dropsUnfinished)
         var result = PruneResult()
         var position = 0
         while true {
@@ -65,6 +71,17 @@ package struct Prune: Sendable {
             }
         }
         return result
+    }
+
+    private func addUnfinished(to wanted: inout WantedChunks, isDry: Bool, dropsStopped: Bool) async throws {
+        for (series, backup) in try await context.observed(UnfinishedBackup.self).sorted(by: { $0.key < $1.key }) {
+            let isAbandoned = dropsStopped || context.time.now.since(backup.savedAt) > UnfinishedBackup.keptFor
+            if running.contains(series) || !isAbandoned {
+                try await wanted.add(backup, files: context.fileProgress(of: series))
+            } else if !isDry {
+                try await context.dropUnfinishedBackup(of: series)
+            }
+        }
     }
 
     private func unknownRecord() async throws(CatalogError) -> String? {

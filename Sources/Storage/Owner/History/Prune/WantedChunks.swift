@@ -20,11 +20,28 @@ package struct WantedChunks: Sendable {
     /// - Throws: `ChunkUnavailable` when a manifest cannot be read: then it is not known what is wanted.
     package mutating func add(_ snapshot: Snapshot) async throws {
         guard try await isNew([snapshot.manifest]) else { return }
-        for part in try await reader.root(of: snapshot).parts where try await isNew(part) {
+        try await add(parts: reader.root(of: snapshot).parts)
+    }
+
+    /// - Parameter files: its progress in the files that it has not finished.
+    mutating func add(_ backup: UnfinishedBackup, files: [FileProgress]) async throws {
+        var backup = backup
+        backup.endSlice(at: try await context.catalog.lastChunkNumber())
+        for number in backup.uploads.joined() { marks.insert(number) }
+        try await add(parts: backup.parts)
+        try await mark(backup.chunks)
+        for file in files { try await mark(file.segments.map(\.chunk.id)) }
+    }
+
+    private mutating func add(parts: [[ChunkRef]]) async throws {
+        for part in parts where try await isNew(part) {
             try Task.checkCancellation()
-            let chunks = Set(try await reader.records(in: part).flatMap { $0.segments.map(\.chunk.id) })
-            for number in try await context.catalog.numbers(of: Array(chunks)).values { marks.insert(number) }
+            try await mark(reader.chunks(in: part))
         }
+    }
+
+    private mutating func mark(_ chunks: [ChunkID]) async throws(CatalogError) {
+        for number in try await context.catalog.numbers(of: chunks).values { marks.insert(number) }
     }
 
     /// Where the entries of the custody log lie, and what those name that count, or will.

@@ -142,6 +142,12 @@ actor CandidateSearch {
         return true
     }
 
+    /// Meets the holders that have come since a long run began.
+    func refresh() async throws {
+        guard context.time.uptime - lastLook >= .seconds(60) else { return }
+        try await look(within: nil)
+    }
+
     /// Looks again, but not all the time.
     func renew() async throws {
         guard context.time.uptime - lastLook >= .seconds(10) else { return }

@@ -140,6 +140,24 @@ package actor Placer {
     /// Holders that announced themselves, whether they have room or not.
     package var holders: Int { get async { await search.holders } }
 
+    /// Returns once every order so far is settled, with what has come of them. None may be placed meanwhile.
+    func flush() async throws -> PlacementSummary {
+        while queued > 0 { try await context.time.sleep(for: .milliseconds(20)) }
+        try await stopIfOutOfSpace()
+        await dropSurplus()
+        // They would grow for as long as a holder is away.
+        incomplete = [:]
+        families = [:]
+        surplus = [:]
+        return summary
+    }
+
+    /// Goes on after `flush`, with the holders that are there by now.
+    func resume() async throws {
+        try await search.refresh()
+        quiet.end(now: context.time.uptime)
+    }
+
     /// No more orders: `run` returns when the last is settled.
     package func close() {
         closed = true

@@ -26,6 +26,16 @@ package struct PlacingRun: Sendable {
         stage = SealingStage(context, vault: vault, placer: placer, progress: progress)
     }
 
+    /// Returns once all that was submitted is stored. Nothing may be submitted until `resume`.
+    /// - Throws: `BackupError.unplaced`.
+    func flush() async throws {
+        try await stage.flush()
+        let failed = try await placer.flush().failed
+        guard failed == 0 else { throw BackupError.unplaced(chunks: failed) }
+    }
+
+    func resume() async throws { try await placer.resume() }
+
     private enum Part<Value: Sendable>: Sendable {
         case produced(Value)
         case placed(PlacementSummary)

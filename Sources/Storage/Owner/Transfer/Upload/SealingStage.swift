@@ -49,6 +49,13 @@ package final class SealingStage: Sendable {
         return slot
     }
 
+    /// Returns once all that was submitted is with the placer.
+    func flush() async throws {
+        let whole = Self.share(of: context.settings.memoryMax)
+        try await gate.enter(whole)
+        gate.leave(whole)
+    }
+
     package func close() { jobs.close() }
 
     /// Whoever reads waits for those who place.

@@ -13,14 +13,14 @@ package struct ForgetRequest: Operation {
 
     package func check(in node: NodeServices) async throws {
         let context = try node.owner().context
-        _ = try chosen(among: await context.catalog.snapshots(), now: context.time.now)
+        _ = try chosen(among: await context.catalog.allSnapshots(), now: context.time.now)
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetReport {
         let owner = try node.owner()
-        let all = try await owner.context.catalog.snapshots()
+        let all = try await owner.context.catalog.allSnapshots()
         let chosen = try chosen(among: all, now: owner.context.time.now)
-        let baselines = all.newestOfEach.flatMap { $0.baselines(among: all) }
+        let baselines = all.complete.newestOfEach.flatMap { $0.baselines(among: all.complete) }
         for last in chosen where baselines.contains(last) || last.notes.hold(at: owner.context.time.now) != nil {
             let text =
                 "this is the last snapshot with files that have since vanished from the source; "

@@ -25,7 +25,7 @@ package struct PinRequest: Operation {
     }
 
     private func chosen(_ owner: OwnerService) async throws -> [Snapshot] {
-        let all = try await owner.context.catalog.snapshots()
+        let all = try await owner.context.catalog.allSnapshots()
         return try snapshots.map { try SnapshotChoice.named($0, among: all, now: owner.context.time.now) }
     }
 }

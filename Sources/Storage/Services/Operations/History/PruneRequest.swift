@@ -23,6 +23,14 @@ package struct PruneRequest: Operation {
             try await owner.prune(
                 isDry: isDry, dropsUnfinished: dropsUnfinished == true, observer: OperationEvent.observer(emit))
         }
+        if dropsUnfinished == true {
+            for partial in try await owner.context.catalog.allSnapshots().partial {
+                let text =
+                    "partial snapshot \(partial.id.short) still keeps \(Wording.bytes(partial.bytes)); to free that too, "
+                    + "run `quloud forget \(partial.id.short)` and prune again"
+                emit(.note(NoteReport(isWarning: true, isNews: false, text: text)))
+            }
+        }
         let releases = isDry ? Releases() : try await owner.release()
         // Status is to show the space that this has freed.
         if dropsUnfinished == true, releases.released > 0 { _ = try await owner.lookAround() }

@@ -13,7 +13,10 @@ package struct SnapshotsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [SnapshotReport] {
         let catalog = try node.owner().context.catalog
-        let snapshots = areForgotten ? try await catalog.forgotten().map(\.snapshot) : try await catalog.snapshots()
-        return snapshots.map(SnapshotReport.init)
+        guard areForgotten else { return try await catalog.allSnapshots().map(SnapshotReport.init) }
+        let forgotten = try await catalog.forgotten().map(\.snapshot)
+        // A long backup replaces thousands of partial snapshots.
+        let newest = Set(forgotten.partial.newestOfEach.map(\.id))
+        return forgotten.filter { !$0.notes.isPartial || newest.contains($0.id) }.map(SnapshotReport.init)
     }
 }

@@ -11,7 +11,7 @@ package struct StatisticsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StatisticsReport {
         let owner = try node.owner()
-        let snapshots = try await owner.context.catalog.snapshots()
+        let snapshots = try await owner.context.catalog.allSnapshots()
         let shares = try await SnapshotShares(owner.context).run(snapshots)
         let rows = zip(snapshots, shares).map { snapshot, share in
             StatisticsReport.Row(

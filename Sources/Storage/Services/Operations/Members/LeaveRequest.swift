@@ -55,7 +55,7 @@ package struct LeaveRequest: Operation {
     }
 
     private func check(_ owner: OwnerService) async throws {
-        let count = try await owner.context.catalog.snapshots().count
+        let count = try await owner.context.catalog.allSnapshots().count
         guard count > 0 else { return }
         throw Failure(
             .partly, "cannot leave: this node has \(Wording.count(count, "snapshot")) stored only in this network",

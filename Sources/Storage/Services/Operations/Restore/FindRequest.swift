@@ -33,7 +33,9 @@ package struct FindRequest: Operation {
             }
             return pattern
         }
-        let snapshots = try await owner.context.catalog.snapshots().filter { set.isEmpty || $0.notes.set == set }
+        let snapshots = try await owner.context.catalog.allSnapshots().filter {
+            set.isEmpty || $0.notes.set == set || $0.notes.storedSet == set
+        }
         guard set.isEmpty || !snapshots.isEmpty else { throw DatedSelector.noSnapshots(of: set) }
         var listing = EntryListing(emit)
         try await ManifestSearch(owner.context).run(

@@ -37,7 +37,7 @@ package struct ReadRequest: Operation {
 
 extension OwnerService {
     func snapshot(named id: String) async throws -> Snapshot {
-        try SnapshotChoice.named(id, among: try await context.catalog.snapshots(), now: context.time.now)
+        try SnapshotChoice.named(id, among: try await context.catalog.allSnapshots(), now: context.time.now)
     }
 }
 

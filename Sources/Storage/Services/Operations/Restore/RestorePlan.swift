@@ -15,7 +15,7 @@ enum RestorePlan {
     /// inside another one keeps its own step, because the outer backup may have excluded it.
     static func everything(in snapshots: [Snapshot]) -> [Step] {
         var covered: Set<SystemPath> = []
-        let newest = snapshots.ofFiles.newestOfEach
+        let newest = snapshots.bestOfEachSeries.ofFiles.newestOfEach
         let own = newest.filter { $0.notes.importMark == nil }.flatMap(\.roots)
         return newest.reversed().compactMap { snapshot in
             // An archive of folders that Quloud backs up today would bring back files that were deleted years ago.

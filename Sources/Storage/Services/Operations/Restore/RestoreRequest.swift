@@ -32,7 +32,7 @@ package struct RestoreRequest: Operation {
     /// A snapshot that is not there would not be there with a broker either.
     package func check(in node: NodeServices) async throws {
         let context = try node.owner().context
-        let known = try await context.catalog.snapshots()
+        let known = try await context.catalog.allSnapshots()
         _ = try SnapshotChoice.named(all == true ? "latest" : snapshot, among: known, now: context.time.now)
     }
 
@@ -51,7 +51,7 @@ package struct RestoreRequest: Operation {
             group.addTask { try await warnOfNewer(than: known.snapshot, of: owner, emit: emit) }
             var report = try await restore(known, in: node, emit: emit)
             if paths.isEmpty {
-                let all = try await owner.context.catalog.snapshots()
+                let all = try await owner.context.catalog.allSnapshots()
                 let meant = snapshot == "latest" ? all : all.filter { $0.notes.set == known.snapshot.notes.set }
                 let others = RestorePlan.leftOut(by: known.snapshot, of: meant)
                 report.leftOut = others.isEmpty ? nil : others
@@ -82,7 +82,7 @@ package struct RestoreRequest: Operation {
     /// One snapshot that cannot be read does not keep the others from being restored.
     private func restoreAll(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
         let owner = try node.owner()
-        let snapshots = try await owner.context.catalog.snapshots()
+        let snapshots = try await owner.context.catalog.allSnapshots()
         let latest = try SnapshotChoice.named("latest", among: snapshots, now: owner.context.time.now)
         try await warnOfNewer(than: latest, of: owner, unlessKnown: false, emit: emit)
         var total = RestoreReport(
