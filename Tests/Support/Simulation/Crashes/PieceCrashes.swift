@@ -113,7 +113,13 @@ package final class PieceCrashes: Sendable {
 
     /// What a running node does by itself.
     private func converge(_ owner: OwnerService) async throws {
-        guard try await backUp(owner).isProtected else { return complain("a backup after it is not protected") }
+        var backup = try await backUp(owner)
+        // The audit of a holder that has reported a loss was cut short. Until it ends, those copies rightly do not count.
+        if !backup.isProtected, try await catalog.summary().replicas.suspect > 0 {
+            _ = try await owner.audit(.due, observer: { _ in })
+            backup = try await backUp(owner)
+        }
+        guard backup.isProtected else { return complain("a backup after it is not protected") }
         for _ in 0..<2 {
             scheduler.pass(.seconds(2 * 86_400))
             _ = try await owner.audit(.all(on: nil), observer: { _ in })
