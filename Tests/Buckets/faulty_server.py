@@ -96,10 +96,18 @@ class Handler(BaseHTTPRequestHandler):
         elif self.command == "PUT":
             objects[path] = body
             self.reply(200, headers=ETAG)
+        elif path in objects and self.headers["Range"]:
+            self.send_part(objects[path], *map(int, self.headers["Range"].removeprefix("bytes=").split("-")))
         elif path in objects:
             self.reply(200, objects[path], ETAG)
         else:
             self.refuse(404, "NoSuchKey")
+
+    def send_part(self, content, first, last):
+        if part := content[first:last + 1]:
+            self.reply(206, part, ETAG | {"Content-Range": f"bytes {first}-{first + len(part) - 1}/{len(content)}"})
+        else:
+            self.refuse(416, "InvalidRange")
 
     def list(self, bucket, query, fault):
         size, after = query.get("continuation-token", f"0+& ={query.get('start-after', '')}").split("+& =")

@@ -68,7 +68,7 @@ def exercise(nodes):
         same(f"{owner.name} is protected", owner.one("backup", files_of(owner))["isProtected"], True)
         prove(owner)
 
-    # From 32 missing blobs on, a holder suspects its volume and admits no loss.
+    # From 32 missing files on, a holder suspects its volume and admits no loss.
     for blob in glob.glob(f"{nodes[2].data}/blobs/??/*")[:24]:
         os.unlink(blob)
     for owner in owners:
@@ -146,13 +146,13 @@ def upgrades_in_the_middle_of_a_backup():
     anna.start()
 
     def blobs():
-        return sum(len(glob.glob(f"{node.data}/blobs/??/*")) for node in nodes)
+        return sum(os.path.getsize(file) for node in nodes for file in glob.glob(f"{node.data}/blobs/??/*"))
 
     def begin():
         before = blobs()
         backup = subprocess.Popen([anna.program, "backup", files_of(anna), "--config", anna.config], env=anna.environment(),
                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        until("chunks arrive", lambda: blobs() >= before + 4)
+        until("chunks arrive", lambda: blobs() >= before + 1_000_000)
         same("the backup is under way", backup.poll(), None)
         return backup
 

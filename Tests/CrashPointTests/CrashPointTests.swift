@@ -14,8 +14,8 @@ import Testing
         #expect(report.recovered > 0)
     }
 
-    @Test(arguments: [true, false]) func holder(unnamedFiles: Bool) async throws {
-        try await check(CrashPoints(HolderSubject(unnamedFiles: unnamedFiles), budget: 12))
+    @Test(arguments: [true, false]) func holder(punches: Bool) async throws {
+        try await check(CrashPoints(HolderSubject(punches: punches), budget: 12))
     }
 
     @Test func newStore() async throws { try await check(CrashPoints(FreshStoreSubject(), budget: 5)) }

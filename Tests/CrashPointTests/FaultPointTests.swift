@@ -46,19 +46,19 @@ import Testing
             // SQLite syncs the folder for a log whose name is durable already, and overlooks failures.
             !struck.path.isEmpty,
             // A blob that found no room costs nothing but itself.
-            struck.error != ENOSPC || !struck.path.hasPrefix("blobs/tmp")
+            struck.error != ENOSPC || !struck.path.hasPrefix("blobs/") || struck.path.count < 64
         else { return [] }
         let later = HolderSubject.stores.filter { $0 > during }
         return later.filter { outcome.failures[$0] == nil }.map { "action \($0) was accepted after a failed sync" }
     }
 
     @Test(.serialized, arguments: Fault.allCases) func holder(fault: Fault) async throws {
-        try await check(HolderSubject(unnamedFiles: fault == .eio), fault, budget: 5, inspect: takesNoMore)
+        try await check(HolderSubject(punches: fault == .eio), fault, budget: 5, inspect: takesNoMore)
     }
 
     /// Every one of the script, and some of the 258 that opening makes, on as many directories that are alike.
     @Test(.serialized, arguments: [Fault.eio, .enospc]) func everySyncOfTheHolder(fault: Fault) async throws {
-        let subject = HolderSubject(unnamedFiles: fault == .enospc)
+        let subject = HolderSubject(punches: fault == .enospc)
         try await check(subject, fault, kinds: [.sync], budget: 54, inspect: takesNoMore)
     }
 

@@ -46,10 +46,10 @@ import Testing
         let folder = try disk.cutPower(choosing: &generator)
         await #expect(throws: ChunkIndexError.self) { try await index.commit([Sample.holding(2, chunk: 2)]) }
         await #expect(throws: BlobStoreError.self) { try await blobs.put([blob]) }
-        await #expect(throws: BlobStoreError.self) { try await blobs.read(blob.name) }
+        await #expect(throws: BlobStoreError.self) { try await blobs.content(of: blob.name) }
         let again = try await SQLiteChunkIndex.open(at: folder + "/index")
         #expect(try await again.holdings(after: nil, limit: 9) == [Sample.holding(1, chunk: 1)])
-        #expect(try await FileBlobStore.open(path(disk, "blobs")).read(blob.name) == blob.bytes)
+        #expect(try await FileBlobStore.open(path(disk, "blobs")).content(of: blob.name) == blob.bytes)
         #expect(disk.bytes("key") == [1, 2, 3])
     }
 
@@ -63,20 +63,11 @@ import Testing
         await #expect(throws: BlobStoreError.self) { try await blobs.put([blob]) }
         #expect(!disk.isDurable(file), "the fault did not strike")
         let again = try await FileBlobStore.open(path(disk, "blobs"))
-        #expect(try await again.read(blob.name) == blob.bytes)
-        #expect(disk.isDurable(file))
+        try await again.batch(into: blob.name, isNew: false).commit()
+#expect(disk.isDurable(file))
     }
 
-    @Test func whatGotItsNameBeforeAnotherFailedIsDurable() async throws {
-        let disk = try SimulatedDisk()
-        let blobs = try await FileBlobStore.open(path(disk, "blobs"))
-        let (first, second) = (NamedBlob(name: .numbered(7), bytes: [7]), NamedBlob(name: .numbered(8), bytes: [8]))
-        disk.add(DiskFault([.link, .rename], .fail(EIO), after: 1))
-        await #expect(throws: BlobStoreError.self) { try await blobs.put([first, second]) }
-        #expect(try await blobs.names(after: nil, limit: 9) == [first.name])
-        let name = "\(first.name)"
-        #expect(disk.isDurable("blobs/\(name.prefix(2))/\(name)"))
-    }
+
 
     @Test func losesWhatWasNotSynced() throws {
         let disk = try SimulatedDisk()

@@ -40,7 +40,7 @@ import Testing
         let documents = try Documents(at: folder.path + "/documents", megabytes: 40)
         try await owner.run("backup", documents.path, losing: broker, after: .seconds(1))
         try await owner.run("audit", "--all", losing: broker, after: .milliseconds(100))
-        for blob in nodes[1].blobs { unlink(blob) }
+        for pack in nodes[1].packs { unlink(pack) }
         #expect(try await owner.run("audit", "--all").exit == .code(4))
         try await owner.run("heal", losing: broker, after: .milliseconds(200))
         try await owner.run(

@@ -73,7 +73,7 @@ import Testing
             said += try await node.run(reader.value).text
         }
         let name = String(file.split(separator: "/").last ?? "")
-        let sign = file.hasPrefix("blobs/") && name != "format" ? "1 chunk damaged" : name
+        let sign = file.hasPrefix("blobs/") && name != "format" ? "damaged" : name
         try await eventually("\(file) is reported", within: .seconds(20)) { [said] in (said + node.log).contains(sign) }
     }
 

@@ -33,9 +33,8 @@ import Testing
             try await fleet.owner.start()
             try #require(try await fleet.owner.run("pause", "1h").exit == .code(0))
             #expect(try await isRestorable() == true)
-            let sizes = try fleet.holders[0].blobs.map { ($0, try Data(contentsOf: URL(filePath: $0)).count) }
-            unlink(try #require(sizes.max { $0.1 < $1.1 }).0)
-            let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
+            try #require(fleet.holders[0].blobs.max { $0.room < $1.room }).damage()
+let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
             #expect(restore.exit != .code(0), "\(restore)")
             #expect(try await isRestorable() == false)
         }

@@ -42,7 +42,7 @@ import Testing
             #expect(try await leaving.run("node", "retire").exit == .code(3))
             let retired = try await leaving.run("node", "retire", "--force")
             #expect(retired.exit == .code(0) && retired.text.contains("deleted"), "\(retired)")
-            #expect(leaving.blobs.isEmpty)
+            #expect(leaving.packs.isEmpty)
             await leaving.stop()
             #expect(try await fleet.owner.run("audit", "--all").exit == .code(0))
             let restored = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")

@@ -71,8 +71,7 @@ import Testing
     private func heal(_ outage: Outage, _ fleet: Fleet, _ owner: Node, _ proxy: LinkProxy) async throws {
         let held = fleet.holders.filter { $0.blobs.count > 4 }
         let harmed = try #require(held.first)
-        // Not so many that the holder suspects its volume.
-        for blob in harmed.blobs.prefix(12) { unlink(blob) }
+        for blob in harmed.blobs.prefix(12) { try blob.damage() }
         let found = try await owner.run("audit", "--json")
         #expect(found.exit == .code(4), "\(found)")
         let healed = try await running(

@@ -106,7 +106,7 @@ import Testing
             #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
             await fleet.owner.stop()
             // A link to itself cannot be opened, even by root, and is not a missing file.
-            let blobs = fleet.holders[0].blobs
+            let blobs = fleet.holders[0].packs
             for blob in blobs { #expect(rename(blob, blob + ".away") == 0 && symlink(blob, blob) == 0) }
             try fleet.folder.write("words", fleet.words.joined(separator: " "))
             let new = Node(

@@ -79,19 +79,11 @@ import Testing
         let kept = try await fleet.replicas()
         let order = fleet.holders.sorted { kept[$0.name, default: 0] < kept[$1.name, default: 0] }.suffix(3)
         let (rotten, lazy, dead) = (order[order.startIndex], order[order.startIndex + 1], order[order.startIndex + 2])
-        func size(_ path: String) throws -> Int {
-            try #require(FileManager.default.attributesOfItem(atPath: path)[.size] as? Int)
-        }
-        let deleted = lazy.blobs.prefix(3)
-        #expect(deleted.count == 3)
-        let sizes = try Set(deleted.map(size))
-        for path in deleted { unlink(path) }
-        // Of another size, so no replica of the same chunk: one copy at least is left of each.
-        let victim = try #require(try rotten.blobs.first { try !sizes.contains(size($0)) })
-        var bytes = try Data(contentsOf: URL(fileURLWithPath: victim))
-        bytes[bytes.count / 2] ^= 1
-        chmod(victim, 0o600)
-        try bytes.write(to: URL(fileURLWithPath: victim))
+        let harmed = lazy.blobs.prefix(3)
+        #expect(harmed.count == 3)
+        for blob in harmed { try blob.damage() }
+        // Of another chunk, so that one copy at least is left of each.
+        try #require(rotten.blobs.first { !harmed.map(\.chunk).contains($0.chunk) }).damage()
         await dead.stop(SIGKILL)
         return [lazy.name: 3, rotten.name: 1, dead.name: kept[dead.name, default: 0]]
     }

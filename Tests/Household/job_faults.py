@@ -22,6 +22,14 @@ def story(internet):
     yield from (getattr(faults, name) for name in vars(Faults) if not name.startswith("_"))
 
 
+def change_largest_blob(store):
+    blobs = [(len(part), pack, number) for pack in store.glob("??/*") for number, part in enumerate(pack.read_bytes().split(b"QLBL"))]
+    size, pack, number = max(blobs)
+    parts = [bytearray(part) for part in pack.read_bytes().split(b"QLBL")]
+    parts[number][size // 4] ^= 1
+    pack.write_bytes(b"QLBL".join(parts))
+
+
 def change_last_byte(file):
     content = file.read_bytes()
     file.write_bytes(content[:-1] + bytes([content[-1] ^ 1]))
@@ -210,7 +218,6 @@ class Faults:
         self.ada.write("~/more/numbers.txt", secrets.token_hex(100_000))
         self.ada.sudo("quloud backup --vault papers ~/more")
         self.ada.sudo("quloud requests")
-        blobs = [file for file in self.hub.path("/var/lib/quloud/blobs").glob("??/*") if file.is_file()]
-        change_last_byte(max(blobs, key=lambda file: file.stat().st_size))
-        # The holder puts a damaged blob aside, so the worker may only learn that nobody has it.
+        change_largest_blob(self.hub.path("/var/lib/quloud/blobs"))
+        # The holder withholds a damaged blob, so the worker may only learn that nobody has it.
         self.mia.sudo(RUN, (1, 3)).says("cannot fetch chunk")

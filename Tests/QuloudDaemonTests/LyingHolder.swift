@@ -54,13 +54,8 @@ struct LyingHolder: Sendable {
 }
 
 /// Takes everything and keeps nothing.
-private struct Forgetful: BlobStore {
-    func batch() -> any BlobBatch { CollectedBlobs(put: { _ in }) }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { nil }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {}
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {}
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { nil }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {}
-    func room() async throws(BlobStoreError) -> DiskRoom { DiskRoom(freeBytes: 1 << 40, totalBytes: 1 << 41) }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] { [] }
+private struct Forgetful: WrappedStore {
+    let wrapped: any BlobStore = InMemoryBlobStore()
+
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch { CollectedWrites(put: { _ in }) }
 }

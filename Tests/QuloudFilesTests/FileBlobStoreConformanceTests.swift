@@ -22,14 +22,11 @@ import Testing
         }
     }
 
-    /// Both ways to make a temporary file, whatever the file system at hand prefers.
-    @Test(arguments: BlobStoreConformance.allCases, [true, false])
-    func conforms(_ rule: BlobStoreConformance, unnamedFiles: Bool) async throws {
-        var calls = BlobCalls.system
-        calls.unnamedFiles = unnamedFiles
-        try await TestFolder.with { folder in
-            let open: @Sendable () async throws -> any BlobStore = { [calls] in
-                try await FileBlobStore.open(folder["blobs"], calls: calls)
+    @Test(arguments: BlobStoreConformance.allCases)
+func conforms(_ rule: BlobStoreConformance) async throws {
+try await TestFolder.with { folder in
+            let open: @Sendable () async throws -> any BlobStore = { 
+                try await FileBlobStore.open(folder["blobs"])
             }
             let path = String(decoding: folder["blobs"], as: UTF8.self)
             try await rule.check {

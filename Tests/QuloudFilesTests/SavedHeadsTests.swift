@@ -25,7 +25,8 @@ import Testing
             try await old.commit([Sample.holding(1, chunk: 1), Sample.holding(2, chunk: 2)])
             let saved = SavedHeads(old, in: place)
             for (number, (key, record)) in heads.enumerated() {
-                let voucher = HoldingKey.numbered(UInt64(number + 1))
+                // The first as a blob from before format 4 vouches.
+let voucher = Voucher(.numbered(UInt64(number + 1)), of: number == 0 ? nil : .numbered(2))
                 #expect(
                     try await saved.keep(
                         record, for: key, vouchedBy: [voucher], replacing: nil, at: Timestamp(seconds: 1)))

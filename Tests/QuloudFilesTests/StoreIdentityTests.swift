@@ -28,7 +28,7 @@ import Testing
             #expect(try await FileBlobStore.open(folder["blobs"]).id == store.id)
             try folder.directory().rename(Array("blobs".utf8), in: folder.directory(), to: Array("elsewhere".utf8))
             let moved = try await FileBlobStore.open(folder["elsewhere"], expecting: store.id)
-            #expect(try await moved.read(.numbered(1)) == [1])
+            #expect(try await moved.content(of: .numbered(1)) == [1])
             #expect(try await FileBlobStore.open(folder["other"]).id != store.id)
         }
     }
@@ -83,10 +83,10 @@ import Testing
             try folder.directory().rename(Array("blobs".utf8), in: folder.directory(), to: Array("away".utf8))
             try folder.folder("blobs")
             try await store.put([NamedBlob(name: .numbered(1), bytes: [1])])
-            #expect(try await store.read(.numbered(1)) == [1])
-            #expect(try await store.read(.numbered(2)) == nil)
+            #expect(try await store.content(of: .numbered(1)) == [1])
+            #expect(try await store.content(of: .numbered(2)) == nil)
             #expect(try folder.names("blobs").isEmpty)
-            #expect(try await FileBlobStore.open(folder["away"], expecting: store.id).read(.numbered(1)) == [1])
+            #expect(try await FileBlobStore.open(folder["away"], expecting: store.id).content(of: .numbered(1)) == [1])
         }
     }
 }

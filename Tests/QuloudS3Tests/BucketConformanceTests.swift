@@ -44,12 +44,12 @@ import Testing
 
     private func checkLongListing(_ server: TestServer) async throws {
         let (store, entropy) = (try await server.store(), SeededEntropy(seed: 1))
-        let names = (0..<1100).map { _ in HoldingKey.drawn(from: entropy) }.sorted()
-        try await store.write(names.map { NamedBlob(name: $0, bytes: [1]) })
-        #expect(try await store.names(after: nil, limit: 5000) == names)
-        #expect(try await store.names(after: names[20], limit: 1050) == Array(names[21..<1071]))
-        for position in (0..<20).map({ _ in HoldingKey.drawn(from: entropy) }) {
-            #expect(try await store.names(after: position, limit: 9) == Array(names.filter { $0 > position }.prefix(9)))
+        let names = (0..<1100).map { _ in PackID.drawn(from: entropy) }.sorted()
+        try await store.put(names.map { NamedBlob(name: $0, bytes: [1]) })
+        #expect(try await store.packs(after: nil, limit: 5000) == names)
+        #expect(try await store.packs(after: names[20], limit: 1050) == Array(names[21..<1071]))
+        for position in (0..<20).map({ _ in PackID.drawn(from: entropy) }) {
+            #expect(try await store.packs(after: position, limit: 9) == Array(names.filter { $0 > position }.prefix(9)))
         }
     }
 
@@ -61,9 +61,9 @@ import Testing
             ("contains store", BucketBlobStore(try server.client(), id: StoreID(Bytes32()))),
         ]
         for (reason, store) in stores {
-            await expectAbsent(saying: reason) { try await store.read(.numbered(1)) }
-            await expectAbsent(saying: reason) { try await store.names(after: nil, limit: 1) }
-            await expectAbsent(saying: reason) { try await store.write([NamedBlob(name: .numbered(1), bytes: [1])]) }
+            await expectAbsent(saying: reason) { try await store.content(of: .numbered(1)) }
+            await expectAbsent(saying: reason) { try await store.packs(after: nil, limit: 1) }
+            await expectAbsent(saying: reason) { try await store.put([NamedBlob(name: .numbered(1), bytes: [1])]) }
         }
         let marker = BucketMarker(try server.client())
         #expect(try await marker.find(for: TestServer.node, expecting: nil) == TestServer.storeID)

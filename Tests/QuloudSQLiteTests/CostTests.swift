@@ -145,8 +145,8 @@ import Testing
             try await measure("group") { _ = try await index.hasGroup([3, 3], otherThan: .numbered(1)) }
             try await measure("usage") { _ = try await index.usage() }
             try await measure("expired") { _ = try await index.expired(of: nil, before: all, limit: 10) }
-            try await measure("page") { _ = try await index.holdings(after: .numbered(middle), limit: 10) }
-            try await measure("remove") { try await index.remove([.numbered(3)]) }
+            try await measure("page") { _ = try await index.holdings(in: index.packs(.after(.numbered(middle)), limit: 10).map(\.pack)) }
+            try await measure("remove") { try await index.lose([.numbered(3)]) }
             try await index.close()
             return costs
         }

@@ -113,7 +113,7 @@ import Testing
                 }
                 let isRemoval = entropy.unit() < 0.3
                 for one in [index, twin] as [any ChunkIndex] {
-                    if isRemoval { try await one.remove(holdings.map(\.key)) } else { try await one.commit(holdings) }
+                    if isRemoval { try await one.lose(holdings.map(\.key)) } else { try await one.commit(holdings) }
                 }
                 #expect(try await index.usage() == (try await twin.usage()), "round \(round)")
                 let moment = Timestamp(seconds: 450)

@@ -2,47 +2,68 @@
 
 Usage: damage.py BLOBS-OF-ONE BLOBS-OF-OTHER COUNT
 
-Deletes up to COUNT blobs of the first holder, and flips one bit in the middle of one blob of the second. The blob of the second
-has another size than any of the first: they are not replicas of the same chunk, whatever else is lost.
-Prints how many were deleted, and the blob with the flipped bit.
+Wipes up to COUNT blobs of the first holder, and flips one bit in one blob of the second, which is of another chunk.
+Prints how many were wiped, and the pack with the flipped bit.
 """
 
-import os
+import dataclasses
 import sys
+from pathlib import Path
+
+BLOCK, HEADER = 4096, 300
 
 
-def blobs(folder):
+@dataclasses.dataclass(frozen=True)
+class Blob:
+    pack: Path
+    offset: int
+    chunk: bytes
+
+    def wipe(self) -> None:
+        with self.pack.open("r+b") as file:
+            file.seek(self.offset)
+            file.write(bytes(HEADER))
+
+    def flip(self) -> None:
+        with self.pack.open("r+b") as file:
+            file.seek(self.offset + HEADER)
+            byte = file.read(1)[0]
+            file.seek(self.offset + HEADER)
+            file.write(bytes([byte ^ 0b0001_0000]))
+
+
+def blobs(folder: str | Path) -> list[Blob]:
+    """Each begins at a whole block with its magic, a version and its chunk's id."""
     found = []
-    for shard in sorted(os.listdir(folder)):
-        if len(shard) == 2:
-            found += [os.path.join(folder, shard, name) for name in sorted(os.listdir(os.path.join(folder, shard)))]
+    for pack in sorted(Path(folder).glob("??/*")):
+        with pack.open("rb", buffering=0) as file:
+            for offset in range(0, pack.stat().st_size, BLOCK):
+                file.seek(offset)
+                start = file.read(40)
+                if start.startswith(b"QLBL"):
+                    found.append(Blob(pack, offset, start[8:]))
     return found
 
 
-def choose(candidates, others, count):
-    """What to delete of the first, and what to falsify of the second holder."""
+def choose(candidates: list[Blob], others: list[Blob], count: int) -> tuple[list[Blob], Blob]:
+    """What to wipe of the first, and what to falsify of the second holder."""
     wanted = max(1, min(count, len(candidates) // 4))
     step = max(1, len(candidates) // wanted)
     # A small backup may need another choice.
-    for deleted in [candidates[::step][:wanted]] + [[path] for path in candidates]:
-        sizes = {os.path.getsize(path) for path in deleted}
-        victim = next((path for path in others if os.path.getsize(path) not in sizes), None)
-        if deleted and victim:
-            return deleted, victim
+    for wiped in [candidates[::step][:wanted]] + [[blob] for blob in candidates]:
+        chunks = {blob.chunk for blob in wiped}
+        victim = next((blob for blob in others if blob.chunk not in chunks), None)
+        if wiped and victim:
+            return wiped, victim
     sys.exit("damage: the holders keep too little for this story, back up something larger")
 
 
-def main(one, other, count):
-    deleted, victim = choose(blobs(one), blobs(other), count)
-    for path in deleted:
-        os.unlink(path)
-    os.chmod(victim, 0o600)
-    with open(victim, "r+b") as file:
-        file.seek(os.path.getsize(victim) // 2)
-        byte = file.read(1)[0]
-        file.seek(-1, os.SEEK_CUR)
-        file.write(bytes([byte ^ 0b0001_0000]))
-    print(len(deleted), victim)
+def main(one: str, other: str, count: int) -> None:
+    wiped, victim = choose(blobs(one), blobs(other), count)
+    for blob in wiped:
+        blob.wipe()
+    victim.flip()
+    print(len(wiped), victim.pack)
 
 
 if __name__ == "__main__":

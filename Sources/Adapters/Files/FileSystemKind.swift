@@ -74,9 +74,7 @@ package enum FileSystemKind: Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-    /// Whether a file that was synced before it got its first name is durable once that name's directory is synced.
-    /// Btrfs leaves files without a name out of its log, and others were not looked at.
-    var keepsUnnamedFiles: Bool { self == .ext4 || self == .xfs }
+
 
     /// Whether to go past the page cache is known to be cheap. Over a network, or through a program, each call would wait for long.
     var bypassesCacheWell: Bool { self == .ext4 || self == .xfs }

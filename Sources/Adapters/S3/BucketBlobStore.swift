@@ -1,39 +1,46 @@
 import QuloudCore
-import Synchronization
 
-/// Blobs as objects, named like the files of a blob directory so that any S3 tool can move a store.
+/// Packs as objects, named like the files of a blob directory so that any S3 tool can move a store.
 ///
-/// The marker is checked before every change, and before a blob is called gone or a listing is believed.
+/// The marker is checked before every change, and before a pack is called gone or a listing is believed.
 package struct BucketBlobStore: BlobStore {
-    package static let blobSizeMax = Limits.sealedChunkSizeMax + 64 * 1024
+    
 
     private let client: S3Client
     package let id: StoreID
 
     package init(_ client: S3Client, id: StoreID) { (self.client, self.id) = (client, id) }
 
-    package func batch() -> any BlobBatch { BucketBatch { blobs throws(BlobStoreError) in try await write(blobs) } }
+    package var appends: Bool { false }
 
-    package func write(_ blobs: [NamedBlob]) async throws(BlobStoreError) {
-        try await change(blobs) { blob throws(BlobStoreError) in try await client.put(Self.key(blob.name), blob.bytes) }
+    package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        BucketBatch(isNew: isNew) { bytes throws(BlobStoreError) in try await write(bytes, as: pack) }
     }
 
-    package func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await content(Self.key(name)) }
-
-    package func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try await content("quarantine/\(name)")
+    package func write(_ bytes: [UInt8], as pack: PackID) async throws(BlobStoreError) {
+        try await BucketMarker(client).requireCurrent(id)
+        try await client.put(Self.key(pack), bytes)
     }
 
-    package func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {
-        try await change(Array(Set(names))) { name throws(BlobStoreError) in try await client.delete(Self.key(name)) }
+    package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        try await part(count, at: place)?.bytes
     }
 
-    package func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
-        try await move(Self.key(name), to: "quarantine/\(name)")
+    package func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
+        try await part(1, at: BlobPlace(pack, at: 0))?.objectSize
     }
 
-    package func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {
-        try await move("quarantine/\(name)", to: Self.key(name))
+    package func punch(_ holes: [Range<Int64>], in pack: PackID) -> Bool { false }
+
+    package func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        try await change(Array(Set(packs))) { pack throws(BlobStoreError) in try await client.delete(Self.key(pack)) }
+    }
+
+    package func quarantine(_ pack: PackID) async throws(BlobStoreError) {
+        try await requirePresent()
+        guard try await size(of: pack) != nil else { return }
+        try await client.copy(Self.key(pack), to: "quarantine/\(pack)")
+        try await client.delete(Self.key(pack))
     }
 
     /// S3 has no notion of free space, so only the holder's capacity limits the store.
@@ -44,9 +51,9 @@ package struct BucketBlobStore: BlobStore {
         return Self.unlimited
     }
 
-    package func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
+    package func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         let names = try await client.list(after: name.map(Self.key), limit: limit) { key in
-            HoldingKey(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? $0 : nil }
+            PackID(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? $0 : nil }
         }
         let sequence = (name.map { [$0] } ?? []) + names
         guard zip(sequence, sequence.dropFirst()).allSatisfy({ $0 < $1 }) else {
@@ -59,24 +66,14 @@ package struct BucketBlobStore: BlobStore {
 
     package func requirePresent() async throws(BlobStoreError) { try await BucketMarker(client).require(id) }
 
-    private static func key(_ name: HoldingKey) -> String { "\(name.description.prefix(2))/\(name)" }
+    private static func key(_ name: PackID) -> String { "\(name.description.prefix(2))/\(name)" }
 
-    private func content(_ key: String) async throws(BlobStoreError) -> [UInt8]? {
-        if let bytes = try await client.get(key) { return bytes }
+    private func part(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> S3Part? {
+        let key = Self.key(place.pack)
+        if let part = try await client.get(key, at: place.offset, count: count) { return part }
         try await requirePresent()
         // The store may have come back between the two requests.
-        return try await client.get(key)
-    }
-
-    private func move(_ key: String, to target: String) async throws(BlobStoreError) {
-        try await requirePresent()
-        do throws(BlobStoreError) {
-            guard try await client.get(key) != nil else { return }
-        } catch {
-            guard error.kind == .tooLarge else { throw error }
-        }
-        try await client.copy(key, to: target)
-        try await client.delete(key)
+        return try await client.get(key, at: place.offset, count: count)
     }
 
     /// Changes several objects at a time. After a failure, it starts no more and waits for those that run.
@@ -100,25 +97,3 @@ package struct BucketBlobStore: BlobStore {
     }
 }
 
-/// A batch that stays in memory until its commit, because an object is visible as soon as it is written.
-package final class BucketBatch: BlobBatch {
-    package typealias Write = @Sendable ([NamedBlob]) async throws(BlobStoreError) -> Void
-
-    /// Nil after the commit.
-    private let blobs = Mutex<[HoldingKey: NamedBlob]?>([:])
-    private let write: Write
-
-    package init(_ write: @escaping Write) { self.write = write }
-
-    package func add(_ blob: NamedBlob) throws(BlobStoreError) {
-        guard blob.bytes.count <= BucketBlobStore.blobSizeMax else {
-            throw BlobStoreError(.tooLarge, "blob \(blob.name.short) exceeds the maximum blob size")
-        }
-        guard blobs.withLock({ $0?[blob.name] = blob }) != nil else { throw .committedBefore }
-    }
-
-    package func commit() async throws(BlobStoreError) {
-        guard let added = blobs.withLock({ $0.take() }) else { throw .committedBefore }
-        try await write(Array(added.values))
-    }
-}

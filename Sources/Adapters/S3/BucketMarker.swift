@@ -4,12 +4,14 @@ import QuloudCore
 /// lets it recognise its bucket after losing its data directory, and keeps other nodes out.
 package struct BucketMarker: Sendable {
     private let client: S3Client
-    private static let heading = "quloud blobs 1\nstore "
+    private static let heading = "quloud blobs 2\nstore "
+    /// Of a store without packs.
+    private static let formerHeading = "quloud blobs 1\nstore "
 
     package init(_ client: S3Client) { self.client = client }
 
     package static func store(in bytes: [UInt8]) -> StoreID? {
-        guard bytes.starts(with: heading.utf8), bytes.last == UInt8(ascii: "\n") else { return nil }
+        guard bytes.starts(with: heading.utf8) || bytes.starts(with: formerHeading.utf8), bytes.last == UInt8(ascii: "\n") else { return nil }
         return StoreID(hex: String(decoding: bytes.dropFirst(heading.utf8.count).dropLast(), as: UTF8.self))
     }
 
@@ -36,7 +38,7 @@ package struct BucketMarker: Sendable {
     /// Writes what is missing, `format` last. Call `find` first.
     package func write(_ id: StoreID, for node: NodeID) async throws(BlobStoreError) {
         if try await client.get("node") != Self.claim(node) { try await client.put("node", Self.claim(node)) }
-        if try await store() == nil { try await client.put("format", Array("\(Self.heading)\(id)\n".utf8)) }
+        if try await store() == nil { try await client.put("format", Self.format(id)) }
     }
 
     func require(_ id: StoreID) async throws(BlobStoreError) {
@@ -45,6 +47,15 @@ package struct BucketMarker: Sendable {
         }
         guard found == id else { throw foreign(found, id) }
     }
+
+    /// The same before a pack is written. Older versions must not open the store from then on: they would quarantine it.
+    func requireCurrent(_ id: StoreID) async throws(BlobStoreError) {
+        guard try await client.get("format") != Self.format(id) else { return }
+        try await require(id)
+        try await client.put("format", Self.format(id))
+    }
+
+    private static func format(_ id: StoreID) -> [UInt8] { Array("\(heading)\(id)\n".utf8) }
 
     private func store() async throws(BlobStoreError) -> StoreID? {
         do throws(BlobStoreError) {
@@ -57,7 +68,7 @@ package struct BucketMarker: Sendable {
     }
 
     private static func howToRestore(_ id: StoreID) -> String {
-        "once all of the store's blobs are there, upload the output of `printf 'quloud blobs 1\\nstore \(id)\\n'` "
+        "once all of the store's blobs are there, upload the output of `printf 'quloud blobs 2\\nstore \(id)\\n'` "
             + "as that object"
     }
 

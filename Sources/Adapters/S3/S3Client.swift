@@ -9,6 +9,8 @@ package final class S3Client: Sendable {
     package let settings: S3Settings
     /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
     static let width = 8
+    /// The largest object that is read whole.
+    package static let objectMax = 1 << 20
     private let reading = BlockingPool(label: "quloud.s3.read", width: width)
     private let writing = BlockingPool(label: "quloud.s3.write", width: width)
     private let idle = Mutex<[S3Connection]>([])
@@ -26,10 +28,20 @@ package final class S3Client: Sendable {
 
     /// Nil only if the service says `NoSuchKey`: a missing bucket and a confused proxy also answer 404.
     package func get(_ key: String) async throws(BlobStoreError) -> [UInt8]? {
-        let request = S3Request(method: "GET", key: key, responseMax: BucketBlobStore.blobSizeMax)
+        let request = S3Request(method: "GET", key: key, responseMax: Self.objectMax)
         return try await send(request, to: "read") { response -> [UInt8]?? in
             if Self.isNoSuchKey(response) { return .some(nil) }
             return response.status == 200 && response.hasETag && response.isDelimited ? .some(response.body) : .none
+        }
+    }
+
+    /// Up to `count` bytes of an object. Nil as for the whole.
+    func get(_ key: String, at offset: Int64, count: Int) async throws(BlobStoreError) -> S3Part? {
+        var request = S3Request(method: "GET", key: key, responseMax: max(count, Self.objectMax))
+        request.headers["range"] = "bytes=\(offset)-\(offset + Int64(max(count, 1)) - 1)"
+        return try await send(request, to: "read") { response -> S3Part?? in
+            if Self.isNoSuchKey(response) { return .some(nil) }
+            return S3Part(response, at: offset, count: count).map { .some($0) }
         }
     }
 

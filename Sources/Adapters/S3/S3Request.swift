@@ -33,4 +33,5 @@ struct S3Response: Sendable {
     /// False if only the end of the connection ended the body, which may then be cut short.
     let isDelimited: Bool
     let retryAfter: Duration?
+    var contentRange: String?
 }

@@ -70,6 +70,15 @@ package final class Database {
         return element
     }
 
+    /// Hands over the rows of a query until `body` returns false. It may run other statements, but not this one.
+    func each(_ sql: String, _ values: Value..., body: (Row) throws(DatabaseError) -> Bool) throws(DatabaseError) {
+        try step(sql, values, each: body)
+    }
+
+    func each(_ sql: String, with values: [Value], body: (Row) throws(DatabaseError) -> Bool) throws(DatabaseError) {
+        try step(sql, values, each: body)
+    }
+
     /// How many rows the last `run` changed.
     package var changedRows: Int { Int(sqlite3_changes64(handle)) }
     /// The key of the row inserted last.

@@ -63,13 +63,13 @@ extension FileDescriptor {
     /// Makes content and metadata durable. After a failure nothing may be assumed of either; do not try again.
     package func sync() throws(Errno) { try retrying("fsync") { Int(fsync(number)) } }
 
-    /// Reserves room for `size` bytes; does nothing where the file system cannot.
-    package func allocate(_ size: Int64) throws(Errno) {
-        guard size > 0 else { return }
+    /// Gives a range's blocks back to the file system, after which it reads as zeros. False where that is not possible.
+    package func punchHole(_ range: Range<Int64>) throws(Errno) -> Bool {
         do {
-            try retrying("allocate") { Int(quloud_allocate(number, size)) }
+            try retrying("punch a hole") { Int(quloud_punch_hole(number, range.lowerBound, Int64(range.count))) }
+            return true
         } catch  where error.code == EOPNOTSUPP || error.code == ENOSYS {
-            return
+            return false
         }
     }
 

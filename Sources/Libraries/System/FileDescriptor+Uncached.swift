@@ -7,32 +7,33 @@ extension FileDescriptor {
     /// For less it is not worth waiting for the disk.
     private static let uncachedLeast = 64 << 10
 
-    /// Writes all of `bytes` at the file's start, past the page cache as far as the file system lets it. For what nobody reads soon: it
-    /// would only push out what others need. It is no more durable for that.
-    package func writeUncached(_ bytes: [UInt8]) throws(Errno) {
-        let done = bytes.count >= Self.uncachedLeast ? try writeBlocks(of: bytes) : 0
-        try write(bytes, from: done, count: bytes.count - done, at: Int64(done))
+    /// Writes `bytes` past the page cache as far as the file system lets it, and may fill their last block with zeros.
+    /// For what nobody reads soon: it would only push out what others need. It is no more durable for that.
+    package func writeUncached(_ bytes: [UInt8], at offset: Int64 = 0) throws(Errno) {
+        let done = bytes.count >= Self.uncachedLeast ? min(try writeBlocks(of: bytes, at: offset), bytes.count) : 0
+        try write(bytes, from: done, count: bytes.count - done, at: offset + Int64(done))
     }
 
-    /// The first `count` bytes as the disk has them, past the page cache as far as the file system lets it; fewer only at the end of the file.
-    package func readUncached(count: Int) throws(Errno) -> [UInt8] {
-        let start = count >= Self.uncachedLeast ? try readBlocks(count: count) : []
-        return start.count == count ? start : try read(at: 0, count: count)
+    /// `count` bytes as the disk has them, past the page cache as far as the file system lets it; fewer only at the end of the file.
+    package func readUncached(at offset: Int64 = 0, count: Int) throws(Errno) -> [UInt8] {
+        let start = count >= Self.uncachedLeast ? try readBlocks(at: offset, count: count) : []
+        return start.count == count ? start : try read(at: offset, count: count)
     }
 
     /// None where the file system wants it otherwise.
-    private func readBlocks(count: Int) throws(Errno) -> [UInt8] {
+    private func readBlocks(at offset: Int64, count: Int) throws(Errno) -> [UInt8] {
         try bypassingCache(blocks: (count + Self.block - 1) / Self.block) { (blocks) throws(Errno) in
-            let got = try retrying("read") { pread(number, blocks.baseAddress, blocks.count, 0) }
+            let got = try retrying("read") { pread(number, blocks.baseAddress, blocks.count, off_t(offset)) }
             return Array(UnsafeRawBufferPointer(rebasing: blocks.prefix(min(got, count))))
         } ?? []
     }
 
     /// Returns how many bytes were written: none where the file system wants it otherwise.
-    private func writeBlocks(of bytes: [UInt8]) throws(Errno) -> Int {
-        try bypassingCache(blocks: bytes.count / Self.block) { (blocks) throws(Errno) in
-            bytes.withUnsafeBytes { blocks.copyMemory(from: .init(rebasing: $0.prefix(blocks.count))) }
-            return try retrying("write") { pwrite(number, blocks.baseAddress, blocks.count, 0) }
+    private func writeBlocks(of bytes: [UInt8], at offset: Int64) throws(Errno) -> Int {
+        try bypassingCache(blocks: (bytes.count + Self.block - 1) / Self.block) { (blocks) throws(Errno) in
+            bytes.withUnsafeBytes { blocks.copyMemory(from: $0) }
+            blocks[bytes.count...].initializeMemory(as: UInt8.self, repeating: 0)
+            return try retrying("write") { pwrite(number, blocks.baseAddress, blocks.count, off_t(offset)) }
         } ?? 0
     }
 

@@ -35,8 +35,10 @@ struct FreshStoreSubject: CrashSubject {
             throw Broken("the index tells of another store than the blobs are")
         }
         var found: CrashLedger.Values = [:]
-        for name in try await opened.blobs.names(after: nil, limit: 9) {
-            found["blob \(name.number)"] = try await opened.blobs.read(name)
+        for name in try await opened.blobs.packs(after: nil, limit: 9) {
+            // What was not committed may be there in part.
+let bytes = try await opened.blobs.content(of: name)
+if bytes == HolderSubject.bytes(name.number) { found["blob \(name.number)"] = bytes }
         }
         try await opened.index.close()
         return found

@@ -1,99 +1,100 @@
+import QuloudHolder
+import QuloudCrypto
 import QuloudCore
 import QuloudFiles
 import QuloudSQLite
 import QuloudTestKit
 
-/// The holder's store path, in the order of `AcceptChunks`, `ExpireLeases` and the removal of damaged blobs.
+/// A holder that appends to packs and frees their space, with the services that the daemon uses.
 struct HolderSubject: CrashSubject {
     static let name = "holder"
-    /// Both ways of making a blob: a file without a name, and a temporary one.
-    let unnamedFiles: Bool
+    /// Without holes, freeing copies the live blobs to a new pack.
+    let punches: Bool
 
-    struct Opened: Sendable {
-        let blobs: FileBlobStore
-        let index: SQLiteChunkIndex
+    private struct WithoutHoles: WrappedStore {
+        let wrapped: any BlobStore
+        func punch(_ holes: [Range<Int64>], in pack: PackID) -> Bool { false }
     }
 
     func prepare(_ folder: String) async throws { _ = try await open(folder) }
 
-    func open(_ folder: String) async throws -> Opened {
-        var calls = BlobCalls.system
-        calls.unnamedFiles = unnamedFiles
-        let blobs = try await FileBlobStore.open(Array("\(folder)/blobs".utf8), calls: calls)
-        return Opened(blobs: blobs, index: try await SQLiteChunkIndex.open(at: "\(folder)/index"))
+    func open(_ folder: String) async throws -> HolderContext {
+        let blobs = try await FileBlobStore.open(Array("\(folder)/blobs".utf8))
+        let index = try await SQLiteChunkIndex.open(at: "\(folder)/index")
+        try await index.checkIntegrity()
+        var settings = HolderSettings()
+        settings.packBlobs = 5
+        return HolderContext(
+            keys: try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: 1, count: 32))), index: index,
+            heads: index, blobs: punches ? blobs : WithoutHoles(wrapped: blobs),
+            fabric: SimulatedFabric(time: SystemTime()).holder(), time: SystemTime(), entropy: SystemEntropy(),
+            settings: settings, isOwn: { _ in false }, note: { _ in })
     }
 
     static func bytes(_ key: UInt64) -> [UInt8] { Array(repeating: UInt8(key), count: 900 + Int(key) * 2500) }
 
     static func row(_ holding: Holding) -> [UInt8] { Array("\(holding)".utf8) }
 
-    func script() -> [CrashAction<Opened>] {
-        [store([1, 2, 3]), store([4]), trash(2), store([1]), remove([2]), quarantine(3), store([5, 6])]
+    func script() -> [CrashAction<HolderContext>] {
+        [store([1, 2, 3]), store([4]), store([5, 6]), remove([2]), store([7]), remove([1, 3, 4, 5]), store([8])]
     }
 
     /// The actions of the script that take chunks.
-    static let stores = [0, 1, 3, 6]
+    static let stores = [0, 1, 2, 4, 6]
 
     /// Each chunk counts by itself: there is no promise that a batch is seen as a whole.
-    private func store(_ keys: [UInt64]) -> CrashAction<Opened> {
-        var values: [String: [[UInt8]?]] = [:]
-        for key in keys {
-            values["blob \(key)"] = [Self.bytes(key)]
-            values["row \(key)"] = [Self.row(Sample.holding(key, chunk: key))]
-        }
-        return CrashAction(CrashChange(values)) { opened, _ in
-            try await opened.blobs.put(keys.map { NamedBlob(name: .numbered($0), bytes: Self.bytes($0)) })
-            try await opened.index.commit(keys.map { Sample.holding($0, chunk: $0) })
-        }
-    }
-
-    private func trash(_ key: UInt64) -> CrashAction<Opened> {
-        let trashed = Sample.holding(key, chunk: key, .trashed, trashedUntil: 5)
-        return CrashAction(CrashChange(["row \(key)": [Self.row(trashed)]], isAtomic: true)) { opened, _ in
-            try await opened.index.commit([trashed])
+    private func store(_ numbers: [UInt64]) -> CrashAction<HolderContext> {
+        let values = numbers.map { ("chunk \(Self.bytes($0).count)", [[1]] as [[UInt8]?]) }
+        return CrashAction(CrashChange(Dictionary(uniqueKeysWithValues: values))) { context, _ in
+            let context = context
+            try await PackWriter.using(context) { writer in
+                var holdings: [Holding] = []
+                for number in numbers {
+                    holdings.append(try await Self.wrapped(number, context).write(to: writer, for: .numbered(1)))
+                }
+                try await writer.commit(holdings)
+            }
         }
     }
 
-    private func remove(_ keys: [UInt64]) -> CrashAction<Opened> {
-        var values: [String: [[UInt8]?]] = [:]
-        for key in keys { (values["blob \(key)"], values["row \(key)"]) = ([nil], [nil]) }
-        return CrashAction(CrashChange(values)) { opened, _ in
-            // As the sweep does: what the index does not know as trashed stays.
-            let held = try await opened.index.holdings(of: keys.map { .numbered($0) }).values.joined()
-            guard held.allSatisfy({ $0.state == .trashed }) else { throw Broken("a holding is not in the trash") }
-            try await opened.blobs.remove(keys.map { .numbered($0) })
-            try await opened.index.remove(keys.map { .numbered($0) })
-        }
+    private static func wrapped(_ number: UInt64, _ context: HolderContext) throws -> WrappedChunk {
+        let (sealed, now) = (bytes(number), context.time.now)
+        let key = try Point(validating: context.keys.agreementKey.value)
+        let request = StoreRequest(
+            chunk: SealedChunk.id(of: sealed), node: nil, size: sealed.count, slot: 0, lease: .zero, guardFor: .zero,
+            retrievalKey: key, ownershipKey: key, mailbox: .numbered(1), excluded: [], issued: now, expires: now)
+        return try WrappedChunk(
+            sealed, chunk: request.chunk, terms: HoldingTerms(request: request, leaseUntil: now, storedAt: now),
+            guardedUntil: nil, by: context.keys)
     }
 
-    private func quarantine(_ key: UInt64) -> CrashAction<Opened> {
-        let damaged = Sample.holding(key, chunk: key, .damaged)
-        let change = CrashChange(["blob \(key)": [nil], "row \(key)": [Self.row(damaged)]])
-        return CrashAction(change) { opened, _ in
-            // Marked first, so that nothing is vouched for that is gone.
-            try await opened.index.commit([damaged])
-            try await opened.blobs.quarantine(.numbered(key))
+    private func remove(_ numbers: [UInt64]) -> CrashAction<HolderContext> {
+        let values = numbers.map { ("chunk \(Self.bytes($0).count)", [nil] as [[UInt8]?]) }
+        return CrashAction(CrashChange(Dictionary(uniqueKeysWithValues: values))) { context, _ in
+            let held = try await context.index.holdings(of: numbers.map { SealedChunk.id(of: Self.bytes($0)) })
+            guard held.count == numbers.count else { throw Broken("a chunk was not stored") }
+            try await context.index.remove(Array(held.values.joined()))
+            try await FreeSpace(context).run(isUrgent: true)
         }
     }
 
     func recover(_ folder: String) async throws -> CrashLedger.Values {
-        let opened = try await open(folder)
-        try await opened.index.checkIntegrity()
+        let context = try await open(folder)
+        _ = try await RebuildIndex(context).run()
+        try await FreeSpace(context).run(isUrgent: true)
         var found: CrashLedger.Values = [:]
-        for name in try await opened.blobs.names(after: nil, limit: 100) {
-            found["blob \(name.number)"] = try await opened.blobs.read(name)
-        }
-        let holdings = try await opened.index.holdings(after: nil, limit: 100)
+        let holdings = try await context.index.holdings(after: nil, limit: 100)
         for holding in holdings {
-            found["row \(holding.key.number)"] = Self.row(holding)
-            // Whatever is vouched for is there.
-            if holding.state == .stored, found["blob \(holding.key.number)"] == nil {
-                throw Broken("a row says that blob \(holding.key.number) is stored")
+            guard holding.state == .stored, try await context.isIntact(holding) else {
+                throw Broken("the blob of chunk \(holding.size) is not as its row says")
             }
+            found["chunk \(holding.size)"] = [1]
         }
-        let usage = try await opened.index.usage()
+        let usage = try await context.index.usage()
         guard usage.chunks == holdings.count, usage.storedBytes == holdings.reduce(0, { $0 + Int64($1.storedSize) })
         else { throw Broken("the usage is not the sum of the rows") }
+        let packs = try await context.blobs.packs(after: nil, limit: 100)
+        guard Set(packs) == Set(holdings.map(\.place.pack)) else { throw Broken("a pack without holdings is left") }
         return found
     }
 }

@@ -31,7 +31,7 @@ struct IndexSubject: CrashSubject {
     private func remove(_ keys: [UInt64]) -> CrashAction<SQLiteChunkIndex> {
         let rows = keys.map { ("row \($0)", [nil] as [[UInt8]?]) }
         let change = CrashChange(Dictionary(uniqueKeysWithValues: rows), isAtomic: true)
-        return CrashAction(change) { index, _ in try await index.remove(keys.map { .numbered($0) }) }
+        return CrashAction(change) { index, _ in try await index.lose(keys.map { .numbered($0) }) }
     }
 
     /// - Parameter holding: what vouches for it; it is never removed, or the head would go with it.

@@ -26,7 +26,7 @@ extension ForceOnData {
                     try await ledger.backUp(fleet.owner)
                     let holder = try trial.pick(fleet.holders.filter { !$0.blobs.isEmpty })
                     let blobs = holder.blobs
-                    for blob in blobs { try Flip(trial: trial).one(in: blob) }
+                    for blob in blobs { try blob.damage() }
                     try await ledger.checkNewest(fleet.owner)
                     let audit = try await fleet.owner.run("audit", "--all", "--json")
                     let lost = try audit.object(AuditReport.self).lost

@@ -89,8 +89,8 @@ final class Node: Sendable {
         return await child?.wait()
     }
 
-    /// Paths of the blobs that it keeps for others.
-    var blobs: [String] {
+    /// Paths of the packs that it keeps for others.
+var packs: [String] {
         let shards = (try? FileManager.default.contentsOfDirectory(atPath: data + "/blobs")) ?? []
         return shards.filter { $0.count == 2 }.sorted().flatMap { shard in
             let folder = data + "/blobs/" + shard

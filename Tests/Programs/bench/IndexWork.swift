@@ -58,7 +58,7 @@ struct IndexWork {
             try await stopwatch.measure("start-up (index)") {
                 let index = try await SQLiteChunkIndex.open(at: path)
                 opened = index
-                _ = try await index.holdings(after: nil, limit: 1)
+                _ = try await index.someHoldings()
                 _ = try await index.discarded(before: Synthetic.now, limit: 256)
                 _ = try await index.usage()
                 return 1

@@ -23,7 +23,7 @@ import Testing
         let terms = HoldingTerms(request: request, leaseUntil: Fixture.now, storedAt: Fixture.now)
         let key = node.holdingKey(chunk: chunk, ownershipKey: terms.ownershipKey)
         let blob = try StoredBlob.wrap(
-            sealed, chunk: chunk, terms: terms, sealedTerms: try terms.sealed(by: node, key: key), keys: node)
+            sealed, chunk: chunk, terms: terms,  keys: node)
         return Made(node: node, chunk: chunk, sealed: sealed, terms: terms, key: key, blob: blob)
     }
 

@@ -89,7 +89,7 @@ extension SystemTests {
                 let other = holders[1].context
                 forge(holders[0]) { request, chunk in
                     guard let holding = try? await other.index.holdings(of: [chunk])[chunk]?.first,
-                        let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: other.keys, key: holding.key),
+                        let terms = other.terms(of: holding),
                         case .sealed(let sealed) = await other.read(holding, terms),
                         let key = try? other.keys.pairwiseKey(ownershipKey: terms.ownershipKey, chunk: chunk)
                     else { return Bytes32() }
@@ -129,7 +129,7 @@ extension SystemTests {
                 let context = holders[0].context
                 var kept: [ChunkID: Bytes32] = [:]
                 for holding in try await holders[0].holdings() {
-                    let terms = try HoldingTerms.open(holding.sealedTerms[...], by: context.keys, key: holding.key)
+                    let terms = try #require(context.terms(of: holding))
                     if case .sealed(let sealed) = await context.read(holding, terms) {
                         kept[holding.chunk] = SHA256.hash(sealed)
                     }
@@ -138,8 +138,7 @@ extension SystemTests {
                 try await holders[0].deleteBlobs()
                 forge(holders[0]) { request, chunk in
                     guard let holding = try? await context.index.holdings(of: [chunk])[chunk]?.first,
-                        let terms = try? HoldingTerms.open(
-                            holding.sealedTerms[...], by: context.keys, key: holding.key),
+                        let terms = context.terms(of: holding),
                         let key = try? context.keys.pairwiseKey(ownershipKey: terms.ownershipKey, chunk: chunk)
                     else { return Bytes32() }
                     let digest = HMACSHA256.authenticate(
@@ -161,7 +160,7 @@ extension SystemTests {
                 holder.blobs.tamper(with: holding.key) { $0[$0.count - 1] ^= 1 }
                 let audit = try await owner.audit()
                 #expect(audit.lost.map(\.chunk) == [holding.chunk] && audit.lost.map(\.node) == [holder.id])
-                #expect(holder.blobs.quarantined.count == 1)
+                #expect(try await holder.index.usage().damagedChunks == 1)
                 #expect(try await owner.heal().healed == 1)
                 #expect(try await owner.audit().lost.isEmpty)
                 #expect(try await owner.restore(snapshot)["home/text"]?.content == testText(900_000))
@@ -250,7 +249,7 @@ extension SystemTests {
                 #expect(try await owner.catalog.summary().replicas.lost == chunks)
                 // One of them is really gone meanwhile.
                 let gone = try #require(try await holders[0].holdings().first)
-                try await holders[0].index.remove([gone.key])
+                try await holders[0].index.lose([gone.key])
                 holders[0].connection.setCut(false)
                 owner.live(.seconds(3600))
                 let back = try await owner.audit(.due)
@@ -335,7 +334,7 @@ extension SystemTests {
                 let owner = try world.owner()
                 owner.tree.write("/home/file", testBytes(200_000))
                 let snapshot = try await owner.backup().snapshot
-                for holder in holders { try await holder.index.remove(try await holder.holdings().map(\.key)) }
+                for holder in holders { try await holder.index.lose(try await holder.holdings().map(\.key)) }
                 _ = try? await owner.restore(snapshot)
                 let summary = try await owner.catalog.summary()
                 #expect(summary.replicas.lost > 0 && summary.chunksBelowQuorum > 0)

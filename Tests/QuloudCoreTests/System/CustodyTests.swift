@@ -132,7 +132,7 @@ extension SystemTests {
                 // Nobody gives back the first entries.
                 for holder in holders {
                     let keys = try await holder.holdings().filter { $0.chunk == leaf.id }.map(\.key)
-                    try await holder.blobs.remove(keys)
+                    holder.blobs.lose(keys)
                 }
                 let again = try world.owner()
                 _ = try await again.recover()

@@ -45,7 +45,7 @@ extension SystemTests {
                 let snapshot = try await owner.backup().snapshot
                 for holder in holders {
                     let lost = try await holder.holdings().filter { $0.chunk == snapshot.manifest.id }
-                    try await holder.blobs.remove(lost.map(\.key))
+                    holder.blobs.lose(lost.map(\.key))
                 }
                 await #expect(throws: ChunkUnavailable.self) { _ = try await drill(owner, snapshot) }
             }
@@ -62,7 +62,7 @@ extension SystemTests {
                 let chunks = Set(entry?.record.segments.map(\.chunk.id) ?? [])
                 for holder in holders {
                     let lost = try await holder.holdings().filter { chunks.contains($0.chunk) }
-                    try await holder.blobs.remove(lost.map(\.key))
+                    holder.blobs.lose(lost.map(\.key))
                 }
                 let result = try await drill(owner, snapshot)
                 #expect(result.failed.map(\.description) == ["home/a"] && result.files == 1)

@@ -333,7 +333,7 @@ import Testing
             for holder in holders {
                 for holding in try await holder.holdings() where holding.chunk == chunk.id {
                     away.append((holder, holding))
-                    try await holder.index.remove([holding.key])
+                    try await holder.index.lose([holding.key])
                 }
             }
             let again = try world.owner()
@@ -361,7 +361,7 @@ import Testing
             let head = try CatalogHead.verified(#require(try await owner.catalog.head()).bytes)
             let list = try HeadContent(encoded: owner.context.keys.openHead(head.sealedContent)).list.map(\.id)
             for holder in holders {
-                try await holder.blobs.remove(try await holder.holdings().filter { list.contains($0.chunk) }.map(\.key))
+                holder.blobs.lose(try await holder.holdings().filter { list.contains($0.chunk) }.map(\.key))
             }
             let again = try world.owner()
             again.tree.write("/home/file", testBytes(2000))
@@ -388,14 +388,15 @@ private final class WatchedIndex: ChunkIndex {
     init(_ inner: InMemoryChunkIndex) { self.inner = inner }
 
     var takesChanges: Bool { inner.takesChanges }
-    func commit(_ holdings: [Holding]) async throws(ChunkIndexError) { try await inner.commit(holdings) }
+    func use(_ keys: NodeKeys) {}
+func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) { try await inner.commit(holdings, changes) }
     func holdings(of chunks: [ChunkID]) async throws(ChunkIndexError) -> [ChunkID: [Holding]] {
         try await inner.holdings(of: chunks)
     }
     func hasGroup(_ tag: [UInt8], otherThan chunk: ChunkID) async throws(ChunkIndexError) -> Bool {
         try await inner.hasGroup(tag, otherThan: chunk)
     }
-    func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError) { try await inner.remove(keys) }
+    func remove(_ holdings: [Holding]) async throws(ChunkIndexError) { try await inner.remove(holdings) }
     func usage() async throws(ChunkIndexError) -> HolderUsage { try await inner.usage() }
     func usageByMember() async throws(ChunkIndexError) -> [[UInt8]: MemberUsage] { try await inner.usageByMember() }
     func stock(
@@ -420,10 +421,8 @@ private final class WatchedIndex: ChunkIndex {
         await afterExpired.value()
         return found
     }
-    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
-        try await holdings(after: key, limit: limit).map(\.key)
-    }
-    func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        try await inner.holdings(after: key, limit: limit)
+    func holdings(in packs: [PackID]) async throws(ChunkIndexError) -> [Holding] { try await inner.holdings(in: packs) }
+    func packs(_ query: PackQuery, limit: Int) async throws(ChunkIndexError) -> [PackRecord] {
+        try await inner.packs(query, limit: limit)
     }
 }

@@ -231,7 +231,7 @@ extension SystemTests {
                     $0.purpose == .data && !manifest.contains($0.id)
                 }
                 for holding in try await holders[0].holdings() where data.contains(where: { $0.id == holding.chunk }) {
-                    try await holders[0].blobs.remove([holding.key])
+                    holders[0].blobs.lose([holding.key])
                 }
                 owner.tree.remove("/home/lost")
                 owner.tree.write("/home/other", testBytes(100_000, seed: 7))

@@ -168,7 +168,7 @@ extension SystemTests {
                 #expect(try await heads(of: stranger, at: holders) == [1])
                 let own = try await holders[0].holdings()
                 let others = Set(try await owner.replicaMap().keys)
-                try await holders[0].index.remove(own.filter { !others.contains($0.chunk) }.map(\.key))
+                try await holders[0].index.lose(own.filter { !others.contains($0.chunk) }.map(\.key))
                 #expect(try await holders[0].index.head(for: key) == nil)
                 #expect(try await heads(of: owner, at: holders) == [1])
             }
@@ -336,7 +336,7 @@ extension SystemTests {
                 let news = try await owner.replicaMap().keys.filter { before[$0] == nil }
                 for holder in holders {
                     let gone = try await holder.holdings().filter { news.contains($0.chunk) }
-                    try await holder.blobs.remove(gone.map(\.key))
+                    holder.blobs.lose(gone.map(\.key))
                 }
                 let next = try world.owner { $0.quorum = 1 }
                 await #expect(throws: RecoverError.unreadable(head: 2, readable: 1)) { try await next.recover() }

@@ -1,3 +1,4 @@
+import QuloudHolder
 import QuloudTestKit
 import Testing
 
@@ -38,7 +39,7 @@ extension SystemTests {
                 try await owner.backup()
                 let liar = holders[0]
                 for var holding in try await liar.holdings() {
-                    var terms = try HoldingTerms.open(holding.sealedTerms[...], by: liar.keys, key: holding.key).encoded
+                    var terms = try #require(liar.context.terms(of: holding)).encoded
                     // The size, behind three keys: 896 KiB.
                     terms.replaceSubrange(96..<100, with: [0, 14, 0, 0])
                     holding.sealedTerms = try HoldingTerms(encoded: terms).sealed(by: liar.keys, key: holding.key)

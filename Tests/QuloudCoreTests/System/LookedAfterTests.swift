@@ -51,7 +51,7 @@ extension SystemTests {
                 for holder in holders {
                     for holding in try await holder.holdings() where holding.chunk == manifest {
                         away.append((holder, holding))
-                        try await holder.index.remove([holding.key])
+                        try await holder.index.lose([holding.key])
                     }
                 }
                 let again = try world.owner()
@@ -91,7 +91,7 @@ extension SystemTests {
                 owner.tree.fillHome()
                 try await owner.backup()
                 let lost = try #require(try await holders[0].holdings().first)
-                try await holders[0].blobs.remove([lost.key])
+                holders[0].blobs.lose([lost.key])
                 holders[0].cheat.withLock {
                     $0 = { question, honest in
                         guard question.kind == .prove, let request = try? ProofRequest.parse(question.request).0,

@@ -58,20 +58,11 @@ extension SystemTests {
     }
 }
 
-private struct Metered: MeteredStore {
+private struct Metered: MeteredStore, WrappedStore {
     let base: any BlobStore
     let budget: ReadBudget
     let isUp: Shared<Bool>
 
     var isReadable: Bool { isUp.value }
-    func batch() -> any BlobBatch { base.batch() }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await base.read(name) }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) { try await base.remove(names) }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) { try await base.quarantine(name) }
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await base.quarantined(name) }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) { try await base.takeBack(name) }
-    func room() async throws(BlobStoreError) -> DiskRoom { try await base.room() }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await base.names(after: name, limit: limit)
-    }
+    var wrapped: any BlobStore { base }
 }

@@ -22,12 +22,12 @@ extension SystemTests {
         }
 
         private func rebuild(_ holder: TestHolder) async throws -> Adoption {
-            try await RebuildIndex(holder.context).run()
+            try await RebuildIndex(holder.context, trustsTables: true).run()
         }
 
         @Test func whileTheIndexIsCheckedNoChunkIsDenied() async throws {
             try await afterBackup { holder, owner, _, chunks in
-                try await holder.index.remove(holder.holdings().map(\.key))
+                try await holder.index.lose(holder.holdings().map(\.key))
                 holder.context.indexCheck.set(0)
                 let during = try await owner.audit()
                 #expect(during.lost.isEmpty && during.undecided == chunks)
@@ -40,7 +40,7 @@ extension SystemTests {
         @Test func aLostIndexComesBackAndEveryPromiseIsKept() async throws {
             try await afterBackup { holder, owner, snapshot, chunks in
                 let before = try await holder.holdings()
-                try await holder.index.remove(before.map(\.key))
+                try await holder.index.lose(before.map(\.key))
                 #expect(try await owner.audit().lost.count == chunks, "nothing is known without an index")
                 #expect(try await rebuild(holder).adopted == chunks)
                 let after = try await holder.holdings()
@@ -64,7 +64,7 @@ extension SystemTests {
             try await afterBackup { holder, _, _, chunks in
                 let before = try await holder.holdings()
                 let kept = before.count / 3
-                try await holder.index.remove(before.dropFirst(kept).map(\.key))
+                try await holder.index.lose(before.dropFirst(kept).map(\.key))
                 #expect(try await rebuild(holder).adopted == chunks - kept)
                 let after = try await holder.holdings()
                 #expect(Array(after.prefix(kept)) == Array(before.prefix(kept)))
@@ -76,7 +76,7 @@ extension SystemTests {
         @Test func aRebuildCanBeStoppedAndGoesOn() async throws {
             try await afterBackup { holder, _, _, chunks in
                 let holdings = try await holder.holdings()
-                try await holder.index.remove(holdings.map(\.key))
+                try await holder.index.lose(holdings.map(\.key))
                 let context = holder.context
                 let stopped = Task {
                     withUnsafeCurrentTask { $0?.cancel() }
@@ -92,26 +92,57 @@ extension SystemTests {
                 owner.pass(.seconds(100 * 86_400))
                 #expect(try await RenewLeases(owner.context).run() > 0)
                 let before = try await holder.holdings()
-                try await holder.index.remove(before.map(\.key))
+                try await holder.index.lose(before.map(\.key))
                 _ = try await rebuild(holder)
                 for (old, new) in zip(before, try await holder.holdings()) { #expect(new.leaseUntil >= old.leaseUntil) }
             }
         }
 
-        @Test func blobsThatDoNotOpenAreQuarantinedAndAuditsHearOfThem() async throws {
+        @Test func aRebuildReadsOnlyTablesAndAuditsFindTheDamage() async throws {
             try await afterBackup { holder, owner, _, chunks in
                 let holdings = try await holder.holdings()
                 let (payload, header) = (holdings[0], holdings[1])
                 holder.blobs.tamper(with: payload.key) { $0[$0.count - 1] ^= 1 }
                 holder.blobs.tamper(with: header.key) { $0[60] ^= 1 }
-                try await holder.index.remove(holdings.map(\.key))
-                let found = try await rebuild(holder)
-                #expect(found.adopted == chunks - 2 && found.quarantined == 2)
-                #expect(Set(holder.blobs.quarantined.keys) == [payload.key, header.key])
+                try await holder.index.lose(holdings.map(\.key))
+                _ = holder.blobs.takeReads()
+                #expect(try await rebuild(holder).adopted == chunks)
+                #expect(holder.blobs.takeReads().count == Set(holdings.map(\.place.pack)).count)
                 let lost = try await owner.audit().lost
                 #expect(Set(lost.map(\.chunk)) == [payload.chunk, header.chunk])
                 #expect(try await owner.heal().stillBelow == 0)
                 #expect(try await owner.audit().valid == 3 * chunks)
+            }
+        }
+
+        @Test func aPackWithoutItsTableIsScanned() async throws {
+            try await afterBackup { holder, owner, _, chunks in
+                let holdings = try await holder.holdings()
+                for pack in Set(holdings.map(\.place.pack)) { holder.blobs.tear(pack) }
+                holder.blobs.tamper(with: holdings[0].key) { $0[$0.count - 1] ^= 1 }
+                holder.blobs.tamper(with: holdings[1].key) { $0[90] ^= 1 }
+                try await holder.index.lose(holdings.map(\.key))
+                let found = try await rebuild(holder)
+                #expect(found.adopted == chunks - 2 && found.quarantined == 1)
+                #expect(Set(try await owner.audit().lost.map(\.chunk)) == [holdings[0].chunk, holdings[1].chunk])
+            }
+        }
+
+        @Test func afterACrashATableIsNotTakenAtItsWord() async throws {
+            try await afterBackup { holder, _, _, chunks in
+                let torn = try await holder.holdings()[0]
+                holder.blobs.tamper(with: torn.key) { $0[$0.count - 1] ^= 1 }
+                try await holder.index.lose([torn.key])
+                #expect(try await RebuildIndex(holder.context).run() == Adoption())
+                #expect(try await holder.holdings().count == chunks - 1)
+            }
+        }
+
+        @Test func aFileThatCannotBeDecryptedIsQuarantined() async throws {
+            try await afterBackup { holder, _, _, _ in
+                try await holder.blobs.put([NamedBlob(name: .numbered(1), bytes: testBytes(9000))])
+                #expect(try await rebuild(holder).quarantined == 1)
+                #expect(holder.blobs.quarantined == [.numbered(1)])
             }
         }
 
@@ -129,13 +160,13 @@ extension SystemTests {
         // MARK: While it serves
 
         private func scrubOnce(_ holder: TestHolder) async throws -> Int {
-            try await Scrub(holder.context).advance(by: .seconds(150), within: .seconds(100))
+            try await Scrub(holder.context).readAll()
         }
 
         @Test func theScrubBringsOrphansIntoTheIndex() async throws {
             try await afterBackup { holder, owner, _, chunks in
                 let holdings = try await holder.holdings()
-                try await holder.index.remove([holdings[0].key, holdings[chunks / 2].key, holdings[chunks - 1].key])
+                try await holder.index.lose([holdings[0].key, holdings[chunks / 2].key, holdings[chunks - 1].key])
                 #expect(try await scrubOnce(holder) == 0)
                 #expect(try await holder.holdings().map(\.key) == holdings.map(\.key))
                 #expect(try await owner.audit().valid == 3 * chunks)
@@ -144,7 +175,7 @@ extension SystemTests {
 
         @Test func theScrubFindsOrphansInAnEmptyIndex() async throws {
             try await afterBackup { holder, _, _, chunks in
-                try await holder.index.remove(try await holder.holdings().map(\.key))
+                try await holder.index.lose(try await holder.holdings().map(\.key))
                 let scrub = Scrub(holder.context)
                 for _ in 0..<chunks + 2 { _ = try await scrub.advance(by: .seconds(100), within: .seconds(100)) }
                 #expect(try await holder.holdings().count == chunks)
@@ -154,7 +185,7 @@ extension SystemTests {
         @Test func aChunkThatIsBeingStoredIsNoOrphan() async throws {
             try await afterBackup { holder, _, _, _ in
                 let holding = try #require(try await holder.holdings().first)
-                try await holder.index.remove([holding.key])
+                try await holder.index.lose([holding.key])
                 let (isIn, mayCommit) = (Promise<Bool>(), Promise<Bool>())
                 let context = holder.context
                 async let storing: Void = context.changes.changing([holding.key]) {
@@ -163,7 +194,7 @@ extension SystemTests {
                     try await context.index.commit([holding])
                 }
                 _ = try await isIn.value()
-                async let adoption = context.adopt([holding.key])
+                async let adoption = RebuildIndex(context).run()
                 // Time enough to get it wrong.
                 try await TestTime.pause(for: .milliseconds(100))
                 mayCommit.fulfil(.success(true))
@@ -182,7 +213,7 @@ extension SystemTests {
                 #expect(try await owner.audit().valid == 3 * chunks)
                 // Without the blob there is nothing to repair it from, and nothing that anybody could claim.
                 try await holder.index.commit([garbled])
-                try await holder.blobs.remove([garbled.key])
+                holder.blobs.lose([garbled.key])
                 #expect(try await scrubOnce(holder) == 1)
                 #expect(try await holder.holdings().count == chunks - 1)
             }
@@ -191,7 +222,7 @@ extension SystemTests {
         @Test func aMissingBlobIsReportedTheSameWayEveryTime() async throws {
             try await afterBackup { holder, owner, _, chunks in
                 let gone = try #require(try await holder.holdings().first)
-                try await holder.blobs.remove([gone.key])
+                holder.blobs.lose([gone.key])
                 for _ in 0..<2 {
                     let audit = try await owner.audit()
                     for finding in audit.lost {
@@ -214,7 +245,7 @@ extension SystemTests {
         @Test func theUsageIsWhatLiesOnTheDisk() async throws {
             try await afterBackup { holder, _, _, _ in
                 let holdings = try await holder.holdings()
-                try await holder.blobs.remove([holdings[0].key])
+                holder.blobs.lose([holdings[0].key])
                 holder.blobs.tamper(with: holdings[1].key) { $0[$0.count - 1] ^= 1 }
                 #expect(try await scrubOnce(holder) == 2)
                 var trashed = holdings[2]
@@ -222,7 +253,7 @@ extension SystemTests {
                 trashed.trashedUntil = holder.context.time.now.advanced(by: .seconds(1000))
                 try await holder.index.commit([trashed])
 
-                var onDisk = holder.blobs.quarantined.values.reduce(0) { $0 + $1.count }
+                var onDisk = 0
                 for name in try await holder.blobs.names(after: nil, limit: 10_000) {
                     onDisk += try #require(try await holder.blobs.read(name)).count
                 }

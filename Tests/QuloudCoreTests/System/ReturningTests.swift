@@ -76,7 +76,7 @@ extension SystemTests {
                 let held = try await owner.replicaMap().values.joined()
                 let node = try #require(holders.first { held.contains($0.id) })
                 let count = try await giveUp(node, of: owner)
-                try await node.index.remove(try await node.holdings().map(\.key))
+                try await node.index.lose(try await node.holdings().map(\.key))
                 #expect(try await owner.heal().stillBelow == 0)
                 try await see(node, again: owner, after: .seconds(60))
                 _ = try await auditDue(owner)

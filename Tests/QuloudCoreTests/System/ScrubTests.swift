@@ -31,19 +31,35 @@ extension SystemTests {
             }
         }
 
-        @Test func aSmallStepReadsNothingUntilEnoughTimeHasPassed() async throws {
+        @Test func aPackIsReadOnlyWhenItsBlobsAreDue() async throws {
+            try await World.with(holders: 0) { world, _ in
+                let holder = try await world.join(1, edit: { $0.packBlobs = 2 })
+                let owner = try world.owner { $0.quorum = 1 }
+                owner.tree.fillHome()
+                try await owner.backup()
+                let held = try await holder.holdings()
+                for holding in held { holder.blobs.tamper(with: holding.key) { $0[$0.count - 1] ^= 1 } }
+                let scrub = Scrub(holder.context)
+                let period = Duration.seconds(1000 * held.count)
+                #expect(try await scrub.advance(by: .seconds(900), within: period) == 0)
+                #expect((1...2).contains(try await scrub.advance(by: .seconds(200), within: period)))
+            }
+        }
+
+        @Test func whatAnAuditHasReadIsSkippedForAPeriod() async throws {
             try await World.with(holders: 3) { world, holders in
                 let owner = try world.owner()
                 owner.tree.fillHome()
                 try await owner.backup()
-                let held = try await holders[0].holdings().count
-                for name in try await holders[0].blobs.names(after: nil, limit: 1000) {
-                    holders[0].blobs.tamper(with: name) { $0[$0.count - 1] ^= 1 }
-                }
-                let scrub = Scrub(holders[0].context)
-                let period = Duration.seconds(1000 * held)
-                #expect(try await scrub.advance(by: .seconds(900), within: period) == 0)
-                #expect(try await scrub.advance(by: .seconds(200), within: period) == 1)
+                _ = try await owner.audit()
+                let (day, blobs) = (Duration.seconds(86_400), holders[0].blobs)
+                _ = blobs.takeReads()
+                // A new scrub each time, as after a restart.
+                _ = try await Scrub(holders[0].context).advance(by: day * 10, within: day * 30)
+                #expect(blobs.takeReads().isEmpty)
+                owner.pass(day * 21)
+                _ = try await Scrub(holders[0].context).advance(by: day * 10, within: day * 30)
+                #expect(!blobs.takeReads().isEmpty)
             }
         }
     }

@@ -206,7 +206,7 @@ extension SystemTests {
             try await withStock { world, holders, first, _ in
                 let owner = try world.owner(catalog: first.catalog, connection: first.connection) { $0.stockFrom = 1 }
                 let (keys, all) = (holders[0].keys, try await holders[0].holdings().sorted { $0.chunk < $1.chunk })
-                try await holders[0].index.remove(all.dropFirst(4).map(\.key))
+                try await holders[0].index.lose(all.dropFirst(4).map(\.key))
                 holders[0].cheat.withLock { cheat in
                     cheat = { question, honest in
                         let hash = SHA256.hash(question.request)

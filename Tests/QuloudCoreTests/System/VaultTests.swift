@@ -176,7 +176,7 @@ extension SystemTests {
                 let lost = try #require(content.last)
                 for holder in holders {
                     let name = try #require(try await holder.holdings().first { $0.chunk == lost.id }).key
-                    try await holder.blobs.remove([name])
+                    holder.blobs.lose([name])
                 }
                 try await rotate(owner)
                 #expect(try await reseal(owner).missing == 1)

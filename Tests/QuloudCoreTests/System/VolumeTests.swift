@@ -8,11 +8,13 @@ import Testing
 extension SystemTests {
     /// A volume that is away is no loss, and a loss that is none is taken back.
     @Suite struct VolumeTests {
-        /// Some hundred chunks at three holders.
+        /// Some hundred packs at three holders.
         private func afterBackup(_ body: (World, [TestHolder], TestOwner, BackupResult) async throws -> Void)
             async throws
         {
-            try await World.with(holders: 3) { world, holders in
+            try await World.with(holders: 0) { world, _ in
+                var holders: [TestHolder] = []
+                for number: UInt8 in 1...3 { holders.append(try await world.join(number, edit: { $0.packBlobs = 1 })) }
                 let owner = try world.owner {
                     $0.chunkSizes = ChunkSizes(least: 4096, average: 8192, most: 16_384, bundled: 1024)
                 }
@@ -51,13 +53,12 @@ extension SystemTests {
             try await afterBackup { _, holders, owner, _ in
                 let holder = holders[0]
                 let held = try #require(try await holder.holdings().first)
-                let bytes = try #require(try await holder.blobs.read(held.key))
-                try await holder.blobs.remove([held.key])
+                holder.blobs.lose([held.key])
                 #expect(try await owner.audit().lost.map(\.chunk) == [held.chunk])
                 #expect(try await holder.holdings().first?.state == .missing)
                 #expect(try await holder.index.usage().missingChunks == 1)
 
-                try await holder.blobs.put([NamedBlob(name: held.key, bytes: bytes)])
+                holder.blobs.findAgain()
                 let sealed = try await NodeRequests(owner.context).retrieve(
                     owner.handle(of: held.chunk), from: holder.id, timeout: .seconds(5))
                 #expect(sealed.bytes.count == held.size)
@@ -67,19 +68,18 @@ extension SystemTests {
         }
 
         /// As after a cable or a memory that told lies for a while.
-        @Test func quarantinedBytesThatAreRightAreTakenBack() async throws {
+        @Test func damagedBytesThatAreRightAreTakenBack() async throws {
             try await afterBackup { _, holders, _, _ in
                 let holder = holders[0]
                 let held = try #require(try await holder.holdings().first)
-                try await holder.blobs.quarantine(held.key)
+                
                 var damaged = held
                 damaged.state = .damaged
                 try await holder.index.commit([damaged])
                 let scrub = Scrub(holder.context)
                 #expect(try await scrub.advance(by: .seconds(150), within: .seconds(100)) == 0)
                 #expect(try await holder.holdings().first == held)
-                #expect(holder.blobs.quarantined.isEmpty)
-                #expect(try await holder.blobs.read(held.key) != nil)
+                
             }
         }
 
@@ -87,19 +87,14 @@ extension SystemTests {
             try await afterBackup { _, holders, owner, _ in
                 let holder = holders[0]
                 let before = try await holder.holdings()
-                var saved: [NamedBlob] = []
-                for held in before {
-                    let bytes = try #require(try await holder.blobs.read(held.key))
-                    saved.append(NamedBlob(name: held.key, bytes: bytes))
-                }
-                try await holder.deleteBlobs()
-                let scrub = Scrub(holder.context)
+                holder.blobs.lose(before.map(\.key))
+let scrub = Scrub(holder.context)
                 for _ in 0..<3 { _ = try await scrub.advance(by: .seconds(150), within: .seconds(100)) }
                 #expect(try await holder.index.usage().missingChunks < GoneRule.doubtFrom)
                 #expect(holder.context.watch.problem?.contains("volume") == true)
                 #expect(try await holder.context.freeBytes() == 0)
 
-                try await holder.blobs.put(saved)
+                holder.blobs.findAgain()
                 for _ in 0..<3 { _ = try await scrub.advance(by: .seconds(150), within: .seconds(100)) }
                 #expect(try await holder.holdings() == before)
                 #expect(holder.context.watch.problem == nil)

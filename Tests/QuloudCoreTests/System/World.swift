@@ -137,7 +137,7 @@ final class TestHolder: Sendable {
 
     /// Loses all blobs and goes on answering.
     func deleteBlobs(_ count: Int = .max) async throws {
-        try await blobs.remove(Array(try await blobs.names(after: nil, limit: 100_000).prefix(count)))
+        blobs.lose(Array(try await blobs.names(after: nil, limit: 100_000).prefix(count)))
     }
 }
 

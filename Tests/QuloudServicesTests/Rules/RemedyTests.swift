@@ -129,7 +129,7 @@ import Testing
                 let entry = try await home.node().owner().browser.entry(at: dump, in: home.catalog.snapshots()[0])
                 for holder in home.holders {
                     let holdings = try await holder.index.holdings(after: nil, limit: 100)
-                    try await holder.blobs.remove(
+                    holder.blobs.lose(
                         holdings.filter { $0.chunk == entry?.record.segments[0].chunk.id }.map(\.key))
                 }
                 try await home.perform(DrillRequest(files: 100))

@@ -144,7 +144,7 @@ static long execute(const struct quloud_disk_call *call) {
         if (call->offset < 0) return real_write()(call->descriptor, call->data, call->count);
         return real_pwrite()(call->descriptor, call->data, call->count, call->offset);
     case QULOUD_DISK_RESIZE: return real_ftruncate()(call->descriptor, call->offset);
-    case QULOUD_DISK_ALLOCATE: return real_fallocate()(call->descriptor, call->flags, 0, call->offset);
+    case QULOUD_DISK_ALLOCATE: return real_fallocate()(call->descriptor, call->flags, call->offset - (off_t)call->count, (off_t)call->count);
     case QULOUD_DISK_SYNC: return real_fsync()(call->descriptor);
     case QULOUD_DISK_SYNC_DATA: return real_fdatasync()(call->descriptor);
     case QULOUD_DISK_SYNC_ALL: return real_syncfs()(call->descriptor);
@@ -299,7 +299,8 @@ int fallocate(int file, int mode, off_t offset, off_t size) {
     int disk = disk_of(file);
     if (!disk) return real_fallocate()(file, mode, offset, size);
     return (int)perform(
-        disk, CALL(.kind = QULOUD_DISK_ALLOCATE, .descriptor = file, .flags = mode, .offset = offset + size));
+        disk, CALL(.kind = QULOUD_DISK_ALLOCATE, .descriptor = file, .flags = mode, .offset = offset + size,
+                   .count = (size_t)size));
 }
 int fallocate64(int file, int mode, off_t offset, off_t size) { return fallocate(file, mode, offset, size); }
 

@@ -66,7 +66,6 @@ extension ForeignParser {
         return [
             try StoredBlob.wrap(
                 [1, 2, 3], chunk: ForeignKeys.chunk, terms: terms,
-                sealedTerms: terms.sealed(by: keys.node, key: holding),
                 keys: keys.node)
         ]
     } parse: { bytes in

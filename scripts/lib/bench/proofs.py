@@ -51,12 +51,13 @@ class ProvingNetwork(Quloud):
         return blobs
 
     def read(self):
-        """Seconds for one file after the other, each in one call. Like the holder it leaves nothing in the cache."""
+        """Seconds for one file after the other. Like the holder it leaves nothing in the cache."""
         blobs, buffer = self.cold_blobs(), bytearray(2 << 20)
         began = time.monotonic()
         for blob in blobs:
             with open(blob, "rb", buffering=0) as file:
-                file.readinto(buffer)
+                while file.readinto(buffer):
+                    pass
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
         return time.monotonic() - began
 

@@ -3,7 +3,7 @@ import QuloudCore
 import QuloudSystem
 
 /// The directories of a blob store, all made when it is made, and kept open:
-/// `00` … `ff` for the blobs, by the first byte of their names; `tmp`; `quarantine`.
+/// `00` … `ff` for the packs, by the first byte of their names; `tmp`, which older versions wrote to; `quarantine`.
 ///
 /// Everything is done relative to these descriptors. What takes the place of the directory later, such as the mount point of a
 /// volume that went away, is never looked at and never written to.
@@ -12,7 +12,6 @@ struct BlobLayout: Sendable {
     let root: FileDescriptor
     /// 256, by first byte.
     let shards: [FileDescriptor]
-    let temporary: FileDescriptor
     let quarantine: FileDescriptor
 
     /// Opens the store in a directory, and removes what an earlier process left in `tmp`.
@@ -68,11 +67,11 @@ struct BlobLayout: Sendable {
         for directory in directories { try directory.sync() }
         if changed { try root.sync() }
         guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "generate the store id") }
-        if known == nil { try BlobMarker.write(id, in: root, at: path) }
+        if try !BlobMarker.isCurrent(in: root) { try BlobMarker.write(id, in: root, at: path) }
         let temporary = directories[256]
         for name in try temporary.names() { try temporary.unlink(name) }
         return BlobLayout(
-            id: id, root: root, shards: Array(directories[..<256]), temporary: temporary, quarantine: directories[257])
+            id: id, root: root, shards: Array(directories[..<256]),  quarantine: directories[257])
     }
 
     /// Whether these are still the directories of the store: asked when a call fails strangely, before that is believed.
@@ -101,15 +100,15 @@ struct BlobLayout: Sendable {
     }
 }
 
-/// Where a blob lies.
-struct BlobPlace: Sendable {
+/// Where a pack lies.
+struct PackPath: Sendable {
     /// Index of the shard directory.
     let shard: Int
     /// 64 hexadecimal digits.
     let name: [UInt8]
 
-    init(_ key: HoldingKey) {
-        let digits = key.description
+    init(_ pack: PackID) {
+let digits = pack.description
         name = Array(digits.utf8)
         shard = Int(digits.prefix(2), radix: 16) ?? 0
     }

@@ -7,7 +7,9 @@ import QuloudSystem
 /// without it is none.
 enum BlobMarker {
     static let name = Array("format".utf8)
-    private static let format = "quloud blobs 1"
+    private static let format = "quloud blobs 2"
+    /// Without packs. Older versions must not open a store that has some, or they would quarantine them.
+    private static let formerFormat = "quloud blobs 1"
     private static let sizeMax = 256
 
     static func write(_ id: StoreID, in root: FileDescriptor, at path: SystemPath) throws(Errno) {
@@ -16,7 +18,11 @@ enum BlobMarker {
     }
 
     /// The store that the directory is; `nil` when there is no marker. Throws `EMEDIUMTYPE` when it has another format.
-    static func read(in root: FileDescriptor) throws(Errno) -> StoreID? {
+    static func read(in root: FileDescriptor) throws(Errno) -> StoreID? { try content(in: root)?.id }
+
+    static func isCurrent(in root: FileDescriptor) throws(Errno) -> Bool { try content(in: root)?.format == format }
+
+    private static func content(in root: FileDescriptor) throws(Errno) -> (id: StoreID, format: String)? {
         let bytes: [UInt8]
         do throws(Errno) {
             let file = try root.open(name, O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
@@ -25,11 +31,11 @@ enum BlobMarker {
             return nil
         }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
-        guard lines.count == 3, lines[0] == format, lines[1].hasPrefix("store "), lines[2].isEmpty,
+        guard lines.count == 3, lines[0] == format || lines[0] == formerFormat, lines[1].hasPrefix("store "), lines[2].isEmpty,
             let id = StoreID(hex: String(lines[1].dropFirst(6)))
         else { throw Errno(EMEDIUMTYPE, "read the format") }
-        return id
-    }
+        return (id, String(lines[0]))
+}
 
     static func draw() -> StoreID? { Bytes32(systemRandomBytes(32)).map(StoreID.init) }
 }

@@ -3,127 +3,70 @@ import QuloudCore
 import QuloudSystem
 import Synchronization
 
-/// Blobs on their way into a `FileBlobStore`: written to files that have no names yet, or temporary ones. Each stays open.
+/// Writes to one pack of a `FileBlobStore`.
 final class FileBlobBatch: BlobBatch {
-    fileprivate struct Staged: Sendable {
-        let place: BlobPlace
-        let file: FileDescriptor
-        /// Of the temporary file, if it has one.
-        let name: [UInt8]?
+    private struct State {
+        /// Opened before the first write, so that syncing it reports the failure of any.
+        var file: FileDescriptor?
+        var written: [Range<Int64>] = []
+        var isCommitted = false
     }
 
     private let store: FileBlobStore
-    /// Nil once the batch has been committed.
-    private let staged = Mutex<[Staged]?>([])
+    private let path: PackPath
+    private let isNew: Bool
+    private let state = Mutex(State())
 
-    init(_ store: FileBlobStore) { self.store = store }
+    init(_ store: FileBlobStore, pack: PackID, isNew: Bool) {
+        (self.store, path, self.isNew) = (store, PackPath(pack), isNew)
+    }
 
-    deinit { store.discard(staged.withLock { $0 ?? [] }) }
-
-    func add(_ blob: NamedBlob) async throws(BlobStoreError) {
-        guard blob.bytes.count <= FileBlobStore.blobSizeMax else {
-            throw BlobStoreError(.tooLarge, "blob \(blob.name.short) is too large (\(blob.bytes.count) bytes)")
-        }
+    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError) {
+        guard !state.withLock(\.isCommitted) else { throw .committedBefore }
         try store.refuseIfDegraded()
-        // Does not capture the batch: a lane may keep for a while what it has run.
-        let one = try await store.staging.run { [store] () throws(BlobStoreError) in try store.stage(blob) }
-        guard staged.withLock({ $0?.append(one) }) != nil else {
-            await store.staging.run { [store] in store.discard([one]) }
-            throw .committedBefore
+        try await store.staging.run { () throws(BlobStoreError) in
+            do throws(Errno) {
+                try self.state.withLock { (state) throws(Errno) in 
+if state.file == nil { state.file = try self.open() }
+state.written.append(offset..<offset + Int64(BlobPlace.aligned(bytes.count)))
+}
+                // Bypassing the cache is a flag of the descriptor, so each write has its own.
+                let file = try self.open()
+                try self.store.calls.write(file, bytes, offset)
+                try file.close()
+            } catch {
+                throw self.store.failure(error, "write a blob")
+            }
         }
     }
 
     func commit() async throws(BlobStoreError) {
-        guard let group = staged.withLock({ $0.take() }) else { throw .committedBefore }
-        let places = group.map(\.place)
+        let before = state.withLock { state in
+            defer { state = State(isCommitted: true) }
+            return state
+        }
+        guard !before.isCommitted else { throw .committedBefore }
+        guard before.file != nil || !isNew else { return }
         do throws(BlobStoreError) {
             try store.refuseIfDegraded()
-            try await store.writing.forEach(group.count) { [store] (index) throws(BlobStoreError) in
-                try store.sync(group[index].file)
-            }
-            guard !Task.isCancelled else { throw BlobStoreError(.failed, "cannot store blobs: cancelled") }
-            try await store.writing.run { [store] () throws(BlobStoreError) in
-                // In this order, so that the last of one name stays.
-                for staged in group { try store.publish(staged) }
-            }
+            try await store.writing.run { () throws(BlobStoreError) in try self.sync(before.file) }
+            if isNew { try await store.syncShards(of: [path]) }
+            // A failure may have been told to another batch that synced at the same time.
+            try store.refuseIfDegraded()
         } catch {
-            await store.writing.run { [store] in store.discard(group) }
-            // Blobs before the one that failed may have their names, by which they will be found and adopted.
-            try? await store.syncShards(of: places)
+            // The page cache would go on showing what the disk lacks, and the next start would adopt it.
+            await store.writing.run { for range in before.written { _ = try? before.file?.punchHole(range) } }
             throw error
         }
-        try await store.syncShards(of: places)
-        // A directory's failure may have been told to another batch that synced it at the same time.
-        try store.refuseIfDegraded()
-    }
-}
-
-// MARK: - Steps, all blocking
-
-extension FileBlobStore {
-    fileprivate func stage(_ blob: NamedBlob) throws(BlobStoreError) -> FileBlobBatch.Staged {
-        let name = usesUnnamedFiles ? nil : temporaryName(".tmp-")
-        do throws(Errno) {
-            let file: FileDescriptor
-            if let name {
-                file = try layout.temporary.open(name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
-            } else {
-                file = try layout.temporary.openUnnamed(mode: 0o600)
-            }
-            try calls.write(file, blob.bytes)
-            file.startWriting()
-            return FileBlobBatch.Staged(place: BlobPlace(blob.name), file: file, name: name)
-        } catch {
-            if let name { try? layout.temporary.unlink(name) }
-            throw failure(error, "write a blob")
-        }
     }
 
-    fileprivate func sync(_ file: FileDescriptor) throws(BlobStoreError) {
-        do {
-            try calls.syncFile(file)
-        } catch {
-            // Out of room only now, as where blocks are chosen late: the blob is lost, the device is not.
-            throw failure(error, "sync a blob", isSync: !error.isFull)
-        }
+    private func sync(_ written: FileDescriptor?) throws(BlobStoreError) {
+        let file: FileDescriptor
+        do throws(Errno) { file = if let written { written } else { try open() } } catch { throw store.failure(error, "sync a pack") }
+        try store.sync(file: file)
     }
 
-    /// Gives a blob its name, and closes its file.
-    fileprivate func publish(_ staged: FileBlobBatch.Staged) throws(BlobStoreError) {
-        do {
-            try name(staged)
-        } catch {
-            throw failure(error, "move a blob into place")
-        }
-        do {
-            try staged.file.close()
-        } catch {
-            throw failure(error, "close a blob", isSync: true)
-        }
-    }
-
-    private func name(_ staged: FileBlobBatch.Staged) throws(Errno) {
-        let (temporary, place) = (layout.temporary, staged.place)
-        let shard = layout.shards[place.shard]
-        if let name = staged.name { return try shard.rename(name, in: temporary, to: place.name) }
-        do {
-            try shard.link(unnamed: staged.file, as: place.name)
-        } catch  where error.code == EEXIST {
-            let name = temporaryName(".tmp-")
-            try temporary.link(unnamed: staged.file, as: name)
-            do throws(Errno) {
-                try shard.rename(name, in: temporary, to: place.name)
-            } catch {
-                try? temporary.unlink(name)
-                throw error
-            }
-        }
-    }
-
-    fileprivate func discard(_ group: [FileBlobBatch.Staged]) {
-        for staged in group {
-            if let name = staged.name { try? layout.temporary.unlink(name) }
-            try? staged.file.close()
-        }
+    private func open() throws(Errno) -> FileDescriptor {
+        try store.layout.shards[path.shard].open(path.name, O_WRONLY | O_NOFOLLOW | (isNew ? O_CREAT : 0), mode: 0o600)
     }
 }

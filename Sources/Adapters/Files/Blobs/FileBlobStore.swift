@@ -3,21 +3,13 @@ import QuloudCore
 import QuloudSystem
 import Synchronization
 
-/// Blobs as files, one each, in 256 directories.
-///
-/// A blob is written to a temporary file, synced, given its name, and that name's directory synced; a batch does each step for
-/// all of its blobs before the next, so that syncs share journal commits. The caller keeps other processes away
-/// (`DirectoryLock`).
+/// Packs as files in 256 directories. The caller keeps other processes away (`DirectoryLock`).
 package final class FileBlobStore: BlobStore {
-    /// Bytes of the largest blob: a sealed chunk with the node's own layer around it.
-    package static let blobSizeMax = Limits.sealedChunkSizeMax + 64 * 1024
-
     /// What holds the store.
     package let fileSystem: FileSystemKind
     let layout: BlobLayout
     package var id: StoreID { layout.id }
     let calls: BlobCalls
-    let usesUnnamedFiles: Bool
     // Many syncs wait on the device at once; who reads or writes has threads of its own, so as not to wait behind them.
     let staging: BlockingPool
     let writing: BlockingPool
@@ -37,7 +29,7 @@ package final class FileBlobStore: BlobStore {
         self.calls = calls
         self.directory = directory
         fileSystem = kind
-        usesUnnamedFiles = calls.unnamedFiles ?? kind.keepsUnnamedFiles
+        
     }
 
     /// Opens the store in `directory`.
@@ -91,84 +83,91 @@ package final class FileBlobStore: BlobStore {
         error.code == EMEDIUMTYPE ? "its \"format\" file is damaged or was written by another version" : "\(error)"
     }
 
-    package func batch() -> any BlobBatch { FileBlobBatch(self) }
+    package var appends: Bool { true }
 
-    package func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        let place = BlobPlace(name)
-        return try await reading.run { () throws(BlobStoreError) in
-            try self.content(of: name, in: self.layout.shards[place.shard])
+    package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch { FileBlobBatch(self, pack: pack, isNew: isNew) }
+
+    package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        try await reading(place.pack) { [fileSystem] (file) throws(Errno) in
+            guard fileSystem.bypassesCacheWell else { return try file.read(at: place.offset, count: count) }
+            return try file.readUncached(at: place.offset, count: count)
         }
     }
 
-    package func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try await reading.run { () throws(BlobStoreError) in try self.content(of: name, in: self.layout.quarantine) }
+    package func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
+        try await reading(pack) { (file) throws(Errno) in Int64(try file.status().size) }
     }
 
-    private func content(of name: HoldingKey, in directory: FileDescriptor) throws(BlobStoreError) -> [UInt8]? {
-        if let bytes = try file(name, in: directory) { return bytes }
-        try requirePresent(directory)
-        // It is the store. But was it when it was asked?
-        return try file(name, in: directory)
+    /// Nil when the pack is gone.
+    private func reading<Value: Sendable>(
+        _ pack: PackID, _ body: @escaping @Sendable (FileDescriptor) throws(Errno) -> Value
+    ) async throws(BlobStoreError) -> Value? {
+        try await reading.run { () throws(BlobStoreError) in
+            if let value = try self.withFile(pack, body) { return value }
+            try self.requirePresent(self.layout.shards[PackPath(pack).shard])
+            // It is the store. But was it when it was asked?
+            return try self.withFile(pack, body)
+        }
     }
 
-    private func file(_ name: HoldingKey, in directory: FileDescriptor) throws(BlobStoreError) -> [UInt8]? {
+    private func withFile<Value>(
+        _ pack: PackID, _ body: (FileDescriptor) throws(Errno) -> Value
+    ) throws(BlobStoreError) -> Value? {
+        let path = PackPath(pack)
         do throws(Errno) {
-            let file = try directory.openForReading(BlobPlace(name).name)
-            let status = try file.status()
-            guard status.kind == .file else { throw Errno(EINVAL, "open") }
-            guard status.size <= Self.blobSizeMax else { throw Errno(EFBIG, "read") }
-            let count = Int(status.size)
-            return try fileSystem.bypassesCacheWell ? file.readUncached(count: count) : file.read(at: 0, count: count)
+            let file = try layout.shards[path.shard].openForReading(path.name)
+            guard try file.status().kind == .file else { throw Errno(EINVAL, "open") }
+            return try body(file)
         } catch  where error.code == ENOENT {
             return nil
-        } catch  where error.code == EFBIG {
-            throw BlobStoreError(.tooLarge, "blob \(name.short) in \(text) exceeds the maximum blob size")
         } catch {
-            try requirePresent(directory)
-            throw BlobStoreError(.failed, "cannot read blob \(name.short) in \(text): \(error)")
+            try requirePresent(layout.shards[path.shard])
+            throw BlobStoreError(.failed, "cannot read pack \(pack.short) in \(text): \(error)")
         }
     }
 
-    package func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {
-        let places = names.map(BlobPlace.init)
+    package func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
+        let path = PackPath(pack)
+        return try await writing.run { () throws(BlobStoreError) in
+            do throws(Errno) {
+                let file = try self.layout.shards[path.shard].open(path.name, O_WRONLY | O_NOFOLLOW)
+                for hole in holes where try !file.punchHole(hole) { return false }
+                return true
+            } catch {
+                throw self.failure(error, "free a blob")
+            }
+        }
+    }
+
+    package func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        let paths = packs.map(PackPath.init)
         try await writing.run { () throws(BlobStoreError) in
-            for place in places {
+            for path in paths {
                 do throws(Errno) {
-                    try self.layout.shards[place.shard].unlink(place.name)
+                    try self.layout.shards[path.shard].unlink(path.name)
                 } catch  where error.code == ENOENT {
-                    try self.requirePresent(self.layout.shards[place.shard])
+                    try self.requirePresent(self.layout.shards[path.shard])
                 } catch {
-                    throw self.failure(error, "remove a blob")
+                    throw self.failure(error, "remove a pack")
                 }
             }
         }
-        try await syncShards(of: places)
+        try await syncShards(of: paths)
     }
 
-    package func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
-        let shard = layout.shards[BlobPlace(name).shard]
-        try await move(name, from: shard, to: layout.quarantine)
-    }
-
-    package func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {
-        let shard = layout.shards[BlobPlace(name).shard]
-        try await move(name, from: layout.quarantine, to: shard)
-    }
-
-    private func move(
-        _ name: HoldingKey, from: FileDescriptor, to: FileDescriptor
-    ) async throws(BlobStoreError) {
-        let name = BlobPlace(name).name
+    package func quarantine(_ pack: PackID) async throws(BlobStoreError) {
+        let path = PackPath(pack)
+        let shard = layout.shards[path.shard]
         try await writing.run { () throws(BlobStoreError) in
             do throws(Errno) {
-                try to.rename(name, in: from, to: name)
+                try self.layout.quarantine.rename(path.name, in: shard, to: path.name)
             } catch  where error.code == ENOENT {
-                return try self.requirePresent(from)
+                return try self.requirePresent(shard)
             } catch {
-                throw self.failure(error, "move a blob")
+                throw self.failure(error, "move a file to quarantine")
             }
-            try self.sync(to)
-            try self.sync(from)
+            try self.sync(self.layout.quarantine)
+            try self.sync(shard)
         }
     }
 
@@ -185,16 +184,16 @@ package final class FileBlobStore: BlobStore {
         }
     }
 
-    package func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
+    package func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await reading.run { () throws(BlobStoreError) in
-            var found: [HoldingKey] = []
-            for shard in (name.map { BlobPlace($0).shard } ?? 0)..<256 where found.count < limit {
+            var found: [PackID] = []
+            for shard in (name.map { PackPath($0).shard } ?? 0)..<256 where found.count < limit {
                 do throws(Errno) {
                     let names = try self.layout.shards[shard].names().compactMap { Self.key($0, in: shard) }
                     let wanted = name.map { name in names.filter { $0 > name } } ?? names
                     found += wanted.sorted().prefix(limit - found.count)
                 } catch {
-                    throw self.failure(error, "list blobs")
+                    throw self.failure(error, "list packs")
                 }
             }
             try self.requirePresent()
@@ -202,10 +201,10 @@ package final class FileBlobStore: BlobStore {
         }
     }
 
-    /// `nil` for files that are no blobs, or lie in the wrong directory.
-    private static func key(_ name: [UInt8], in shard: Int) -> HoldingKey? {
-        guard let key = HoldingKey(hex: String(decoding: name, as: UTF8.self)) else { return nil }
-        let place = BlobPlace(key)
+    /// `nil` for files that are no packs, or lie in the wrong directory.
+    private static func key(_ name: [UInt8], in shard: Int) -> PackID? {
+        guard let key = PackID(hex: String(decoding: name, as: UTF8.self)) else { return nil }
+        let place = PackPath(key)
         return place.name == name && place.shard == shard ? key : nil
     }
 }
@@ -242,10 +241,19 @@ extension FileBlobStore {
     }
 
     /// Syncs each directory once that holds one of `places`.
-    func syncShards(of places: [BlobPlace]) async throws(BlobStoreError) {
+    func syncShards(of places: [PackPath]) async throws(BlobStoreError) {
         let shards = Array(Set(places.map(\.shard)))
         try await writing.forEach(shards.count) { (index) throws(BlobStoreError) in
             try self.sync(self.layout.shards[shards[index]])
+        }
+    }
+
+    func sync(file: FileDescriptor) throws(BlobStoreError) {
+        do throws(Errno) {
+            try calls.syncFile(file)
+        } catch {
+            // Out of room only now, as where blocks are chosen late: the blobs are lost, the device is not.
+            throw failure(error, "sync a pack", isSync: !error.isFull)
         }
     }
 

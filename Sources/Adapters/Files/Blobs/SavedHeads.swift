@@ -30,7 +30,7 @@ package final class SavedHeads: HeadStore {
     }
 
     package func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
         guard try await heads.keep(record, for: key, vouchedBy: holdings, replacing: old, at: moment) else {
@@ -91,21 +91,33 @@ package final class SavedHeads: HeadStore {
     }
 }
 
-/// What such a file holds: a byte with the number of vouchers, these, and the head.
+/// What such a file holds: a zero, a byte with the number of vouchers, key and chunk id of each, and the head. Before
+/// format 4 it lacked the zero and the chunk ids.
 private struct Saved: Sendable {
-    let vouchers: [HoldingKey]
+    let vouchers: [Voucher]
     let record: [UInt8]
 
-    init(vouchers: [HoldingKey], record: [UInt8]) {
+    init(vouchers: [Voucher], record: [UInt8]) {
         self.vouchers = Array(vouchers.prefix(255))
         self.record = record
     }
 
     init?(_ bytes: [UInt8]) {
-        guard let count = bytes.first.map(Int.init), bytes.count >= 1 + 32 * count else { return nil }
-        vouchers = (0..<count).compactMap { Bytes32(bytes[(1 + 32 * $0)..<(33 + 32 * $0)]).map { HoldingKey($0) } }
-        record = Array(bytes[(1 + 32 * count)...])
+        let hasChunks = bytes.first == 0
+        var reader = WireReader(bytes, from: hasChunks ? 1 : 0)
+        var vouchers: [Voucher] = []
+        do {
+            for _ in 0..<(try reader.integer(UInt8.self)) {
+                let key = try reader.id(HoldingKey.self)
+                let chunk = hasChunks ? try reader.id(ChunkID.self) : nil
+                vouchers.append(Voucher(key, of: chunk?.value.isZero == true ? nil : chunk))
+            }
+        } catch { return nil }
+        self.init(vouchers: vouchers, record: Array(bytes[reader.position...]))
     }
 
-    var bytes: [UInt8] { [UInt8(vouchers.count)] + vouchers.flatMap(\.value.bytes) + record }
+    var bytes: [UInt8] {
+        let named = vouchers.flatMap { $0.key.value.bytes + ($0.chunk?.value ?? Bytes32()).bytes }
+        return [0, UInt8(vouchers.count)] + named + record
+    }
 }

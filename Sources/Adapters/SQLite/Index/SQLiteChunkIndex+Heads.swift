@@ -2,12 +2,12 @@ package import QuloudCore
 
 extension SQLiteChunkIndex: HeadStore {
     package func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) throws(ChunkIndexError) -> Bool {
         try write { (database) throws(DatabaseError) in
             let kept = try database.first("SELECT record FROM heads WHERE key = ?", .id(key)) { $0.bytes(0) }
-            let here = try Self.present(holdings, database)
+            let here = try Self.present(holdings, packRows(database))
             guard !here.isEmpty, kept == old else { return false }
             if kept != nil, kept != record { try Self.remember(key, at: moment, database) }
             for other in try Self.heads(losing: here, besides: key, database) {
@@ -69,13 +69,16 @@ extension SQLiteChunkIndex: HeadStore {
         ) { $0.bytes(0) }
     }
 
-    private static func present(
-        _ holdings: [HoldingKey], _ database: Database
-    ) throws(DatabaseError) -> Set<HoldingKey> {
+    private static func present(_ vouchers: [Voucher], _ rows: PackRows) throws(DatabaseError) -> Set<HoldingKey> {
         var present: Set<HoldingKey> = []
-        for holding in holdings {
-            let isHere = try database.first("SELECT 1 FROM holdings WHERE key = ?", .id(holding)) { _ in true }
-            if isHere == true { present.insert(holding) }
+        for voucher in vouchers {
+            let found =
+                if let chunk = voucher.chunk {
+                    try rows.holdings(of: chunk)
+                } else {
+                    try rows.holdings(in: BlobPlace(alone: voucher.key).pack)
+                }
+            if found.contains(where: { $0.key == voucher.key }) { present.insert(voucher.key) }
         }
         return present
     }

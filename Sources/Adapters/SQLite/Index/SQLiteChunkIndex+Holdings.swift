@@ -1,39 +1,25 @@
 package import QuloudCore
 
 extension SQLiteChunkIndex: ChunkIndex {
-    private static let columns = """
-        key, chunk, size, stored_size, sealed_terms, group_tag, lease_until, stored_at, state, trashed_until,
-        guarded_until, member_tag
-        """
+    package nonisolated func use(_ keys: NodeKeys) { self.keys.set(keys) }
 
-    package func commit(_ holdings: [Holding]) throws(ChunkIndexError) {
+    func packRows(_ database: Database) -> PackRows { PackRows(database: database, keys: keys.value) }
+
+    package func commit(_ holdings: [Holding], _ changes: [PackChange]) throws(ChunkIndexError) {
         try write { (database) throws(DatabaseError) in
-            for holding in holdings {
-                // Not INSERT OR REPLACE: that deletes without firing the triggers that keep the usage.
-                try database.run(
-                    """
-                    INSERT INTO holdings (\(Self.columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-                    ON CONFLICT (key) DO UPDATE SET chunk = excluded.chunk, size = excluded.size,
-                        stored_size = excluded.stored_size, sealed_terms = excluded.sealed_terms,
-                        group_tag = excluded.group_tag, lease_until = excluded.lease_until,
-                        stored_at = excluded.stored_at, state = excluded.state, trashed_until = excluded.trashed_until,
-                        guarded_until = excluded.guarded_until, member_tag = excluded.member_tag
-                    """,
-                    .id(holding.key), .id(holding.chunk), .integer(holding.size), .integer(holding.storedSize),
-                    .blob(holding.sealedTerms), holding.groupTag.map { .blob($0) } ?? .null,
-                    .time(holding.leaseUntil), .time(holding.storedAt), .integer(Int64(holding.state.rawValue)),
-                    .time(holding.trashedUntil), .time(holding.guardedUntil),
-                    holding.memberTag.map { .blob($0) } ?? .null)
-            }
+            var edit = PackEdit(packRows(database))
+            for holding in holdings { try edit.put(holding) }
+            try edit.finish()
+            for change in changes { try edit.apply(change) }
         }
     }
 
     package func holdings(of chunks: [ChunkID]) throws(ChunkIndexError) -> [ChunkID: [Holding]] {
         try read { (database) throws(DatabaseError) in
+            let rows = packRows(database)
             var found: [ChunkID: [Holding]] = [:]
             for chunk in chunks where found[chunk] == nil {
-                let holdings = try database.rows(
-                    "SELECT \(Self.columns) FROM holdings WHERE chunk = ? ORDER BY key", .id(chunk), map: Self.holding)
+                let holdings = try rows.holdings(of: chunk)
                 if !holdings.isEmpty { found[chunk] = holdings }
             }
             return found
@@ -42,20 +28,33 @@ extension SQLiteChunkIndex: ChunkIndex {
 
     package func hasGroup(_ tag: [UInt8], otherThan chunk: ChunkID) throws(ChunkIndexError) -> Bool {
         try first(
-            "SELECT 1 FROM holdings WHERE group_tag = ? AND chunk <> ? LIMIT 1", .blob(tag), .id(chunk)
+            """
+            SELECT 1 FROM entries INDEXED BY entries_by_group
+            WHERE group_tag IS NOT NULL AND substr(group_tag, 1, 5) = substr(?1, 1, 5) AND group_tag = ?1 AND chunk <> ?2
+            """, .blob(tag), .id(chunk)
         ) { _ in true } ?? false
     }
 
     package func stock(
         of member: [UInt8], after chunk: ChunkID?, before moment: Timestamp, limit: Int
     ) throws(ChunkIndexError) -> [Holding] {
-        // The empty blob comes before every id.
-        try rows(
-            """
-            SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_chunk
-            WHERE chunk > ? AND member_tag = ? AND state = 0 AND stored_at < ? ORDER BY chunk LIMIT ?
-            """, chunk.map { .id($0) } ?? .blob([]), .blob(member), .time(moment), .integer(max(limit, 0)),
-            map: Self.holding)
+        try read { (database) throws(DatabaseError) in
+            let rows = packRows(database)
+            var found: [Holding] = []
+            // One zero byte comes before every id.
+            try database.each(
+                """
+                SELECT number FROM entries INDEXED BY entries_by_chunk
+                WHERE substr(chunk, 1, 5) >= substr(?1, 1, 5) AND chunk > ?1 AND stored_at < ?2
+                ORDER BY substr(chunk, 1, 5), chunk
+                """, chunk.map { .id($0) } ?? .blob([0]), .time(moment)
+            ) { (row) throws(DatabaseError) in
+                let holdings = try rows.holdings(numbered: row.integer(0)...row.integer(0)).values
+                found += holdings.filter { $0.memberTag == member && $0.state == .stored }
+                return found.count < limit
+            }
+            return Array(found.prefix(max(limit, 0)))
+        }
     }
 
     package func stockRecord(of member: [UInt8]) throws(ChunkIndexError) -> [UInt8]? {
@@ -68,9 +67,11 @@ extension SQLiteChunkIndex: ChunkIndex {
             .blob(stockRecord))
     }
 
-    package func remove(_ keys: [HoldingKey]) throws(ChunkIndexError) {
+    package func remove(_ holdings: [Holding]) throws(ChunkIndexError) {
         try write { (database) throws(DatabaseError) in
-            for key in keys { try database.run("DELETE FROM holdings WHERE key = ?", .id(key)) }
+            var edit = PackEdit(packRows(database))
+            for holding in holdings { try edit.remove(holding) }
+            try edit.finish()
         }
     }
 
@@ -98,51 +99,82 @@ extension SQLiteChunkIndex: ChunkIndex {
     }
 
     package func discarded(before moment: Timestamp, limit: Int) throws(ChunkIndexError) -> [Holding] {
-        try rows(
-            "SELECT \(Self.columns) FROM holdings WHERE ends_at < ? AND state <> 0 ORDER BY ends_at, key LIMIT ?",
-            .time(moment), .integer(max(limit, 0)), map: Self.holding)
+        try holdings(
+            "SELECT number, mask FROM standings WHERE ends_at < ? AND state <> 0 ORDER BY ends_at", [.time(moment)],
+            limit: limit)
     }
 
     package func expired(
         of member: [UInt8]?, before moment: Timestamp, limit: Int
     ) throws(ChunkIndexError) -> [Holding] {
-        try rows(
+        try holdings(
             """
-            SELECT \(Self.columns) FROM holdings INDEXED BY holdings_by_end
-            WHERE ends_at < ?1 AND state = 0 AND (?2 IS NULL OR member_tag = ?2) ORDER BY ends_at, key LIMIT ?3
-            """, .time(moment), member.map { .blob($0) } ?? .null, .integer(max(limit, 0)), map: Self.holding)
+            SELECT number, mask FROM standings INDEXED BY standings_expiring
+            WHERE ends_at < ?1 AND state = 0 AND (?2 IS NULL OR member_tag = ?2) ORDER BY ends_at
+            """, [.time(moment), member.map { .blob($0) } ?? .null], limit: limit)
     }
 
     package func lastLeases(before moment: Timestamp) throws(ChunkIndexError) -> [Holding] {
         // With a single max(), SQLite takes the other columns from the row that has the maximum.
-        try rows(
+        let last = try holdings(
             """
-            SELECT \(Self.columns), max(lease_until) FROM holdings INDEXED BY holdings_by_end
+            SELECT number, mask, max(lease_until) FROM standings INDEXED BY standings_expiring
             WHERE ends_at < ? AND state = 0 AND member_tag IS NOT NULL GROUP BY member_tag
-            HAVING sum(stored_size) = (SELECT needed_bytes FROM member_usage WHERE tag = member_tag)
+            HAVING sum(bytes) = (SELECT needed_bytes FROM member_usage WHERE tag = member_tag)
             ORDER BY member_tag
-            """, .time(moment), map: Self.holding)
+            """, [.time(moment)], limit: .max)
+        var members: Set<[UInt8]?> = []
+        return last.filter { members.insert($0.memberTag).inserted }
     }
 
-    package func holdings(after key: HoldingKey?, limit: Int) throws(ChunkIndexError) -> [Holding] {
-        // The empty blob comes before every key.
-        try rows(
-            "SELECT \(Self.columns) FROM holdings WHERE key > ? ORDER BY key LIMIT ?",
-            key.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.holding)
+    package func holdings(in packs: [PackID]) throws(ChunkIndexError) -> [Holding] {
+        try read { (database) throws(DatabaseError) in
+            var found: [Holding] = []
+            for pack in packs { found += try packRows(database).holdings(in: pack) }
+            return found
+        }
     }
 
-    package func keys(after key: HoldingKey?, limit: Int) throws(ChunkIndexError) -> [HoldingKey] {
-        try rows(
-            "SELECT key FROM holdings WHERE key > ? ORDER BY key LIMIT ?", key.map { .id($0) } ?? .blob([]),
-            .integer(max(limit, 0))
-        ) { (row) throws(DatabaseError) in try row.id(0) }
+    package func packs(_ query: PackQuery, limit: Int) throws(ChunkIndexError) -> [PackRecord] {
+        func records(_ rest: String, _ value: Value) throws(ChunkIndexError) -> [PackRecord] {
+            try rows(
+                "SELECT name, length, dead_blobs, dead_bytes, read_at FROM packs \(rest) LIMIT ?2", value,
+                .integer(max(limit, 0)), map: Self.record)
+        }
+        // The empty blob comes before every name.
+        switch query {
+        case .after(let pack): return try records("WHERE name > ?1 ORDER BY name", pack.map { .id($0) } ?? .blob([]))
+        case .untidy(let pack):
+            return try records(
+                "INDEXED BY packs_untidy WHERE dead_blobs > 0 AND name > ?1 ORDER BY name",
+                pack.map { .id($0) } ?? .blob([]))
+        case .unread(let moment):
+            let never = try records("WHERE read_at IS ?1 ORDER BY number", .null)
+            let longAgo = try records("WHERE read_at < ?1 ORDER BY read_at", .time(moment))
+            return Array((never + longAgo).prefix(max(limit, 0)))
+        case .named(let packs):
+            var found: [PackRecord] = []
+            for pack in packs.prefix(max(limit, 0)) { found += try records("WHERE name = ?1", .id(pack)) }
+            return found
+        }
     }
 
-    private static func holding(_ row: Row) throws(DatabaseError) -> Holding {
-        Holding(
-            key: try row.id(0), chunk: try row.id(1), size: row.int(2), storedSize: row.int(3),
-            sealedTerms: row.bytes(4), groupTag: row.isNull(5) ? nil : row.bytes(5), leaseUntil: row.time(6),
-            storedAt: row.time(7), state: try row.choice(8), trashedUntil: row.optionalTime(9),
-            guardedUntil: row.optionalTime(10), memberTag: row.isNull(11) ? nil : row.bytes(11))
+    /// The holdings of the standings whose numbers and masks a query gives.
+    private func holdings(_ sql: String, _ values: [Value], limit: Int) throws(ChunkIndexError) -> [Holding] {
+        try read { (database) throws(DatabaseError) in
+            var found: [Holding] = []
+            try database.each(sql, with: values) { (row) throws(DatabaseError) in
+                found += try packRows(database).holdings(ofStanding: row.integer(0), BitMask(bytes: row.bytes(1)))
+                return found.count < limit
+            }
+            return Array(found.prefix(max(limit, 0)))
+        }
+    }
+
+    private static func record(_ row: Row) throws(DatabaseError) -> PackRecord {
+        var record = PackRecord(try row.id(0))
+        (record.length, record.deadBlobs, record.deadBytes) = (row.integer(1), row.int(2), row.integer(3))
+        record.readAt = row.optionalTime(4)
+        return record
     }
 }

@@ -58,28 +58,27 @@ final class BucketGate: MeteredStore {
         return BucketBlobStore.unlimited
     }
 
-    func batch() -> any BlobBatch {
-        BucketBatch { blobs throws(BlobStoreError) in try await self.using(toWrite: true) { try await $0.write(blobs) }
+    var appends: Bool { false }
+
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        BucketBatch(isNew: isNew) { bytes throws(BlobStoreError) in
+            try await self.using(toWrite: true) { try await $0.write(bytes, as: pack) }
         }
     }
 
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try await using { try await $0.read(name) }
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        try await using { try await $0.read(count, at: place) }
     }
 
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) { try await using { try await $0.remove(names) } }
+    func size(of pack: PackID) async throws(BlobStoreError) -> Int64? { try await using { try await $0.size(of: pack) } }
 
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
-        try await using { try await $0.quarantine(name) }
-    }
+    func punch(_ holes: [Range<Int64>], in pack: PackID) -> Bool { false }
 
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try await using { try await $0.quarantined(name) }
-    }
+    func remove(_ packs: [PackID]) async throws(BlobStoreError) { try await using { try await $0.remove(packs) } }
 
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) { try await using { try await $0.takeBack(name) } }
+    func quarantine(_ pack: PackID) async throws(BlobStoreError) { try await using { try await $0.quarantine(pack) } }
 
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await using { try await $0.names(after: name, limit: limit) }
+    func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
+        try await using { try await $0.packs(after: pack, limit: limit) }
     }
 }

@@ -28,7 +28,7 @@ final class BucketHeads: HeadStore {
     }
 
     func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
         guard try await saved.keep(record, for: key, vouchedBy: holdings, replacing: old, at: moment) else {

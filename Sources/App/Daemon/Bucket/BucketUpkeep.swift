@@ -92,7 +92,7 @@ actor BucketUpkeep: RemoteStore {
         if gate.writeFailure != nil {
             try await gate.using(toWrite: true) { @Sendable [client] _ in
                 // As large as a blob, or a full bucket might accept it.
-                try await client.put("probe", [UInt8](repeating: 0, count: BucketBlobStore.blobSizeMax))
+                try await client.put("probe", [UInt8](repeating: 0, count: StoredBlob.sizeMax))
                 try await client.delete("probe")
             }
             gate.writeFailure = nil
@@ -111,7 +111,7 @@ actor BucketUpkeep: RemoteStore {
         let found = try await marker.find(for: node, expecting: expected)
         if found == nil, expected != nil {
             // A store without chunks may begin again anywhere.
-            guard try await index.holdings(after: nil, limit: 1).isEmpty, !directory.isRebuilding else {
+            guard try await index.usage().chunks == 0, !directory.isRebuilding else {
                 throw try StorePlace(directory).refusal(of: bucket.place, "is empty, but this node stores chunks")
             }
         }

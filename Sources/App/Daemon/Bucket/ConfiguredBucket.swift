@@ -56,7 +56,7 @@ struct ConfiguredBucket: Sendable {
                     .note, "store", "\(place) is empty, but this node already has store \(expected.short)",
                     hint: "if that store has chunks, \(StorePlace.howToMove)")
             }
-            _ = try await BucketBlobStore(client, id: id).names(after: nil, limit: 1)
+            _ = try await BucketBlobStore(client, id: id).packs(after: nil, limit: 1)
             return Finding(.good, "store", "\(place) contains the expected store (\(id.short))")
         } catch {
             return Finding(.attention, "store", Self.explain(error), hint: "see docs/guide/object-storage.md")

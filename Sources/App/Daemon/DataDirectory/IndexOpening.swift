@@ -63,7 +63,7 @@ package struct IndexOpening: Sendable {
                 try await ClosedMark.checking(directory.index, log) { try await index.checkIntegrity() }
             }
             // What the first reads would stumble over is found here.
-            _ = try await (index.storeID(), index.usage(), index.holdings(after: nil, limit: 256))
+            _ = try await (index.storeID(), index.usage(), index.someHoldings())
             return index
         } catch {
             try? await index.close()
@@ -102,7 +102,7 @@ package struct IndexOpening: Sendable {
             let chunks = HumanText.count(sum.adopted, "chunk")
             log(Note(.indexRebuilding, subject: directory.index, "\(doing): \(chunks) added so far"))
         }
-        let found = try await RebuildIndex(context).run { sum, share in
+        let found = try await RebuildIndex(context, trustsTables: isRebuilding).run { sum, share in
             meter.update { $0 = sum }
             if opened.isUnchecked { context.indexCheck.set(share) }
         }
@@ -115,7 +115,7 @@ package struct IndexOpening: Sendable {
         log(
             Note(
                 found.quarantined + found.unreadable > 0 ? .indexGaps : .indexRebuilt, subject: directory.index,
-                "\(done) in \(took): \(chunks) added, \(damaged) quarantined, \(found.unreadable) unreadable"))
+                "\(done) in \(took): \(chunks) added, \(damaged), \(found.unreadable) unreadable"))
         return found
     }
 }

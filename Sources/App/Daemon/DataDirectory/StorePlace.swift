@@ -45,13 +45,19 @@ struct StorePlace: Sendable {
 
     private static func missing(in store: any BlobStore, _ index: any ChunkIndex) async throws -> Int {
         var missing = 0
-        var position: HoldingKey?
+        var position: PackID?
         while true {
-            let holdings = try await index.holdings(after: position, limit: 1000)
-            guard let lastHeld = holdings.last?.key else { return missing }
-            let names = try await store.names(after: position, limit: 1000)
-            let (end, present) = (min(lastHeld, names.last ?? lastHeld), Set(names))
-            missing += holdings.count { $0.key <= end && $0.state == .stored && !present.contains($0.key) }
+            let records = try await index.packs(.after(position), limit: 1000)
+            guard let lastKnown = records.last?.pack else { return missing }
+            let names = try await store.packs(after: position, limit: 1000)
+            let (end, present) = (min(lastKnown, names.last ?? lastKnown), Set(names))
+            for record in records where record.pack <= end {
+                // An outdated copy may have a pack without what was appended later.
+                let size = present.contains(record.pack) ? try await store.size(of: record.pack) ?? 0 : 0
+                guard size < record.length else { continue }
+                let held = try await index.holdings(in: [record.pack])
+                missing += held.count { $0.state == .stored && $0.place.offset + Int64($0.storedSize) > size }
+            }
             position = end
         }
     }

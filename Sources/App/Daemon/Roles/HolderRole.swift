@@ -173,9 +173,10 @@ struct HolderRole: Sendable {
         _ index: SQLiteChunkIndex, belongsTo keys: NodeKeys, _ directory: DataDirectory
     ) async throws {
         // One row may be damaged; the scrub repairs it.
-        let some = try await index.holdings(after: nil, limit: 16)
+        index.use(keys)
+        let some = try await index.someHoldings()
         guard !some.isEmpty,
-            some.allSatisfy({ (try? HoldingTerms.open($0.sealedTerms[...], by: keys, key: $0.key)) == nil })
+            some.allSatisfy({ RowTerms.open($0, by: keys) == nil })
         else { return }
         throw Failure(
             .wrongKey, "\(directory.index) was created with a different node key than \(directory.nodeKey)",

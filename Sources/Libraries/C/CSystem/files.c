@@ -104,7 +104,9 @@ unsigned int quloud_device_major(unsigned long long device) { return major(devic
 
 unsigned int quloud_device_minor(unsigned long long device) { return minor(device); }
 
-int quloud_allocate(int file, long long size) { return fallocate(file, 0, 0, size); }
+int quloud_punch_hole(int file, long long offset, long long size) {
+    return fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size);
+}
 
 int quloud_start_writing(int file) { return sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE); }
 

@@ -54,8 +54,14 @@ package struct Fingerprint: Identifier {
     package init(_ value: Bytes32) { self.value = value }
 }
 
-/// Names one owner's claim on one chunk at one holder: a keyed hash of chunk id and ownership key. Also the blob's name.
+/// Names one owner's claim on one chunk at one holder: a keyed hash of chunk id and ownership key.
 package struct HoldingKey: Identifier {
+    package let value: Bytes32
+    package init(_ value: Bytes32) { self.value = value }
+}
+
+/// Names a file in a holder's store. A pack's name is random; a blob from before format 4 has its holding's key.
+package struct PackID: Identifier {
     package let value: Bytes32
     package init(_ value: Bytes32) { self.value = value }
 }

@@ -21,15 +21,6 @@ package struct BlobStoreError: Error, Sendable, Equatable, CustomStringConvertib
     package static let committedBefore = Self(.failed, "cannot store blobs: the batch has already been committed")
 }
 
-package struct NamedBlob: Sendable, Equatable {
-    package let name: HoldingKey
-    package let bytes: [UInt8]
-    package init(name: HoldingKey, bytes: [UInt8]) {
-        self.name = name
-        self.bytes = bytes
-    }
-}
-
 package struct DiskRoom: Sendable, Equatable {
     package let freeBytes: Int64
     package let totalBytes: Int64
@@ -39,42 +30,51 @@ package struct DiskRoom: Sendable, Equatable {
     }
 }
 
-/// Blobs that become durable together, in one round of fsyncs (group commit). Each is written as soon as it is there, so that
-/// memory holds none of them for long. Some tens to a batch: each may be an open file until it is committed.
+/// Writes to one pack that become durable together. Each may go to the disk at once, so that memory holds none for long.
 ///
-/// - Durable and atomic: when `commit` returns, every blob added and its directory entry survive a power cut; a reader sees a
-///   whole blob or none, and none before `commit`.
-/// - A failed or cancelled `commit` leaves whole blobs or nothing; none of them counts as stored. What is never committed
-///   leaves nothing.
+/// When `commit` returns, all of them and the pack's name survive a power cut. Until then any part of them may be
+/// there or not, and the rest of the pack stays as it was.
 package protocol BlobBatch: Sendable {
-    /// Writes a blob. Several may be added at the same time; of one name that stays whose call ended last.
-    /// - Throws: the blob is not part of the batch; those added before still are.
-    func add(_ blob: NamedBlob) async throws(BlobStoreError)
-    /// After the last blob; throws when it is called again.
+    /// Several may run at the same time. Each has whole blocks to itself, and may leave anything in the rest of its last.
+    /// - Parameter offset: a multiple of `BlobPlace.alignment`.
+    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError)
+
+    /// After the last write; throws when it is called again. Also makes durable what an earlier process wrote.
     func commit() async throws(BlobStoreError)
 }
 
-/// Keeps stored blobs by name. Putting a name again replaces it; removing what is not there succeeds.
+/// Keeps packs: files of blobs, which it knows only as bytes. Removing what is not there succeeds.
 ///
-/// Gone, damaged and unreadable are three things. That a blob is *gone* is said only by a store that is demonstrably the right
+/// Gone, damaged and unreadable are three things. That a pack is *gone* is said only by a store that is demonstrably the right
 /// one. Whatever cannot be read just now throws, `.absent` when the store is not there: then nothing is written anywhere, and
 /// nothing that was asked to be removed counts as removed.
 package protocol BlobStore: Sendable {
-    func batch() -> any BlobBatch
-    /// `nil` when the blob is gone.
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]?
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError)
-    /// Moves a damaged blob out of the way, where a person can look at it.
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError)
-    /// What was moved out of the way under this name last; `nil` when nothing was, or a person took it away.
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]?
-    /// Gives quarantined bytes their place back, durably. Does nothing when there are none. A blob that is in the place is
-    /// replaced.
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError)
+    /// False if a pack must be written in one batch, and never changes.
+    var appends: Bool { get }
+
+    /// - Parameter isNew: no batch of this pack has been committed. Otherwise, writing fails if the pack is gone.
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch
+
+    /// Fewer bytes only at the end of the pack; `nil` when it is gone.
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]?
+
+    /// `nil` when the pack is gone.
+    func size(of pack: PackID) async throws(BlobStoreError) -> Int64?
+
+    /// Frees ranges of whole blocks, which then read as zeros. The pack's next commit makes that durable.
+    /// Returns false if the store cannot do this.
+    func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool
+
+    func remove(_ packs: [PackID]) async throws(BlobStoreError)
+
+    /// Moves a file that cannot be decrypted out of the way, where a person can look at it.
+    func quarantine(_ pack: PackID) async throws(BlobStoreError)
+
     /// Throws `.degraded` when the store takes nothing more.
     func room() async throws(BlobStoreError) -> DiskRoom
-    /// Names in ascending order after `name`, for rebuilding the index and for finding orphans.
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey]
+
+    /// Names in ascending order after `pack`, for rebuilding the index and for finding orphans.
+    func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID]
 }
 
 extension BlobStoreError: ExplainedError {

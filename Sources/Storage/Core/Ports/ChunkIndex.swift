@@ -2,7 +2,7 @@
 package struct HolderUsage: Sendable, Equatable {
     /// Holdings in every state.
     package var chunks = 0
-    /// Bytes on disk of all blobs, trash included.
+    /// Bytes on disk of all blobs, trash and dead blobs included.
     package var storedBytes: Int64 = 0
     package var trashedChunks = 0
     package var damagedChunks = 0
@@ -37,8 +37,11 @@ package enum ChunkIndexError: Error, Sendable, Equatable {
 /// - Idempotent: committing the same holding again replaces it; changing or removing an unknown key does nothing.
 /// - A failed or cancelled call changes nothing.
 package protocol ChunkIndex: Sendable {
-    /// Inserts, or replaces by key.
-    func commit(_ holdings: [Holding]) async throws(ChunkIndexError)
+    /// Lets the index leave out what follows from the node's keys. Call it before reading or writing any holding.
+    func use(_ keys: NodeKeys)
+
+    /// Inserts holdings or replaces them by key, and then applies the changes. A holding that moves leaves a dead blob.
+    func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError)
     /// Every holding of each chunk, whatever its state. Unknown chunks are absent.
     func holdings(of chunks: [ChunkID]) async throws(ChunkIndexError) -> [ChunkID: [Holding]]
     /// Whether another chunk of the group is here, in whatever state.
@@ -50,8 +53,8 @@ package protocol ChunkIndex: Sendable {
     /// How far the stock of a member was gone through; replaced by the next.
     func stockRecord(of member: [UInt8]) async throws(ChunkIndexError) -> [UInt8]?
     func keep(stockRecord: [UInt8], of member: [UInt8]) async throws(ChunkIndexError)
-    /// Removes the rows. The blob must be gone first.
-    func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError)
+    /// Removes the rows, whose blobs count as dead from then on.
+    func remove(_ holdings: [Holding]) async throws(ChunkIndexError)
     func usage() async throws(ChunkIndexError) -> HolderUsage
     /// By the tags of members; exact, and kept in the same transactions.
     func usageByMember() async throws(ChunkIndexError) -> [[UInt8]: MemberUsage]
@@ -65,10 +68,32 @@ package protocol ChunkIndex: Sendable {
     func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding]
     /// False when a write failed so that none is tried again until the index is opened anew. Reading goes on.
     var takesChanges: Bool { get async }
-    /// Holdings in order of key, after `key`.
-    func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding]
-    /// Only their keys, which spares a hard disk a seek for each row.
-    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey]
+    /// The holdings of each pack in turn, in order of offset. Costs a hard disk one seek for each pack.
+    func holdings(in packs: [PackID]) async throws(ChunkIndexError) -> [Holding]
+
+    func packs(_ query: PackQuery, limit: Int) async throws(ChunkIndexError) -> [PackRecord]
+}
+
+extension ChunkIndex {
+    package func commit(_ holdings: [Holding]) async throws(ChunkIndexError) { try await commit(holdings, []) }
+
+    package func record(of pack: PackID) async throws(ChunkIndexError) -> PackRecord? {
+        try await packs(.named([pack]), limit: 1).first
+    }
+
+    /// The holdings of the first few packs.
+    package func someHoldings() async throws(ChunkIndexError) -> [Holding] {
+        try await holdings(in: packs(.after(nil), limit: 16).map(\.pack))
+    }
+}
+
+/// A holding that keeps a catalog head alive.
+package struct Voucher: Sendable, Hashable {
+    package let key: HoldingKey
+    /// What the index finds it by. Nil for a blob that is a pack by itself.
+    package let chunk: ChunkID?
+
+    package init(_ key: HoldingKey, of chunk: ChunkID?) { (self.key, self.chunk) = (key, chunk) }
 }
 
 /// The newest catalog head of each owner that asked this node to keep one. A head goes with the
@@ -81,7 +106,7 @@ package protocol HeadStore: Sendable {
     /// A head that goes by this, either way, is remembered, unless another of its key was within the day before `moment`: for
     /// `Limits.earlierHeadsFor`, or as long as one of the holdings is there that vouched for it.
     func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool
     func head(for key: HeadKey) async throws(ChunkIndexError) -> [UInt8]?

@@ -44,8 +44,9 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
 
 package struct Ticket: Sendable {
     package let address: TicketAddress
+    /// A ticket replaces an earlier one with the same address and chunk. For an instalment, a hash of its chunks' ids.
     package let chunk: ChunkID
-    /// The signed store request.
+    /// A signed store request, or an `Instalment` of them.
     package let request: [UInt8]
     package init(address: TicketAddress, chunk: ChunkID, request: [UInt8]) {
         self.address = address

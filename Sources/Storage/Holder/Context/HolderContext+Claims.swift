@@ -16,23 +16,9 @@ extension HolderContext {
     func claims<Key>(
         on chunks: [ChunkID], in request: RequestContext, fittingKey: (_ index: Int, ChunkID, HoldingTerms) -> Key?
     ) async throws -> [ProvedClaim<Key>?] {
-        let holdings = try await index.holdings(of: chunks)
-        var claims: [ProvedClaim<Key>?] = []
-        var budget = ClaimBudget()
-        for (position, chunk) in chunks.enumerated() {
-            guard let candidates = holdings[chunk], !budget.isSpent else {
-                claims.append(nil)
-                continue
-            }
-            var match: ProvedClaim<Key>?
-            for holding in candidates where match == nil {
-                guard let terms = try? HoldingTerms.open(holding.sealedTerms[...], by: keys, key: holding.key),
-                    let key = fittingKey(position, chunk, terms)
-                else { continue }
-                match = ProvedClaim(holding: holding, terms: terms, key: key)
-            }
-            claims.append(match)
-            budget.note(matched: match != nil)
+        let claims = try await matches(of: chunks) { position, holding -> ProvedClaim<Key>? in
+            guard let terms = terms(of: holding), let key = fittingKey(position, holding.chunk, terms) else { return nil }
+            return ProvedClaim(holding: holding, terms: terms, key: key)
         }
         let proved: [HoldingKey] = claims.compactMap { $0?.holding.key }
         try router.admit(request, proving: proved)

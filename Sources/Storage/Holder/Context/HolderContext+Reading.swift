@@ -11,17 +11,17 @@ enum HeldBytes: Sendable {
     case unreadable
 }
 
-/// What lies on the disk for a holding, in its place or in quarantine.
+/// What lies on the disk for a holding.
 private enum Found: Sendable {
-    case right(sealed: [UInt8], stored: Int, inQuarantine: Bool)
-    case wrong(inQuarantine: Bool)
+    case right(sealed: [UInt8], stored: Int)
+    case wrong
     case nothing
     case unreadable(BlobStoreError)
 
-    /// Whether the index, or the place of the blob, has to change.
+    /// Whether the index has to change.
     func isNews(to state: Holding.State) -> Bool {
         switch self {
-        case .right(_, _, let inQuarantine): !state.isWhole || inQuarantine
+        case .right: !state.isWhole
         case .wrong: state != .damaged
         case .nothing: state != .missing
         case .unreadable: false
@@ -35,7 +35,7 @@ private enum Found: Sendable {
 
     var heldBytes: HeldBytes {
         switch self {
-        case .right(let sealed, _, _): .sealed(sealed)
+        case .right(let sealed, _): .sealed(sealed)
         case .wrong: .damaged
         case .nothing: .missing
         case .unreadable: .unreadable
@@ -48,27 +48,22 @@ extension HolderContext {
     /// up are right after all. What was judged once is looked at anew each time.
     func read(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
         let found = await find(holding, terms)
-        if holding.state.isWhole { await probe(after: found, at: holding.key) }
+        if holding.state.isWhole { await probe(after: found, of: holding) }
         guard found.isNews(to: holding.state) else { return heard(found) }
         return await changes.changing([holding.key]) {
             // It may have been removed or stored anew since it was looked up.
             guard let known = try? await index.holdings(of: [holding.chunk]) else { return .unreadable }
-            guard let current = known[holding.chunk]?.first(where: { $0.key == holding.key }) else {
-                return heard(found)
-            }
-            return await reconcile(current, terms)
+            guard let current = known[holding.chunk]?.first(where: { $0.key == holding.key }) else { return .missing }
+return await reconcile(current, terms)
         }
     }
 
     /// One blob is gone or unreadable. Some others tell whether it is the whole store, which owners must learn at once.
-    private func probe(after found: Found, at key: HoldingKey) async {
+    private func probe(after found: Found, of holding: Holding) async {
         guard found.isGone || found.failure != nil, watch.mayProbe(at: time.uptime) else { return }
-        // Keys are hashes, so those that follow are a random sample.
-        let following = (try? await index.holdings(after: key, limit: Self.probed)) ?? []
-        let first = (try? await index.holdings(after: nil, limit: Self.probed - following.count)) ?? []
         var others: [Found] = []
-        for other in following + first.filter({ $0.key < key }) where other.state.isWhole {
-            guard let terms = try? HoldingTerms.open(other.sealedTerms[...], by: keys, key: other.key) else { continue }
+        for other in (try? await sample(besides: holding)) ?? [] {
+            guard let terms = terms(of: other) else { continue }
             others.append(await find(other, terms))
         }
         if found.isGone, others.count(where: \.isGone) * 8 >= others.count { watch.lostMany(at: time.now) }
@@ -76,7 +71,34 @@ extension HolderContext {
             noting(watch.cannotRead(failure.description))
         }
     }
+    /// From as many packs as possible. Their names are random, so those that follow are a fair sample.
+    private func sample(besides holding: Holding) async throws -> [Holding] {
+        let pack = holding.place.pack
+        let following = try await index.packs(.after(pack), limit: Self.probed)
+        let first = try await index.packs(.after(nil), limit: Self.probed - following.count).filter { $0.pack <= pack }
+        let packs = (following + first).map(\.pack)
+        var sample: [Holding] = []
+        for pack in packs {
+            let whole = try await index.holdings(in: [pack]).filter { $0.state.isWhole && $0.key != holding.key }
+            sample += whole.sorted { $0.key < $1.key }.prefix(Self.probed / packs.count)
+        }
+        return sample
+    }
+
     private static let probed = 16
+
+    /// The terms of a row, if they fit the rest of it.
+    package func terms(of holding: Holding) -> HoldingTerms? { RowTerms.open(holding, by: keys) }
+
+    /// Whether a holding's blob is right, without recording anything. Throws if the store does not say.
+    package func isIntact(_ holding: Holding) async throws(BlobStoreError) -> Bool {
+        guard let terms = terms(of: holding) else { return false }
+        switch await find(holding, terms) {
+        case .right: return true
+        case .wrong, .nothing: return false
+        case .unreadable(let error): throw error
+        }
+    }
 
     /// The same for a proof: at the pace that the operator allows, and counted.
     func readToProve(_ holding: Holding, _ terms: HoldingTerms) async -> HeldBytes {
@@ -110,20 +132,20 @@ extension HolderContext {
         let found = await find(holding, terms)
         let held = heard(found)
         switch found {
-        case .right(_, let stored, let inQuarantine) where !holding.state.isWhole || inQuarantine:
-            return await takeBack(holding, stored: stored, inQuarantine: inQuarantine) ? held : .unreadable
-        case .wrong(let inQuarantine):
+        case .right(_, let stored) where !holding.state.isWhole:
+            return await takeBack(holding, stored: stored) ? held : .unreadable
+        case .wrong where holding.state != .damaged:
             do throws(BlobStoreError) {
-                if !inQuarantine { try await blobs.quarantine(holding.key) }
+                _ = try await blobs.room()
             } catch {
                 // The wrong bytes may have come from whatever is in the store's place.
                 if error.kind == .absent { return heard(.unreadable(error)) }
             }
-            if holding.state != .damaged { await mark(holding, .damaged) }
+            await mark(holding, .damaged)
         case .nothing where holding.state != .missing:
-            guard !holding.state.isWhole || mayJudgeGone() else { return .unreadable }
+            guard !holding.state.isWhole || mayJudgeGone(holding.place.pack) else { return .unreadable }
             await mark(holding, .missing)
-        case .right, .nothing, .unreadable: break
+        case .right, .wrong, .nothing, .unreadable: break
         }
         return held
     }
@@ -131,21 +153,16 @@ extension HolderContext {
     /// The node's own seal covers all bytes and the chunk id that they had when it was made: hashing them again would tell
     /// nothing more.
     private func find(_ holding: Holding, _ terms: HoldingTerms) async -> Found {
-        func opened(_ blob: [UInt8], inQuarantine: Bool) -> Found {
+        do throws(BlobStoreError) {
+            let size = StoredBlob.size(forSealed: min(holding.size, Limits.sealedChunkSizeMax))
+            guard let blob = try await blobs.read(size, at: holding.place) else { return .nothing }
+            // Its pack ends before it.
+            if blob.isEmpty, holding.place.offset > 0 { return .nothing }
             let sealed = try? StoredBlob.unwrap(
                 blob, expecting: holding.chunk, ownershipKey: terms.ownershipKey, keys: keys)
-            guard let sealed else { return .wrong(inQuarantine: inQuarantine) }
-            return .right(sealed: sealed, stored: blob.count, inQuarantine: inQuarantine)
-        }
-        var inQuarantine = false
-        do throws(BlobStoreError) {
-            if let blob = try await blobs.read(holding.key) { return opened(blob, inQuarantine: false) }
-            inQuarantine = true
-            guard let blob = try await blobs.quarantined(holding.key) else { return .nothing }
-            return opened(blob, inQuarantine: true)
+            return sealed.map { .right(sealed: $0, stored: blob.count) } ?? .wrong
         } catch {
-            // Longer than any blob: bytes are there, and wrong.
-            return error.kind == .tooLarge ? .wrong(inQuarantine: inQuarantine) : .unreadable(error)
+            return .unreadable(error)
         }
     }
 
@@ -161,8 +178,8 @@ extension HolderContext {
         return found.heldBytes
     }
 
-    private func mayJudgeGone() -> Bool {
-        let (mayJudge, change) = watch.isGone()
+    private func mayJudgeGone(_ pack: PackID) -> Bool {
+let (mayJudge, change) = watch.isGone(pack)
         noting(change)
         return mayJudge
     }
@@ -176,15 +193,14 @@ extension HolderContext {
     }
 
     /// False when that could not be done durably.
-    private func takeBack(_ holding: Holding, stored: Int, inQuarantine: Bool) async -> Bool {
+    private func takeBack(_ holding: Holding, stored: Int) async -> Bool {
         var right = holding
         right.storedSize = stored
-        if !holding.state.isWhole { right.state = holding.trashedUntil == nil ? .stored : .trashed }
+        right.state = holding.trashedUntil == nil ? .stored : .trashed
         do {
             // A store that gave up may show a name that a power cut takes back.
             _ = try await blobs.room()
-            if inQuarantine { try await blobs.takeBack(holding.key) }
-            if right != holding { try await index.commit([right]) }
+            try await index.commit([right])
         } catch {
             return false
         }
@@ -205,7 +221,7 @@ extension HolderContext {
                 isMissing ? .chunkMissing : .chunkDamaged, subject: holding.chunk.short,
                 isMissing
                     ? "the chunk's blob is missing from the store"
-                    : "the chunk's blob is damaged, and was moved to quarantine"))
+                    : "the chunk's blob is damaged"))
         var lost = holding
         lost.state = state
         if isMissing { lost.storedSize = 0 }

@@ -31,6 +31,8 @@ package final class HolderContext: Sendable {
     package let counters = HolderCounters()
     package let note: @Sendable (Note) -> Void
     package let changes = HoldingLocks()
+    let openPacks = OpenPacks()
+    let proofReads = ProofReads()
     let members = MemberWatch()
     package let owners = OwnerProfiles()
     package let watch = StoreWatch()
@@ -50,6 +52,7 @@ package final class HolderContext: Sendable {
     ) {
         self.keys = keys
         self.index = index
+        index.use(keys)
         self.heads = heads
         self.witnessing = witnessing
         self.requestHandlers = requestHandlers
@@ -119,6 +122,9 @@ package struct HolderSettings: Sendable {
     package var auditRate: Int64?
     /// Tickets worked on at once.
     package var batch = 16
+    /// A pack takes no further batch once it is so long, and never more than so many blobs.
+    package var packBytes: Int64 = 32 << 20
+    package var packBlobs = 256
     /// Owners that are served side by side. More than one only where chunks come over links; see `TicketDesks`.
     package var desks = 1
     package static let desksWithLinks = 4

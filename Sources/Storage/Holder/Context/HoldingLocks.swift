@@ -67,21 +67,16 @@ extension HolderContext {
     /// Goes through the index in pages, and hands `change` the wanted holdings as they are once their locks are held.
     /// Returns the sum of what it returns.
     func changeAll(
-        pageSize: Int, where isWanted: (Holding) -> Bool = { _ in true }, _ change: ([Holding]) async throws -> Int
+        where isWanted: (Holding) -> Bool = { _ in true }, _ change: ([Holding]) async throws -> Int
     ) async throws -> Int {
         var count = 0
-        var position: HoldingKey?
-        while true {
-            try Task.checkCancellation()
-            let page = try await index.holdings(after: position, limit: pageSize)
-            guard let last = page.last else { return count }
-            position = last.key
+        try await walk { page in
             let wanted = page.filter(isWanted)
-            let locked = Set(wanted.map(\.key))
-            count += try await changes.changing(locked) { () async throws -> Int in
-                let current = try await index.holdings(of: wanted.map(\.chunk)).values.joined()
-                return try await change(current.filter { locked.contains($0.key) })
+            count += try await changes.changing(Set(wanted.map(\.key))) { () async throws -> Int in
+                let rows = try await current(wanted)
+                return try await change(wanted.compactMap { rows[$0.key] })
             }
         }
+        return count
     }
 }

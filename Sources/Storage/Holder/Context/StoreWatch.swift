@@ -28,6 +28,7 @@ package final class StoreWatch: Sendable {
     }
     private struct State {
         var gone = GoneRule()
+        var gonePacks: [PackID] = []
         var absence: String?
         /// Why nothing is written any more until the node is started again.
         var surrender: String?
@@ -43,7 +44,7 @@ package final class StoreWatch: Sendable {
             if let illegibility { return illegibility }
             if let surrender { return surrender }
             guard gone.isDoubtful else { return nil }
-            return "\(gone.gone) of the last \(GoneRule.window) blobs checked are missing, which suggests a problem "
+            return "\(gone.gone) of the last \(GoneRule.window) files checked are missing, which suggests a problem "
                 + "with the volume; for now, the node reports no more blobs as lost and accepts no new chunks"
         }
 
@@ -144,9 +145,13 @@ package final class StoreWatch: Sendable {
     }
 
     /// A blob that should be there is not. Returns whether that may be judged.
-    package func isGone() -> (mayJudge: Bool, change: Change?) {
+    package func isGone(_ pack: PackID) -> (mayJudge: Bool, change: Change?) {
         state.withLock { state in
-            state.gone.look(isGone: true)
+            // All blobs of a pack go with one file, which says no more of the volume than one blob does.
+            if !state.gonePacks.contains(pack) {
+                state.gonePacks = state.gonePacks.suffix(GoneRule.window) + [pack]
+                state.gone.look(isGone: true)
+            }
             return (!state.gone.isDoubtful, state.change())
         }
     }

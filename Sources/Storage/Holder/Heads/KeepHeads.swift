@@ -30,7 +30,7 @@ struct KeepHeads: Sendable {
     /// Takes a head if it extends the one kept, and says which is kept then.
     /// - Parameter holdings: chunks that whoever puts it has here.
     func keep(
-        _ put: HeadPut, _ head: CatalogHead, vouchedBy holdings: [HoldingKey], _ question: Question
+        _ put: HeadPut, _ head: CatalogHead, vouchedBy holdings: [Voucher], _ question: Question
     ) async throws -> [UInt8]? {
         guard !holdings.isEmpty else { return held(try await context.heads.head(for: head.key), question) }
         // Somebody else may put one at the same time: then the rule is asked again.

@@ -4,7 +4,7 @@ import QuloudCore
 /// lease has expired may be the last copy of a dead owner, so it stays, and is served and renewed, until its space is
 /// needed.
 ///
-/// A chunk is first marked in the index, then unlinked, then forgotten: after a crash nothing is acknowledged but missing.
+/// A chunk leaves the index before `FreeSpace` frees its blob: after a crash nothing is acknowledged but missing.
 package struct ExpireLeases: Sendable {
     private let context: HolderContext
 
@@ -43,8 +43,9 @@ package struct ExpireLeases: Sendable {
         while !Task.isCancelled, !context.mayLackRows {
             let over = try await context.index.discarded(before: context.time.now, limit: Self.batch)
             guard !over.isEmpty else { break }
-            removed += try await changingIfUnchanged(over) { try await delete($0) }.count
+            removed += try await changingIfUnchanged(over) { try await context.index.remove($0) }.count
         }
+        try await FreeSpace(context).run(isUrgent: (try await context.balance() ?? .max) < FreeSpace.scarce)
         return removed
     }
 
@@ -60,10 +61,8 @@ package struct ExpireLeases: Sendable {
         guard bytes > 0, !context.mayLackRows else { return 0 }
         let expired = try await oldest(bytes, of: member)
         guard expired.storedBytes >= bytes else { return 0 }
-        let deleted = try await changingIfUnchanged(expired) { holdings in
-            try await trash(holdings, until: context.time.now)
-            try await delete(holdings)
-        }
+        let deleted = try await changingIfUnchanged(expired) { try await context.index.remove($0) }
+        try await FreeSpace(context).run(isUrgent: true)
         context.counters.update { $0.reclaimed += deleted.count }
         return deleted.storedBytes
     }
@@ -96,15 +95,15 @@ package struct ExpireLeases: Sendable {
         _ holdings: [Holding], _ change: ([Holding]) async throws -> Void
     ) async throws -> [Holding] {
         try await context.changes.changing(Set(holdings.map(\.key))) {
-            let current = try await context.index.holdings(of: holdings.map(\.chunk))
-            let unchanged = holdings.filter { current[$0.chunk, default: []].contains($0) }
+            let current = try await context.current(holdings)
+            let unchanged = holdings.filter { current[$0.key] == $0 }
             if !unchanged.isEmpty { try await change(unchanged) }
             return unchanged
         }
     }
 
-    /// The locks of the holdings must be held, as for `delete`.
-    func trash(_ holdings: [Holding], until end: Timestamp) async throws {
+    /// The locks of the holdings must be held.
+    private func trash(_ holdings: [Holding], until end: Timestamp) async throws {
         try await context.index.commit(
             holdings.map { holding in
                 var trashed = holding
@@ -113,10 +112,7 @@ package struct ExpireLeases: Sendable {
             })
     }
 
-    func delete(_ holdings: [Holding]) async throws {
-        try await context.blobs.remove(holdings.map(\.key))
-        try await context.index.remove(holdings.map(\.key))
-    }
+
 }
 
 extension [Holding] {

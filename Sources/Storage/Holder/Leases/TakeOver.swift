@@ -28,48 +28,46 @@ package struct TakeOver: Sendable {
 
     package func run() async throws -> TakenOver {
         var result = TakenOver()
-        var last: HoldingKey?
+        var last: PackID?
         repeat {
-            try Task.checkCancellation()
-            let names = try await blobs.names(after: last, limit: 16)
-            try await take(names, &result)
-            last = names.last
+            let packs = try await blobs.packs(after: last, limit: 1024)
+            for pack in packs {
+                try Task.checkCancellation()
+                try await PackWriter.using(context) { try await take(pack, with: $0, &result) }
+            }
+            last = packs.last
         } while last != nil
         return result
     }
 
-    /// Blobs are durable before the index names them, as for all that is taken.
-    private func take(_ names: [HoldingKey], _ result: inout TakenOver) async throws {
-        let batch = context.blobs.batch()
+    private func take(_ pack: PackID, with writer: PackWriter, _ result: inout TakenOver) async throws {
+        guard let survey = try await PackSurvey(pack, in: blobs, by: other) else { return }
+        let found = survey.holdings(in: pack, by: other, leaseMax: .zero, now: context.time.now)
+        if case .foreign(let headers) = survey.content { result.damaged += max(headers, 1) }
+        if case .newerFormat = survey.content { result.damaged += 1 }
         var rows: [Holding] = []
         var free = try await context.freeBytes()
-        for name in names {
-            guard let (sealed, chunk, terms) = try await open(name) else {
+        for foreign in found {
+            guard let (sealed, terms) = try await open(foreign) else {
                 result.damaged += 1
                 continue
             }
-            let key = context.keys.holdingKey(chunk: chunk, ownershipKey: terms.ownershipKey)
-            let held = try await context.index.holdings(of: [chunk])[chunk, default: []]
-            if held.contains(where: { $0.key == key && $0.state.isWhole }) {
+            let key = context.keys.holdingKey(chunk: foreign.chunk, ownershipKey: terms.ownershipKey)
+            let held = try await context.index.holdings(of: [foreign.chunk])[foreign.chunk, default: []]
+            if (held + rows).contains(where: { $0.key == key && $0.state.isWhole }) {
                 result.known += 1
                 continue
             }
-            guard await isWanted(terms) else {
+            // Whether other pieces of the same chunk are here is for its owner to judge.
+            guard await !context.isOwn(terms.mailbox) else {
                 result.unwanted += 1
                 continue
             }
             free -= PromisedRoom.bytes(for: sealed.count)
             guard free >= 0 else { break }
-            let (blob, row) = try wrap(sealed, chunk, terms, as: key)
-            try await batch.add(blob)
-            rows.append(row)
+            rows.append(try await wrap(sealed, foreign.chunk, terms).write(to: writer, for: terms.member))
         }
-        if !rows.isEmpty {
-            try await context.changes.changing(Set(rows.map(\.key))) {
-                try await batch.commit()
-                try await context.index.commit(rows)
-            }
-        }
+        try await context.changes.changing(Set(rows.map(\.key))) { [rows] in try await writer.commit(rows) }
         result.chunks += rows.count
         result.bytes += rows.reduce(0) { $0 + Int64($1.size) }
         guard free >= 0 else {
@@ -77,35 +75,22 @@ package struct TakeOver: Sendable {
         }
     }
 
-    private func open(_ name: HoldingKey) async throws -> (sealed: [UInt8], ChunkID, HoldingTerms)? {
-        guard let blob = try await blobs.read(name), let header = try? StoredBlob.header(of: blob),
-            let terms = try? HoldingTerms.open(header.sealedTerms[...], by: other, key: name),
+    private func open(_ foreign: Holding) async throws -> (sealed: [UInt8], HoldingTerms)? {
+        guard let blob = try await blobs.read(foreign.storedSize, at: foreign.place),
+            let terms = try? StoredBlob.header(of: blob).terms(in: foreign.place.pack, by: other),
             let sealed = try? StoredBlob.unwrap(
-                blob, expecting: header.chunk, ownershipKey: terms.ownershipKey, keys: other),
-            sealed.count == terms.size, SealedChunk.id(of: sealed) == header.chunk
+                blob, expecting: foreign.chunk, ownershipKey: terms.ownershipKey, keys: other),
+            sealed.count == terms.size, SealedChunk.id(of: sealed) == foreign.chunk
         else { return nil }
-        return (sealed, header.chunk, terms)
+        return (sealed, terms)
     }
 
-    /// Whether other pieces of the same chunk are here is for its owner to judge.
-    private func isWanted(_ terms: HoldingTerms) async -> Bool {
-        await !context.isOwn(terms.mailbox)
-    }
-
-    private func wrap(
-        _ sealed: [UInt8], _ chunk: ChunkID, _ terms: HoldingTerms, as key: HoldingKey
-    ) throws -> (NamedBlob, Holding) {
+    private func wrap(_ sealed: [UInt8], _ chunk: ChunkID, _ terms: HoldingTerms) throws -> WrappedChunk {
         let now = context.time.now
-        let sealedTerms = try terms.sealed(by: context.keys, key: key)
-        let blob = try StoredBlob.wrap(
-            sealed, chunk: chunk, terms: terms, sealedTerms: sealedTerms, keys: context.keys)
         // Renewals are not in the blob. No lease that was ever promised can end later than this.
-        let leaseUntil = max(terms.leaseUntil, now.advanced(by: context.settings.leaseMax))
-        let row = Holding(
-            key: key, chunk: chunk, size: terms.size, storedSize: blob.count, sealedTerms: sealedTerms,
-            groupTag: context.keys.groupTag(terms.group), leaseUntil: leaseUntil, storedAt: now,
-            guardedUntil: GuardRule.end(terms.guardFor, lease: terms.guardFor, from: now),
-            memberTag: context.keys.memberTag(terms.member))
-        return (NamedBlob(name: key, bytes: blob), row)
+        return try WrappedChunk(
+            sealed, chunk: chunk, terms: terms,
+            leaseUntil: max(terms.leaseUntil, now.advanced(by: context.settings.leaseMax)), storedAt: now,
+            guardedUntil: GuardRule.end(terms.guardFor, lease: terms.guardFor, from: now), by: context.keys)
     }
 }

@@ -13,17 +13,16 @@ package struct Retire: Sendable {
 
     /// Returns how many chunks are gone. Nothing new may come in meanwhile.
     package func run() async throws -> Int {
-        try await context.changeAll(pageSize: 256) { holdings in
+        let count = try await context.changeAll { holdings in
             try await remove(holdings.filter { takesAll || $0.state != .stored })
         }
+        try await FreeSpace(context).run(isUrgent: true)
+        return count
     }
 
     private func remove(_ holdings: [Holding]) async throws -> Int {
         guard !holdings.isEmpty else { return 0 }
-        let leases = ExpireLeases(context)
-        let stored = holdings.filter { $0.state == .stored }
-        if !stored.isEmpty { try await leases.trash(stored, until: context.time.now) }
-        try await leases.delete(holdings)
-        return holdings.count
+        try await context.index.remove(holdings)
+return holdings.count
     }
 }

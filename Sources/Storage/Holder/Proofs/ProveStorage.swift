@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudRuntime
 
-/// Answers storage challenges: reads every byte of every chunk asked for.
+/// Answers storage challenges: reads every byte of every chunk asked for, in the order of the disk.
 struct ProveStorage: Sendable {
     let context: HolderContext
 
@@ -18,16 +18,17 @@ struct ProveStorage: Sendable {
         let absent: ProofAnswer = context.mayLackRows ? .busy : .unknown
         let claims = try await claims(request, tags)
         let start = context.time.uptime
-        var answers: [ProofAnswer] = []
+        var answers = [ProofAnswer](repeating: absent, count: claims.count)
         var sums = request.wantsSums ? ProofSums() : nil
-        for claim in claims {
-            guard let claim else {
-                answers.append(absent)
-                continue
-            }
+        let held = claims.enumerated().compactMap { position, claim in claim.map { (position, $0) } }
+        var read: [BlobPlace] = []
+        for (position, claim) in held.sorted(by: { $0.1.holding.place < $1.1.holding.place }) {
             let isLate = context.time.uptime - start > Self.readingMax
-            answers.append(isLate ? .busy : await prove(claim, request, &sums))
+            answers[position] = isLate ? .busy : await prove(claim, request, &sums)
+            if answers[position] != .busy { read.append(claim.holding.place) }
         }
+        // Without the note, the scrub reads them once more.
+        try? await context.proofReads.note(read, in: context.index, at: context.time.now)
         return ProofResponse(node: context.keys.id, time: context.time.now, answers: answers, sums: sums).signed(
             by: context.keys.identity, request: SHA256.hash(question.request))
     }

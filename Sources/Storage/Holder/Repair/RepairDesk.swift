@@ -39,7 +39,7 @@ package struct RepairDesk: Sendable {
         }
         let states = try await context.changes.changing(Set(keys)) { try await renew(permits, keys) }
         // An outage of the whole store gets the grace period instead.
-        if !failed.isEmpty, (try? await context.blobs.names(after: nil, limit: 1)) == nil { unread.formUnion(failed) }
+        if !failed.isEmpty, (try? await context.blobs.packs(after: nil, limit: 1)) == nil { unread.formUnion(failed) }
         return .copies(
             zip(keys, states).map { key, state in
                 if state == .lost {
@@ -120,11 +120,11 @@ package struct RepairDesk: Sendable {
             }
         }
         try await requireSpace(for: request, beside: all.filter { $0.key != key })
-        try await write(sealed, request, as: key, replacing: held)
+        try await write(sealed, request, replacing: held)
         // Only a new holding, and only where there is no head: a delegate must not displace or unanchor one.
         if held == nil, let head {
             _ = try await context.heads.keep(
-                head.head, for: head.key, vouchedBy: [key], replacing: nil, at: context.time.now)
+                head.head, for: head.key, vouchedBy: [Voucher(key, of: request.chunk)], replacing: nil, at: context.time.now)
         }
         return .stored
     }
@@ -142,24 +142,18 @@ package struct RepairDesk: Sendable {
     }
 
     private func write(
-        _ sealed: [UInt8], _ request: StoreRequest, as key: HoldingKey, replacing old: Holding?
+        _ sealed: [UInt8], _ request: StoreRequest, replacing old: Holding?
     ) async throws {
         let now = context.time.now
         let leaseUntil = max(now.advanced(by: request.lease), old?.leaseUntil ?? now)
         let terms = HoldingTerms(request: request, from: token.owner, leaseUntil: leaseUntil, storedAt: now)
-        let sealedTerms = try terms.sealed(by: context.keys, key: key)
-        let blob = try StoredBlob.wrap(
-            sealed, chunk: request.chunk, terms: terms, sealedTerms: sealedTerms, keys: context.keys)
-        let batch = context.blobs.batch()
-        try await batch.add(NamedBlob(name: key, bytes: blob))
-        try await batch.commit()
-        try await context.index.commit([
-            Holding(
-                key: key, chunk: request.chunk, size: sealed.count, storedSize: blob.count, sealedTerms: sealedTerms,
-                groupTag: nil, leaseUntil: leaseUntil, storedAt: now,
-                guardedUntil: GuardRule.end(request.guardFor, lease: request.lease, from: now),
-                memberTag: context.keys.memberTag(token.owner))
-        ])
+        let wrapped = try WrappedChunk(
+            sealed, chunk: request.chunk, terms: terms,
+            guardedUntil: GuardRule.end(request.guardFor, lease: request.lease, from: now), by: context.keys)
+        try await PackWriter.using(context) { writer in
+            let holding = try await wrapped.write(to: writer, for: token.owner)
+            try await writer.commit([holding])
+        }
         context.counters.update {
             $0.stored += 1
             $0.storedBytes += Int64(sealed.count)
@@ -182,8 +176,7 @@ package struct RepairDesk: Sendable {
     }
 
     private func holdings(_ permits: [RepairPermit], _ keys: [HoldingKey]) async throws -> [Holding?] {
-        let found = try await context.index.holdings(of: permits.map(\.chunk))
-        return zip(permits, keys).map { permit, key in found[permit.chunk]?.first { $0.key == key } }
+        try await context.matches(of: permits.map(\.chunk)) { $1.key == keys[$0] ? $1 : nil }
     }
 }
 

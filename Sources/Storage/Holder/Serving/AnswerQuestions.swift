@@ -135,11 +135,11 @@ package struct AnswerQuestions: Sendable {
     private func change(_ question: Question, _ kind: MessageKind) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, kind)
         let mayLackRows = context.mayLackRows
-        let keys = try await claims(request, proofs, by: \.ownershipKey).map(\.?.holding.key)
+        let proved = try await claims(request, proofs, by: \.ownershipKey).map(\.?.holding)
         // An owner never repeats a release that was refused.
-        if mayLackRows, kind != .renewRequest, keys.contains(nil) { return nil }
-        let answers = try await context.changes.changing(Set(keys.compactMap(\.self))) {
-            try await change(keys, of: request, by: question.sender.map(context.keys.memberTag))
+        if mayLackRows, kind != .renewRequest, proved.contains(nil) { return nil }
+        let answers = try await context.changes.changing(Set(proved.compactMap(\.?.key))) {
+try await change(proved, of: request, by: question.sender.map(context.keys.memberTag))
         }
         if kind == .renewRequest { context.members.leasesChanged() }
         // An unlocked member waits for this space.
@@ -151,21 +151,23 @@ package struct AnswerQuestions: Sendable {
     }
 
     /// - Parameters:
-    ///   - keys: for each chunk of the request, the holding whose proof holds.
+    ///   - proved: for each chunk of the request, the holding whose proof holds.
     ///   - member: who asks. What it renews is kept for it from then on: its owner may have come back on another machine.
     private func change(
-        _ keys: [HoldingKey?], of request: OwnershipRequest, by member: [UInt8]?
+        _ proved: [Holding?], of request: OwnershipRequest, by member: [UInt8]?
     ) async throws -> [StandingAnswer] {
-        let holdings = try await context.index.holdings(of: request.chunks)
+        let holdings = try await context.current(proved.compactMap(\.self))
+// One moment for all, so that they stand alike and share a row.
+let now = context.time.now
         var changed: [Holding] = []
         var answers: [StandingAnswer] = []
         var askedBack = try await context.askedBack()
-        for (chunk, key) in zip(request.chunks, keys) {
-            guard let current = holdings[chunk]?.first(where: { $0.key == key }) else {
+        for claimed in proved {
+guard let current = claimed.flatMap({ holdings[$0.key] }) else {
                 answers.append(.refused)
                 continue
             }
-            switch apply(request.terms, to: current, askedBack) {
+            switch apply(request.terms, to: current, askedBack, now) {
             case .becomes(var wanted):
                 if case .renew = request.terms, let member { wanted.memberTag = member }
                 if wanted != current { changed.append(wanted) }
@@ -186,23 +188,23 @@ package struct AnswerQuestions: Sendable {
         case isGuarded(until: Timestamp)
     }
 
-    private func apply(_ terms: OwnershipRequest.Terms, to holding: Holding, _ askedBack: AskedBack) -> Change {
+    private func apply(_ terms: OwnershipRequest.Terms, to holding: Holding, _ askedBack: AskedBack, _ now: Timestamp) -> Change {
         switch terms {
         case .renew(let lease, let guardFor):
-            return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor)) : .isDamaged
+            return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor, now)) : .isDamaged
         case .release:
             guard let tag = holding.memberTag, context.members.unlocked(at: context.time.uptime).contains(tag) else {
-                return letGo(holding, isSurplus: false, askedBack)
+                return letGo(holding, isSurplus: false, askedBack, now)
             }
-            var gone = released(holding)
-            if gone.state == .trashed { gone.trashedUntil = context.time.now.advanced(by: .milliseconds(-1)) }
+            var gone = released(holding, now)
+            if gone.state == .trashed { gone.trashedUntil = now.advanced(by: .milliseconds(-1)) }
             return .becomes(gone)
         case .discard:
             guard context.terms(of: holding)?.guardFor == .zero, holding.state.isWhole else {
-                return letGo(holding, isSurplus: false, askedBack)
+                return letGo(holding, isSurplus: false, askedBack, now)
             }
-            var gone = released(holding)
-            gone.trashedUntil = context.time.now
+            var gone = released(holding, now)
+            gone.trashedUntil = now
             return .becomes(gone)
         // A winner keeps its copy as it is. A word that was held back until the chunk was placed here again is not about
         // the new copy.
@@ -210,23 +212,23 @@ package struct AnswerQuestions: Sendable {
             if winners.isEmpty || winners.contains(context.keys.id) || context.terms(of: holding)?.mailbox != run {
                 return holding.state.isWhole ? .becomes(holding) : .isDamaged
             }
-            return letGo(holding, isSurplus: true, askedBack)
+            return letGo(holding, isSurplus: true, askedBack, now)
         case .retrieve, .locate, .keepHead: return .isDamaged
         }
     }
 
-    private func letGo(_ holding: Holding, isSurplus: Bool, _ askedBack: AskedBack) -> Change {
+    private func letGo(_ holding: Holding, isSurplus: Bool, _ askedBack: AskedBack, _ now: Timestamp) -> Change {
         let end = GuardRule.forbids(
-            lettingGo: holding, isSurplus: isSurplus, isLeaving: askedBack.covers(holding), now: context.time.now)
-        return end.map { .isGuarded(until: $0) } ?? .becomes(released(holding))
+            lettingGo: holding, isSurplus: isSurplus, isLeaving: askedBack.covers(holding), now: now)
+        return end.map { .isGuarded(until: $0) } ?? .becomes(released(holding, now))
     }
 
     /// Out of the trash, too: a lease that ran out is no loss while the chunk is here.
-    private func renewed(_ holding: Holding, _ lease: Duration, _ guardFor: Duration) -> Holding {
+    private func renewed(_ holding: Holding, _ lease: Duration, _ guardFor: Duration, _ now: Timestamp) -> Holding {
         var renewed = holding
         renewed.state = .stored
         renewed.trashedUntil = nil
-        let (now, granted) = (context.time.now, min(lease, context.settings.leaseMax))
+        let granted = min(lease, context.settings.leaseMax)
         renewed.leaseUntil = max(holding.leaseUntil, now.advanced(by: granted))
         renewed.guardedUntil = GuardRule.later(
             holding.guardedUntil, GuardRule.end(guardFor, lease: granted, from: now))
@@ -234,8 +236,7 @@ package struct AnswerQuestions: Sendable {
     }
 
     /// Into the trash, never deleted at once: whoever was wrong about what others hold can still change their mind.
-    private func released(_ holding: Holding) -> Holding {
-        let now = context.time.now
+    private func released(_ holding: Holding, _ now: Timestamp) -> Holding {
         var released = holding
         // What is lost must not come back out of the trash as whole: it only goes with the next sweep.
         guard holding.state.isWhole else {
@@ -259,7 +260,8 @@ package struct AnswerQuestions: Sendable {
         let head = try put.verified(in: request)
         // Of a copy that is damaged or gone, nothing is held any more.
         let held = try await claims(request, proofs, by: \.ownershipKey).compactMap(\.?.holding).filter(\.state.isWhole)
-        return try await KeepHeads(context).keep(put, head, vouchedBy: held.map(\.key), question)
+        let vouchers = held.map { Voucher($0.key, of: $0.chunk) }
+return try await KeepHeads(context).keep(put, head, vouchedBy: vouchers, question)
     }
 }
 

@@ -18,16 +18,12 @@ package struct HoldingSummary: Sendable, Equatable {
     package static func of(_ context: HolderContext) async throws -> HoldingSummary {
         var summary = HoldingSummary()
         var runs: Set<MailboxID> = []
-        var last: HoldingKey?
-        repeat {
-            let page = try await context.index.holdings(after: last, limit: 1000)
-            try Task.checkCancellation()
+        try await context.walk { page in
             for holding in page {
                 summary.add(holding)
                 if let terms = context.terms(of: holding) { runs.insert(terms.mailbox) }
             }
-            last = page.last?.key
-        } while last != nil
+        }
         summary.runs = runs.count
         return summary
     }

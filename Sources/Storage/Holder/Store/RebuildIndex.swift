@@ -8,40 +8,43 @@ package enum RebuildError: Error, Sendable, Equatable {
     case unreadable(Int)
 }
 
-/// Brings every blob that the index does not know into it, after reading and checking it. What is in the index already is
+/// Brings every blob that the index does not know into it. What is in the index already is
 /// left alone, so that a rebuild that was interrupted goes on when it is run again.
 package struct RebuildIndex: Sendable {
     private let context: HolderContext
+    private let adoption: AdoptBlobs
 
     /// Names compared in one step. A store on disk lists a whole directory for each.
     private static let stretch = 16_384
-    /// Rows committed in one transaction.
-    private static let step = 256
+    
     private static let unreadableMax = 64
     /// One or two blobs that do not open are damaged; when none of so many does, the key is wrong.
     private static let foreignMin = 4
 
-    package init(_ context: HolderContext) { self.context = context }
+    /// - Parameter trustsTables: see `AdoptBlobs`.
+    package init(_ context: HolderContext, trustsTables: Bool = false) {
+        self.context = context
+        adoption = AdoptBlobs(context, trustsTables: trustsTables)
+    }
 
     /// - Parameter progress: told after each step what was found so far, and which share of the store lies behind.
     package func run(progress: @Sendable (Adoption, Double) -> Void = { _, _ in }) async throws -> Adoption {
         var sum = Adoption()
-        var position: HoldingKey?
+        var position: PackID?
         var looked = 0
         repeat {
             try Task.checkCancellation()
-            let stretch = try await context.stretch(after: position, limit: Self.stretch)
-            if position == nil, stretch.known.isEmpty { try await refuseForeign(stretch.orphans.prefix(16)) }
-            looked += stretch.known.count
-            for start in stride(from: 0, to: stretch.orphans.count, by: Self.step) {
+            let stretch = try await StoreStretch(after: position, limit: Self.stretch, in: context)
+            if position == nil, stretch.known == 0 { try await refuseForeign(stretch.orphans.prefix(16)) }
+            looked += stretch.known
+            for pack in stretch.orphans {
                 try Task.checkCancellation()
-                let orphans = Array(stretch.orphans[start...].prefix(Self.step))
-                sum += try await context.adopt(orphans)
-                looked += orphans.count
+                sum += try await adoption.adopt(pack)
+                looked += 1
                 guard sum.unreadable <= Self.unreadableMax || sum.unreadable * 2 < looked else {
                     throw RebuildError.unreadable(sum.unreadable)
                 }
-                progress(sum, Self.share(before: orphans.last))
+                progress(sum, Self.share(before: pack))
             }
             position = stretch.end
             progress(sum, Self.share(before: position))
@@ -49,17 +52,20 @@ package struct RebuildIndex: Sendable {
         return sum
     }
 
-    /// Names are hashes, and thus spread evenly.
-    private static func share(before name: HoldingKey?) -> Double {
+    /// Names are random, and thus spread evenly.
+    private static func share(before name: PackID?) -> Double {
         name?.value.bytes.first.map { Double($0) / 256 } ?? 1
     }
 
-    private func refuseForeign(_ sample: ArraySlice<HoldingKey>) async throws {
-        guard sample.count >= Self.foreignMin else { return }
-        for name in sample {
-            guard case .foreign = await context.look(at: name) else { return }
+    private func refuseForeign(_ sample: ArraySlice<PackID>) async throws {
+        var headers = 0
+for pack in sample {
+            guard let survey = try? await PackSurvey(pack, in: context.blobs, by: context.keys),
+                case .foreign(let count) = survey.content
+            else { return }
+            headers += max(count, 1)
         }
-        throw RebuildError.foreignBlobs
+        if headers >= Self.foreignMin { throw RebuildError.foreignBlobs }
     }
 }
 

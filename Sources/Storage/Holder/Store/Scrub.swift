@@ -1,19 +1,20 @@
 import QuloudCore
 import QuloudCrypto
 
-/// Reads every blob back within a period, a few at a time, so that damage is known before anybody needs the chunk. What is
-/// damaged or gone is marked: the owner's next audit hears the truth; what was marked before and is right, is taken back. Blobs
-/// that the index does not know, as a crash between blob and index leaves them, are brought into it on the way.
+/// Reads every blob back within a period, a few packs at a time, so that damage is known before anybody needs the chunk.
+/// It skips packs that an audit has read in that period. What is damaged or gone is marked, and what was marked and is
+/// right is taken back. On the way it adopts blobs that the index does not know.
 package actor Scrub {
     private let context: HolderContext
-    private var position: HoldingKey?
-    /// Blobs that are due but not read yet, in fractions.
+    /// How far the store has been compared with the index.
+    private var position: PackID?
+    /// Blobs that are due but not read yet, in fractions. Negative after a pack with more than were due.
     private var due = 0.0
+    /// Why the last call left blobs of a bucket unchecked.
+    package private(set) var gap: String?
+
     /// Ten times a tenth is a little less than one.
     private static let rounding = 1e-9
-
-    /// Why the last `advance` left blobs of a bucket unchecked.
-    package private(set) var gap: String?
 
     package init(_ context: HolderContext) { self.context = context }
 
@@ -22,24 +23,51 @@ package actor Scrub {
         let usage = try await context.index.usage()
         let count = Double(max(1, usage.chunks))
         gap = nil
-        due += count * elapsed.inSeconds / max(period.inSeconds, 1)
+        due = min(count, due + count * elapsed.inSeconds / max(period.inSeconds, 1))
+        guard due + Self.rounding >= 1, mayRead(usage) else { return 0 }
+        // A pack has dozens of blobs, and listing more of them than are due does no harm.
+        var damaged = try await adoptOrphans(among: Int(due + Self.rounding) / 16 + 1)
+        // In time for the next call to be within the period, too.
+        let since = context.time.now.advanced(by: min(elapsed, period) - period + .milliseconds(1))
+        var seen: Set<PackID> = []
+        while due + Self.rounding >= 1, gap == nil, !Task.isCancelled {
+            let unread = try await context.index.packs(.unread(since: since), limit: 1)
+            guard let pack = unread.first?.pack, seen.insert(pack).inserted else { break }
+            let read = try await scrub(pack, usage)
+            damaged += read.damaged
+            due -= Double(read.blobs)
+        }
+        // What audits have saved is not made up for later.
+        if due >= 1 { due = 0 }
+        return damaged
+    }
+
+    /// Reads everything now, whenever it was read last. Returns the same.
+    package func readAll() async throws -> Int {
+        let usage = try await context.index.usage()
+        (gap, position) = (nil, nil)
         var damaged = 0
-        while due + Self.rounding >= 1, !Task.isCancelled {
-            guard mayRead(usage), let stretch = try await nextStretch(), position != nil || stretch.count > 0 else {
-                due = 0
-                break
-            }
-            damaged += try await context.adopt(stretch.orphans).quarantined
-            for holding in try await context.index.holdings(after: position, limit: stretch.known.count) {
-                guard mayRead(usage) else { return damaged }
-                if try await isNewlyLost(holding) { damaged += 1 }
-            }
-            due -= Double(stretch.count)
-            // Around once: begin again, not more than once a call.
-            if stretch.end == nil { due = min(due, count) }
-            position = stretch.end
+        repeat {
+            damaged += mayRead(usage) ? try await adoptOrphans(among: 1024) : 0
+        } while position != nil && gap == nil
+        var last: PackID?
+        while gap == nil, let pack = try await context.index.packs(.after(last), limit: 1).first?.pack {
+            try Task.checkCancellation()
+            damaged += try await scrub(pack, usage).damaged
+            last = pack
         }
         return damaged
+    }
+
+    private func scrub(_ pack: PackID, _ usage: HolderUsage) async throws -> (blobs: Int, damaged: Int) {
+        let holdings = try await context.index.holdings(in: [pack])
+        var damaged = 0
+        for holding in holdings {
+            guard mayRead(usage), !Task.isCancelled else { return (0, damaged) }
+            if try await isNewlyLost(holding) { damaged += 1 }
+        }
+        if gap == nil { try await context.index.commit([], [.read(pack, at: context.time.now)]) }
+        return (holdings.count, damaged)
     }
 
     private func mayRead(_ usage: HolderUsage) -> Bool {
@@ -48,15 +76,20 @@ package actor Scrub {
         return false
     }
 
-    /// Nil during a bucket's outage, which is reported once and not at every step.
-    private func nextStretch() async throws -> StoreStretch? {
+    /// Returns how many are damaged. A bucket's outage is reported once, and not at every step.
+    private func adoptOrphans(among count: Int) async throws -> Int {
+        let stretch: StoreStretch
         do {
-            return try await context.stretch(after: position, limit: min(64, Int(due + Self.rounding)))
+            stretch = try await StoreStretch(after: position, limit: count, in: context)
         } catch let error as BlobStoreError where context.budget != nil {
             context.noting(context.watch.isAbsent(error.description))
             gap = error.description
-            return nil
+            return 0
         }
+        var damaged = 0
+        for pack in stretch.orphans { damaged += try await AdoptBlobs(context).adopt(pack).quarantined }
+        position = stretch.end
+        return damaged
     }
 
     private func isNewlyLost(_ holding: Holding) async throws -> Bool {
@@ -72,10 +105,19 @@ package actor Scrub {
         }
     }
 
-    /// The row is damaged, its blob need not be: what the blob says takes the row's place.
+    /// The row is damaged, its blob need not be: what the pack says takes the row's place. A row that stays without
+    /// meaning is removed, since nobody can claim it.
     private func isSoundBeneath(_ holding: Holding) async throws -> Bool {
-        let found = try await context.adopt([holding.key])
-        if found == Adoption() { try await context.forget(holding) }
-        return found.quarantined == 0 && found != Adoption()
+        let pack = holding.place.pack
+        let found = try await context.openPacks.exclusively(pack) { @Sendable [context] in
+try await AdoptBlobs(context).adopt(claimed: pack)
+        }
+        guard found?.unreadable == 0, context.watch.problem == nil else { return true }
+        return try await context.changes.changing([holding.key]) { [context] in
+            let rows = try await context.index.holdings(in: [pack]).filter { $0.place == holding.place }
+            guard rows.contains(holding) else { return rows.allSatisfy(\.state.isWhole) }
+            try await context.index.remove([holding])
+            return false
+        }
     }
 }

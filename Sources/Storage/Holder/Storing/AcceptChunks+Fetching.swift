@@ -4,12 +4,14 @@ import QuloudCore
 extension AcceptChunks {
     func fetch(_ candidates: [Candidate], into batch: inout Batch) async {
         var failure: BlobStoreError?
+// One moment for all, so that they stand alike and share a row.
+let now = context.time.now
         await withTaskGroup(of: (Candidate, Fetched).self) { group in
             var rest = candidates[...]
-            let blobs = batch.blobs
+            let writer = batch.writer
             func fetchNext() {
                 guard let candidate = rest.popFirst() else { return }
-                group.addTask { (candidate, await fetch(candidate, into: blobs)) }
+                group.addTask { (candidate, await fetch(candidate, into: writer, at: now)) }
                 if rest.isEmpty { lastFetchBegan() }
             }
             for _ in 0..<4 { fetchNext() }
@@ -30,7 +32,10 @@ extension AcceptChunks {
             }
             for candidate in rest { batch.later.append((candidate.delivery, Self.afterFailure)) }
         }
-        if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
+        for own in Dictionary(grouping: candidates, by: \.delivery.token).sorted(by: { $0.key < $1.key }) {
+pace.note(own.value.reduce(0) { $0 + $1.request.size })
+}
+if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
     }
 
     private enum Fetched: Sendable {
@@ -42,7 +47,7 @@ extension AcceptChunks {
     }
 
     /// Written at once: the bytes are still near the processor, and a whole batch of them never lies in memory.
-    private func fetch(_ candidate: Candidate, into blobs: any BlobBatch) async -> Fetched {
+    private func fetch(_ candidate: Candidate, into writer: PackWriter, at now: Timestamp) async -> Fetched {
         let request = candidate.request
         let wrapped: Wrapped?
         let passage: LinkPace.Passage
@@ -57,18 +62,17 @@ extension AcceptChunks {
                     context.counters.drop(.foreign)
                     return nil
                 }
-                return Result { try wrap(sealed, candidate) }
+                return Result { try wrap(sealed, candidate, at: now) }
             }??.get()
             pace.gate.arrived(passage)
-            pace.note(request.size)
+            
         } catch {
             pace.gate.failed(passage)
             return .failed
         }
         guard let wrapped else { return .gone }
         do throws(BlobStoreError) {
-            try await blobs.add(wrapped.blob)
-            return .written(wrapped.holding, wrapped.receipt)
+            return .written(try await wrapped.chunk.write(to: writer, for: candidate.member), wrapped.receipt)
         } catch { return .unwritten(error) }
     }
 
@@ -82,28 +86,17 @@ extension AcceptChunks {
     }
 
     private struct Wrapped: Sendable {
-        let blob: NamedBlob
-        let holding: Holding
+        let chunk: WrappedChunk
         let receipt: SignedReceipt
     }
 
-    private func wrap(_ sealed: UnsafeRawBufferPointer, _ candidate: Candidate) throws -> Wrapped {
+    private func wrap(_ sealed: UnsafeRawBufferPointer, _ candidate: Candidate, at now: Timestamp) throws -> Wrapped {
         let request = candidate.request
-        let now = context.time.now
         let leaseUntil = now.advanced(by: min(request.lease, context.settings.leaseMax))
-        let terms = HoldingTerms(
-            request: request, from: candidate.member, leaseUntil: leaseUntil, storedAt: now)
-        let sealedTerms = try terms.sealed(by: context.keys, key: candidate.key)
-        let blob = try StoredBlob.wrap(
-            sealed, chunk: request.chunk, terms: terms, sealedTerms: sealedTerms, keys: context.keys)
-        let holding = Holding(
-            key: candidate.key, chunk: request.chunk, size: sealed.count, storedSize: blob.count,
-            sealedTerms: sealedTerms, groupTag: context.keys.groupTag(request.group), leaseUntil: leaseUntil,
-            storedAt: now, guardedUntil: GuardRule.end(request.guardFor, lease: leaseUntil.since(now), from: now),
-            memberTag: context.keys.memberTag(candidate.member))
+        let terms = HoldingTerms(request: request, from: candidate.member, leaseUntil: leaseUntil, storedAt: now)
+        let guardedUntil = GuardRule.end(request.guardFor, lease: leaseUntil.since(now), from: now)
         return Wrapped(
-            blob: NamedBlob(name: candidate.key, bytes: blob), holding: holding,
-            receipt: context.receipt(
-                chunk: request.chunk, terms: terms, leaseUntil: leaseUntil, mailbox: request.mailbox))
+            chunk: try WrappedChunk(sealed, chunk: request.chunk, terms: terms, guardedUntil: guardedUntil, by: context.keys),
+            receipt: context.receipt(chunk: request.chunk, terms: terms, leaseUntil: leaseUntil, mailbox: request.mailbox))
     }
 }

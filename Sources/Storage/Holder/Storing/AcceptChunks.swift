@@ -22,11 +22,12 @@ package struct AcceptChunks: Sendable {
 
     struct Batch: Sendable {
         /// The stored form of what is in `holdings`.
-        let blobs: any BlobBatch
+        let writer: PackWriter
         let heartbeat: TicketHeartbeat
         var holdings: [Holding] = []
         /// Receipts by mailbox, each with the delivery it settles.
         var receipts: [(postbox: Postbox, receipt: SignedReceipt, delivery: Delivery)] = []
+        /// An instalment is here once for each of its requests, and may be in both.
         var done: [Delivery] = []
         var later: [(Delivery, Settlement)] = []
         /// Chunks that this node in particular was asked for, and has no space for.
@@ -47,25 +48,8 @@ package struct AcceptChunks: Sendable {
     }
 
     func prepare(_ deliveries: [Delivery], at address: TicketAddress) async -> Batch {
-        var batch = Batch(blobs: context.blobs.batch(), heartbeat: TicketHeartbeat(for: deliveries, in: context))
-        var candidates: [Candidate] = []
-        var mailboxes: Set<MailboxID> = []
-        for delivery in deliveries {
-            do {
-                guard let member = delivery.sender else { throw MessageError.badSignature }
-                let request = try StoreRequest.verified(delivery.payload)
-                // A key that nothing can be sealed to is no mailbox. Found out once: it costs as much as the signature.
-                if !mailboxes.contains(request.mailbox) {
-                    do { _ = try ReceiptEnvelope.seal([], to: request.mailbox) } catch { throw MessageError.malformed }
-                    mailboxes.insert(request.mailbox)
-                }
-                let key = context.keys.holdingKey(chunk: request.chunk, ownershipKey: request.ownershipKey)
-                candidates.append(Candidate(delivery: delivery, member: member, request: request, key: key))
-            } catch {
-                context.counters.drop(MessageError(error))
-                batch.done.append(delivery)
-            }
-        }
+        var batch = Batch(writer: PackWriter(context), heartbeat: TicketHeartbeat(for: deliveries, in: context))
+        let candidates = verified(deliveries, dropping: &batch.done)
         let dropped = batch.done
         do {
             let toFetch = try await choose(candidates, at: address, into: &batch)
@@ -75,9 +59,33 @@ package struct AcceptChunks: Sendable {
             context.note(
                 Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from peers: \(error)"))
             let left = candidates.map { ($0.delivery, Self.afterFailure) }
-            return Batch(blobs: batch.blobs, heartbeat: batch.heartbeat, done: dropped, later: left)
+            return Batch(writer: batch.writer, heartbeat: batch.heartbeat, done: dropped, later: left)
         }
         return batch
+    }
+
+    private func verified(_ deliveries: [Delivery], dropping done: inout [Delivery]) -> [Candidate] {
+        var candidates: [Candidate] = []
+        var mailboxes: Set<MailboxID> = []
+        for delivery in deliveries {
+            do {
+                guard let member = delivery.sender else { throw MessageError.badSignature }
+                let requests = try Instalment(delivered: delivery.payload).requests.map(StoreRequest.verified)
+                // A key that nothing can be sealed to is no mailbox. Found out once: it costs as much as the signature.
+                for mailbox in Set(requests.map(\.mailbox)).subtracting(mailboxes) {
+                    do { _ = try ReceiptEnvelope.seal([], to: mailbox) } catch { throw MessageError.malformed }
+                    mailboxes.insert(mailbox)
+                }
+                candidates += requests.map { request in
+                    let key = context.keys.holdingKey(chunk: request.chunk, ownershipKey: request.ownershipKey)
+                    return Candidate(delivery: delivery, member: member, request: request, key: key)
+                }
+            } catch {
+                context.counters.drop(MessageError(error))
+                done.append(delivery)
+            }
+        }
+        return candidates
     }
 
     /// One batch at a time: what it promises is known to the next.
@@ -188,7 +196,7 @@ package struct AcceptChunks: Sendable {
 
     // MARK: Making durable
 
-    /// Blob and directory entry, then the index, then the receipts, then the tickets: in this order and no other.
+    /// The pack, then the index, then the receipts, then the tickets: in this order and no other.
     func finish(_ batch: Batch) async {
         defer { room.redeem(batch.promised) }
         var unsent = Set(batch.done.map(\.token))
@@ -207,19 +215,23 @@ package struct AcceptChunks: Sendable {
     private func settle(_ batch: Batch, unsent: Set<String>) async {
         await refuse(batch.refused)
         await batch.heartbeat.end()
-        let again = batch.done.filter { unsent.contains($0.token) && $0.attempt < TicketRule.attemptsMax }
-        let repeated = Set(again.map(\.token))
+        // An instalment comes again if any of its requests is to.
+        var settlements: [String: (delivery: Delivery, settlement: Settlement)] = [:]
+        for delivery in batch.done {
+            let isRepeated = unsent.contains(delivery.token) && delivery.attempt < TicketRule.attemptsMax
+            settlements[delivery.token] = (delivery, isRepeated ? Self.afterFailure : .done)
+        }
+        for (delivery, settlement) in batch.later { settlements[delivery.token] = (delivery, settlement) }
+        let all = settlements.sorted { $0.key < $1.key }.map(\.value)
         // What cannot be settled comes again, and is known then.
-        try? await context.fabric.settle(again, Self.afterFailure)
-        try? await context.fabric.settle(batch.done.filter { !repeated.contains($0.token) }, .done)
-        for (delivery, settlement) in batch.later { try? await context.fabric.settle([delivery], settlement) }
+        try? await context.fabric.settle(all.filter { $0.settlement == .done }.map(\.delivery), .done)
+        for one in all where one.settlement != .done { try? await context.fabric.settle([one.delivery], one.settlement) }
     }
 
     private func keep(_ batch: Batch) async throws {
-        guard !batch.holdings.isEmpty else { return }
+        
         try await context.changes.changing(Set(batch.holdings.map(\.key))) {
-            try await batch.blobs.commit()
-            try await context.index.commit(batch.holdings)
+            try await batch.writer.commit(batch.holdings)
         }
         context.counters.update {
             $0.stored += batch.holdings.count
@@ -235,8 +247,11 @@ package struct AcceptChunks: Sendable {
         var unsent: Set<String> = []
         for (postbox, own) in Dictionary(grouping: receipts, by: \.postbox) {
             do {
-                let sealed = try ReceiptEnvelope.seal(own.map(\.receipt), to: postbox.mailbox)
-                try await grace.limit { await send(sealed, to: postbox) }.get()
+                for start in stride(from: 0, to: own.count, by: ReceiptEnvelope.receiptsMax) {
+                    let some = own[start...].prefix(ReceiptEnvelope.receiptsMax).map(\.receipt)
+                    let sealed = try ReceiptEnvelope.seal(some, to: postbox.mailbox)
+                    try await grace.limit { await send(sealed, to: postbox) }.get()
+                }
             } catch {
                 context.note(
                     Note(

@@ -17,7 +17,7 @@ extension HolderContext {
         try await changes.changing([key]) {
             let known = try await index.holdings(of: [request.chunk])[request.chunk]
             guard let held = known?.first(where: { $0.key == key }), held.state.isWhole else { return .gone }
-            guard let terms = try? HoldingTerms.open(held.sealedTerms[...], by: keys, key: key) else {
+            guard let terms = terms(of: held) else {
                 // The row says nothing; the blob may be sound, and repairs it when the scrub comes by.
                 var unknown = held
                 unknown.state = .damaged
@@ -38,7 +38,7 @@ extension HolderContext {
                 held.guardedUntil, GuardRule.end(request.guardFor, lease: lease, from: time.now))
             // From now on it is this run's: what an earlier one says of surplus is not about it.
             if terms.mailbox != request.mailbox {
-                current.sealedTerms = try terms.answering(request.mailbox).sealed(by: keys, key: key)
+                current.sealedTerms = RowTerms.seal(terms.answering(request.mailbox), of: held.chunk, by: keys)
             }
             if current != held { try await index.commit([current]) }
             counters.update { $0.resent += 1 }

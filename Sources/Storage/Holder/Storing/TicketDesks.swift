@@ -16,7 +16,7 @@ final class TicketDesks: Sendable {
         var changed = Promise<Void>()
     }
 
-    /// No ticket that is worth keeping is larger than a few kilobytes.
+    /// No ticket that is worth keeping is larger than some tens of kilobytes.
     private static let bytesMax = 4 << 20
 
     private static let seatsPerDesk = 4

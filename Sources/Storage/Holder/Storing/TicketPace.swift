@@ -6,13 +6,15 @@ import Synchronization
 final class TicketPace: Sendable {
     /// A batch is fetched in about so long.
     private static let batchTime = 3.0
+    /// The owner has few more bytes under way, and must hear of some before the rest have come.
+    private static let batchBytes = Double(12 << 20)
     /// Before the link is known.
-    private static let first = 4
+    private static let first = 2
     /// Bytes below which a round costs more than a chunk does, as with pieces and what was compressed.
     private static let small = Double(320 << 10)
 
     let gate: PacedGate
-    /// Of the chunks fetched lately.
+    /// Of what recent tickets asked for: one chunk, or an instalment of them.
     private let averageSize = Mutex<Double?>(nil)
 
     /// - Parameter isLinked: a fetch may wait for another holder, so a slow one is no reason to have fewer under way.
@@ -24,7 +26,7 @@ final class TicketPace: Sendable {
     /// Tickets to take now, at least one.
     func limit(atMost most: Int) -> Int {
         guard let speed = gate.speed, let size = averageSize.withLock({ $0 }) else { return min(most, Self.first) }
-        let count = speed * Self.batchTime / max(size, 1)
+        let count = min(speed * Self.batchTime, Self.batchBytes) / max(size, 1)
         return count >= Double(most) ? most : max(1, Int(count))
     }
 

@@ -41,7 +41,7 @@ extension LinkedHolderFabric {
     /// A holder fetches only for a ticket that it has verified, so a sole match needs no second check.
     private func tickets(for chunk: ChunkID, from postbox: Postbox) -> [HeldTicket] {
         let matching = state.withLock { state in
-            state.tickets.values.filter {
+            state.tickets.values.joined().filter {
                 $0.owner == postbox.member && $0.request.chunk == chunk && $0.request.mailbox == postbox.mailbox
             }
         }

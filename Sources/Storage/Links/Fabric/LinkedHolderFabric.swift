@@ -12,7 +12,7 @@ package final class LinkedHolderFabric: CheckingFabric {
     }
     struct State {
         /// By their deliveries' tokens, until they are settled. Their proofs are not verified.
-        var tickets: [String: HeldTicket] = [:]
+        var tickets: [String: [HeldTicket]] = [:]
         var paces = SourcePaces()
     }
 
@@ -44,13 +44,13 @@ package final class LinkedHolderFabric: CheckingFabric {
         let deliveries = try await relay.tickets(from: address, limit: limit, wait: wait)
         let now = links.time.uptime
         guard !deliveries.isEmpty else { return [] }
-        let held: [(String, HeldTicket)] = deliveries.compactMap { delivery in
-            guard let owner = delivery.sender, let request = try? StoreRequest.unverified(delivery.payload)
-            else { return nil }
-            return (delivery.token, HeldTicket(owner: owner, request: request, bytes: delivery.payload, since: now))
+        let held: [(String, [HeldTicket])] = deliveries.compactMap { delivery in
+            guard let owner = delivery.sender else { return nil }
+            let requests = Instalment.unverified(delivery.payload)
+            return (delivery.token, requests.map { HeldTicket(owner: owner, request: $0, bytes: $1, since: now) })
         }
         state.withLock { state in
-            state.tickets = state.tickets.filter { now - $0.value.since < Self.ticketLife }
+            state.tickets = state.tickets.filter { $0.value.contains { now - $0.since < Self.ticketLife } }
             state.tickets.merge(held) { $1 }
         }
         return deliveries
@@ -59,7 +59,7 @@ package final class LinkedHolderFabric: CheckingFabric {
     package func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError) {
         if settlement != .working {
             let done = state.withLock { state in deliveries.compactMap { state.tickets.removeValue(forKey: $0.token) } }
-            for ticket in done { cache.remove(ticket.request) }
+            for ticket in done.joined() { cache.remove(ticket.request) }
         }
         try await relay.settle(deliveries, settlement)
     }

@@ -21,18 +21,20 @@ extension LinkedOwnerFabric {
     }
 
     package func publish(_ tickets: [Ticket]) async throws(FabricError) {
-        let requests = tickets.compactMap { try? StoreRequest.unverified($0.request) }
+        let requests = tickets.flatMap { Instalment.unverified($0.request).map(\.request) }
         await link(to: Set(requests.compactMap(\.node)))
-        for request in requests {
-            let place = Place(mailbox: request.mailbox, chunk: request.chunk)
-            if let holder = request.node, let session = links.holderSession(holder),
+        var relayed: [Place] = []
+for request in requests {
+let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+if let holder = request.node, let session = links.holderSession(holder),
                 offers.trusts(holder, with: place, now: links.time.uptime)
             {
                 session.watch()
-            } else {
-                try await putOnRelay(place)
-            }
-        }
+            } else if !relayed.contains(place) {
+relayed.append(place)
+}
+}
+try await putOnRelay(relayed)
         // Before the tickets leave, since a holder may ask before the broker has confirmed them.
         for request in requests {
             offers.change(Place(mailbox: request.mailbox, chunk: request.chunk)) { offer in
@@ -50,6 +52,22 @@ extension LinkedOwnerFabric {
                 group.addTask { _ = await links.holderSession(holder, waiting: .ifPromising) }
             }
         }
+    }
+
+    /// A few at a time, so that the line does not idle while the broker confirms one.
+    private func putOnRelay(_ places: [Place]) async throws(FabricError) {
+        let failure = await withTaskGroup(of: FabricError?.self) { group -> FabricError? in
+            for (number, place) in places.enumerated() {
+                if number >= 3, let failure = await group.next() ?? nil { return failure }
+                group.addTask { [self] in
+                    do throws(FabricError) { try await putOnRelay(place) } catch { return error }
+                    return nil
+                }
+            }
+            for await case let failure? in group { return failure }
+            return nil
+        }
+        if let failure { throw failure }
     }
 
     private func putOnRelay(_ place: Place) async throws(FabricError) {

@@ -277,6 +277,13 @@ package struct PlacementPolicy: Sendable {
     package var discovery: Duration = .milliseconds(700)
     /// How long a holder may take to say which head it keeps: disks sleep, and links are slow.
     package var headPatience: Duration = .seconds(10)
+    /// Bytes that each holder is asked to take at once, on a line that carries them within seconds.
+    package var instalmentBytes = 8 << 20
+    /// How long an instalment waits to be filled.
+    package var instalmentWait: Duration = .seconds(2)
+    /// So many bytes or chunks in a row go to the same holders.
+    package var packBytes = 32 << 20
+    package var packChunks = 256
     /// How long what is to be recorded gathers while many chunks are under way, so that one transaction takes many.
     package var gather: Duration = .milliseconds(50)
     package init() {}

@@ -27,7 +27,7 @@ package struct HolderService: Sendable {
     /// Reads every blob back now. Returns how many were found damaged or gone that were not known to be.
     package func scrubAll() async throws -> Int {
         let scrub = Scrub(context)
-        let damaged = try await scrub.advance(by: .seconds(1), within: .seconds(1))
+        let damaged = try await scrub.readAll()
         guard let gap = await scrub.gap else { return damaged }
         let found = damaged > 0 ? " (\(Wording.count(damaged, "chunk")) damaged or missing so far)" : ""
         throw Failure(.failed, "the scrub did not check every chunk\(found): \(gap)", hint: "see `quloud status`")

@@ -88,7 +88,7 @@ final class CheatingHolder: Sendable {
 
     /// All blobs that it has now.
     func losesEverything() async throws {
-        try await store.inner.remove(try await store.inner.names(after: nil, limit: 100_000))
+        store.inner.empty()
     }
 
     // MARK: Answers

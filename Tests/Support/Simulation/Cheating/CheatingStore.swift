@@ -5,7 +5,7 @@ import Synchronization
 
 /// The disk of a node that lets go of some chunks, and shows its own program something else. It has the key under which blobs lie, so what it shows
 /// looks right there.
-final class CheatingStore: BlobStore {
+final class CheatingStore: WrappedStore {
     struct Plan: Sendable {
         let cheat: Cheat
         let chunks: Set<ChunkID>
@@ -22,31 +22,24 @@ final class CheatingStore: BlobStore {
     func follow(_ plan: Plan?) { self.plan.withLock { $0 = plan } }
 
     /// What it really got, for those who know that it cheats.
-    func sealed(_ name: HoldingKey) async throws -> (chunk: ChunkID, bytes: [UInt8], HoldingTerms, [UInt8])? {
+    func sealed(_ name: HoldingKey) async throws -> (chunk: ChunkID, bytes: [UInt8], terms: HoldingTerms)? {
         guard let blob = try await inner.read(name) else { return nil }
         let header = try StoredBlob.header(of: blob)
         let terms = try HoldingTerms.open(header.sealedTerms[...], by: keys, key: name)
-        let bytes = try StoredBlob.unwrap(
-            blob, expecting: header.chunk, ownershipKey: terms.ownershipKey, keys: keys)
-        return (header.chunk, bytes, terms, header.sealedTerms)
+        let bytes = try StoredBlob.unwrap(blob, expecting: header.chunk, ownershipKey: terms.ownershipKey, keys: keys)
+        return (header.chunk, bytes, terms)
     }
 
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        guard let plan = plan.withLock({ $0 }), let kept = try? await sealed(name), plan.chunks.contains(kept.chunk)
-        else { return try await inner.read(name) }
+    var wrapped: any BlobStore { inner }
+
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        let blob = try await inner.read(count, at: place)
+        guard let plan = plan.withLock({ $0 }), let name = blob.flatMap({ try? StoredBlob.header(of: $0).key }),
+            let kept = try? await sealed(name), plan.chunks.contains(kept.chunk)
+        else { return blob }
         if plan.cheat == .excuses { throw BlobStoreError(.failed, "the disk is asleep") }
         let another = plan.cheat.takesAnother ? await plan.another(kept.chunk) : nil
         guard let shown = plan.cheat.bytes(insteadOf: kept.bytes, another: another) else { return nil }
-        return try? StoredBlob.wrap(shown, chunk: kept.chunk, terms: kept.2, sealedTerms: kept.3, keys: keys)
-    }
-
-    func batch() -> any BlobBatch { inner.batch() }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) { try await inner.remove(names) }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {}
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { nil }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {}
-    func room() async throws(BlobStoreError) -> DiskRoom { try await inner.room() }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await inner.names(after: name, limit: limit)
+        return try? StoredBlob.wrap(shown, chunk: kept.chunk, terms: kept.terms, keys: keys)
     }
 }

@@ -95,11 +95,11 @@ final class Oracle: Sendable {
         state.withLock { $0.nodes[node]?.change(chunk, now: now, edit) }
     }
 
-    func put(_ blobs: [NamedBlob], at node: NodeID) {
-        for blob in blobs {
+    func put(_ keys: [HoldingKey], at node: NodeID) {
+for key in keys {
             let chunk = state.withLock { state -> ChunkID? in
-                state.nodes[node]?.loose.insert(blob.name)
-                return state.nodes[node]?.chunks[blob.name]
+                state.nodes[node]?.loose.insert(key)
+                return state.nodes[node]?.chunks[key]
             }
             guard let chunk else { continue }
             change(node, chunk) { kept in
@@ -131,6 +131,7 @@ final class Oracle: Sendable {
         for holding in ofOwners(holdings) {
             let isThere = state.withLock { state in
                 state.nodes[node]?.chunks[holding.key] = holding.chunk
+                state.nodes[node]?.rows[holding.key] = holding
                 return state.nodes[node]?.loose.contains(holding.key) ?? false
             }
             change(node, holding.chunk) { kept in
@@ -154,7 +155,15 @@ final class Oracle: Sendable {
         }
     }
 
-    func removesBlobs(_ keys: [HoldingKey], at node: NodeID) {
+    /// Ranges of a pack are freed. Blobs count only where their last rows had them.
+    func destroys(_ ranges: [Range<Int64>], in pack: PackID, at node: NodeID) {
+        let rows = state.withLock { $0.nodes[node]?.rows.values.filter { $0.place.pack == pack } ?? [] }
+        removesBlobs(rows.filter { row in ranges.contains { $0.overlaps(row.extent) } }.map(\.key).sorted(), at: node)
+    }
+
+    func row(of key: HoldingKey, at node: NodeID) -> Holding? { state.withLock { $0.nodes[node]?.rows[key] } }
+
+    private func removesBlobs(_ keys: [HoldingKey], at node: NodeID) {
         for key in keys {
             let chunk = state.withLock { state in
                 state.nodes[node]?.loose.remove(key)
@@ -168,7 +177,16 @@ final class Oracle: Sendable {
 
     /// What is really there after a restart. What was written just then may be there or not; the rest must be.
     /// - Parameter rows: `nil` when the index was lost.
-    func finds(_ rows: [Holding]?, _ blobs: Set<HoldingKey>, at node: NodeID) {
+    func finds(_ rows: [Holding]?, _ places: [BlobPlace: HoldingKey], at node: NodeID) {
+        let blobs = state.withLock { state -> Set<HoldingKey> in
+            for row in rows ?? [] { state.nodes[node]?.rows[row.key] = row }
+            // Rot may have struck a header, and leaves the blob where it is.
+            let packs = Set(places.keys.map(\.pack))
+            let rotten = state.nodes[node]?.rows.values.filter {
+                packs.contains($0.place.pack) && state.nodes[node]?.kept[$0.chunk]?.isHarmed == true
+            }
+            return Set(places.values).union(rotten?.map(\.key) ?? [])
+        }
         let known = state.withLock { $0.nodes[node]?.kept ?? [:] }
         let present = rows.map { Set($0.filter(\.state.isWhole).map(\.key)) }
         state.withLock { $0.nodes[node]?.loose = blobs }
@@ -197,7 +215,7 @@ final class Oracle: Sendable {
         noteHarm()
     }
 
-    func quarantines(_ key: HoldingKey, at node: NodeID) { removesBlobs([key], at: node) }
+    
 
     // MARK: What is done to holders
 

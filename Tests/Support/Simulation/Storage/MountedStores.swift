@@ -7,13 +7,15 @@ struct MountedIndex: ChunkIndex, HeadStore {
     let inner: InMemoryChunkIndex
 
     var takesChanges: Bool { get async { !mount.isDegraded(.index) } }
-    func commit(_ holdings: [Holding]) async throws(ChunkIndexError) {
+    func use(_ keys: NodeKeys) {}
+
+func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         let inner = inner
-        try await mount.changeIndex { try? await inner.commit(holdings) }
+        try await mount.changeIndex { try? await inner.commit(holdings, changes) }
     }
-    func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError) {
+    func remove(_ holdings: [Holding]) async throws(ChunkIndexError) {
         let inner = inner
-        try await mount.changeIndex { try? await inner.remove(keys) }
+        try await mount.changeIndex { try? await inner.remove(holdings) }
     }
     func holdings(of chunks: [ChunkID]) async throws(ChunkIndexError) -> [ChunkID: [Holding]] {
         try await mount.lookAtIndex()
@@ -57,15 +59,18 @@ struct MountedIndex: ChunkIndex, HeadStore {
         try await mount.lookAtIndex()
         try await inner.keep(stockRecord: stockRecord, of: member)
     }
-    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
-        try await holdings(after: key, limit: limit).map(\.key)
-    }
-    func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+    func holdings(in packs: [PackID]) async throws(ChunkIndexError) -> [Holding] {
         try await mount.lookAtIndex()
-        return try await inner.holdings(after: key, limit: limit)
+        return try await inner.holdings(in: packs)
     }
+
+    func packs(_ query: PackQuery, limit: Int) async throws(ChunkIndexError) -> [PackRecord] {
+        try await mount.lookAtIndex()
+        return try await inner.packs(query, limit: limit)
+    }
+
     func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
         try await mount.lookAtIndex()
@@ -105,39 +110,48 @@ struct MountedBlobs: BlobStore {
         guard await mount.read() else { throw BlobStoreError(.failed, "\(operation): device error") }
     }
 
-    func batch() -> any BlobBatch {
-        CollectedBlobs(put: { [inner] (blobs) throws(BlobStoreError) in
-            try await write(blobs.map { blob in { try? await inner.put([blob]) } }, "store")
+    var appends: Bool { inner.appends }
+
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        CollectedWrites(put: { [inner] (writes) throws(BlobStoreError) in
+            try await write(writes.map { one in { try? await inner.put([one], into: pack, isNew: isNew) } }, "store")
         })
     }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {
+
+    func remove(_ packs: [PackID]) async throws(BlobStoreError) {
         let inner = inner
-        try await write(names.map { name in { try? await inner.remove([name]) } }, "remove")
+        try await write(packs.map { pack in { try? await inner.remove([pack]) } }, "remove")
     }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
+
+    func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
         let inner = inner
-        try await write([{ try? await inner.quarantine(name) }], "quarantine")
+        try await write(holes.map { hole in { _ = try? await inner.punch([hole], in: pack) } }, "punch")
+        return true
     }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {
+
+    func quarantine(_ pack: PackID) async throws(BlobStoreError) {
         let inner = inner
-        try await write([{ try? await inner.takeBack(name) }], "take back")
+        try await write([{ try? await inner.quarantine(pack) }], "quarantine")
     }
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
+
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
         try await look("read")
-        return try await inner.quarantined(name)
+        return try await inner.read(count, at: place)
     }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
+
+    func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
         try await look("read")
-        return try await inner.read(name)
+        return try await inner.size(of: pack)
     }
+
     func room() async throws(BlobStoreError) -> DiskRoom {
         guard !mount.isDegraded(.blobs) else { throw BlobStoreError(.degraded, "an earlier write failed") }
         try await look("look for room")
         return try await inner.room()
     }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
+    func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await look("list")
-        return try await inner.names(after: name, limit: limit)
+        return try await inner.packs(after: name, limit: limit)
     }
 }
 

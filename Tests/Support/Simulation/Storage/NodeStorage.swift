@@ -29,7 +29,7 @@ protocol HolderStorage: Sendable {
     /// What was written where the volume should be.
     var strayFiles: [String] { get }
     /// A bit of a stored blob flips.
-    func rot(_ key: HoldingKey) async
+    func rot(_ holding: Holding) async
     /// The disk is replaced by an empty one.
     func wipe()
     /// The index is gone, the blobs are there.
@@ -39,7 +39,7 @@ protocol HolderStorage: Sendable {
     /// It takes no more until it is opened again.
     func isDegraded() async -> Bool
     /// Whether blob and index survive a power cut now.
-    func isDurable(_ key: HoldingKey) -> Bool
+    func isDurable(_ holding: Holding) -> Bool
 }
 
 /// An owner's disk.
@@ -117,9 +117,9 @@ final class MemoryHolderStorage: HolderStorage {
         }
     }
     var strayFiles: [String] { [] }
-    func rot(_ key: HoldingKey) async {
+    func rot(_ holding: Holding) async {
         let place = draw { $0.next() }
-        state.withLock { $0.blobs }.tamper(with: key) { bytes in
+        state.withLock { $0.blobs }.tamper(with: holding.key) { bytes in
             guard !bytes.isEmpty else { return }
             bytes[Int(place % UInt64(bytes.count))] ^= 1 << UInt8(place >> 60 & 7)
         }
@@ -143,13 +143,13 @@ final class MemoryHolderStorage: HolderStorage {
     }
     func completeRebuild(in context: HolderContext) async throws -> Int {
         let mount = state.withLock(\.mount)
-        let found = try await RebuildIndex(context).run()
+        let found = try await RebuildIndex(context, trustsTables: state.withLock(\.isIndexLost)).run()
         if mount?.isDead == false { state.withLock { $0.isIndexLost = false } }
         return found.unreadable
     }
     func isDegraded() async -> Bool { state.withLock(\.mount)?.isDegraded ?? false }
     /// What the twins confirm is durable.
-    func isDurable(_ key: HoldingKey) -> Bool { true }
+    func isDurable(_ holding: Holding) -> Bool { true }
 }
 
 /// The same for an owner.

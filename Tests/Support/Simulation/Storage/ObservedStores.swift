@@ -22,17 +22,19 @@ struct ObservedIndex: ChunkIndex, HeadStore {
         self.onlooker = onlooker
     }
 
-    func commit(_ holdings: [Holding]) async throws(ChunkIndexError) {
+    func use(_ keys: NodeKeys) { inner.index.use(keys) }
+
+func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         if isAlive() { oracle.willCommit(holdings, at: node) }
-        try await inner.index.commit(holdings)
+        try await inner.index.commit(holdings, changes)
         if isAlive() { oracle.committed(holdings, at: node) }
     }
-    func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError) {
-        if isAlive() { oracle.removesRows(keys, at: node) }
-        try await inner.index.remove(keys)
+    func remove(_ holdings: [Holding]) async throws(ChunkIndexError) {
+if isAlive() { oracle.removesRows(holdings.map(\.key), at: node) }
+try await inner.index.remove(holdings)
     }
     func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
         if isAlive() { oracle.willKeepHead(record, replacing: old, at: node) }
@@ -73,66 +75,69 @@ struct ObservedIndex: ChunkIndex, HeadStore {
     func keep(stockRecord: [UInt8], of member: [UInt8]) async throws(ChunkIndexError) {
         try await inner.index.keep(stockRecord: stockRecord, of: member)
     }
-    func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
-        try await holdings(after: key, limit: limit).map(\.key)
+    func holdings(in packs: [PackID]) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.index.holdings(in: packs)
     }
-    func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        try await inner.index.holdings(after: key, limit: limit)
+
+    func packs(_ query: PackQuery, limit: Int) async throws(ChunkIndexError) -> [PackRecord] {
+        try await inner.index.packs(query, limit: limit)
     }
 }
 
-struct ObservedBlobs: BlobStore {
-    let inner: any BlobStore
+struct ObservedBlobs: WrappedStore {
+    let wrapped: any BlobStore
     let onlooker: Onlooker
-    private var node: NodeID { onlooker.node }
-    private var oracle: Oracle { onlooker.oracle }
-    private func isAlive() -> Bool { onlooker.isAlive() }
 
-    init(_ inner: any BlobStore, _ onlooker: Onlooker) {
-        self.inner = inner
-        self.onlooker = onlooker
+    init(_ wrapped: any BlobStore, _ onlooker: Onlooker) { (self.wrapped, self.onlooker) = (wrapped, onlooker) }
+
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        ObservedBatch(inner: wrapped.batch(into: pack, isNew: isNew), onlooker: onlooker)
     }
 
-    func batch() -> any BlobBatch { ObservedBatch(inner: inner.batch(), onlooker: onlooker) }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {
-        if isAlive() { oracle.removesBlobs(names, at: node) }
-        try await inner.remove(names)
+    func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        for pack in packs { destroys([0..<Int64.max], in: pack) }
+        try await wrapped.remove(packs)
     }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
-        if isAlive() { oracle.quarantines(name, at: node) }
-        try await inner.quarantine(name)
+
+    func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
+        destroys(holes, in: pack)
+        return try await wrapped.punch(holes, in: pack)
     }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        let bytes = try await inner.read(name)
-        if bytes != nil, isAlive() { oracle.reads(name, at: node) }
+
+    func quarantine(_ pack: PackID) async throws(BlobStoreError) {
+        destroys([0..<Int64.max], in: pack)
+        try await wrapped.quarantine(pack)
+    }
+
+    private func destroys(_ ranges: [Range<Int64>], in pack: PackID) {
+        if onlooker.isAlive() { onlooker.oracle.destroys(ranges, in: pack, at: onlooker.node) }
+    }
+
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        let bytes = try await wrapped.read(count, at: place)
+        if let key = bytes.flatMap({ try? StoredBlob.header(of: $0).key }), onlooker.isAlive() {
+            onlooker.oracle.reads(key, at: onlooker.node)
+        }
         return bytes
-    }
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await inner.quarantined(name) }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {
-        try await inner.takeBack(name)
-        if isAlive() { oracle.reads(name, at: node) }
-    }
-    func room() async throws(BlobStoreError) -> DiskRoom { try await inner.room() }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await inner.names(after: name, limit: limit)
     }
 }
 
 private final class ObservedBatch: BlobBatch {
     let inner: any BlobBatch
     let onlooker: Onlooker
-    private let added = Mutex<[NamedBlob]>([])
+    private let added = Mutex<[HoldingKey]>([])
 
     init(inner: any BlobBatch, onlooker: Onlooker) {
         self.inner = inner
         self.onlooker = onlooker
     }
 
-    func add(_ blob: NamedBlob) async throws(BlobStoreError) {
-        onlooker.oracle.sees([blob.bytes], in: "a stored blob")
-        try await inner.add(blob)
-        added.withLock { $0.append(blob) }
+    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError) {
+        onlooker.oracle.sees([bytes], in: "a stored blob")
+        try await inner.write(bytes, at: offset)
+        if let key = try? StoredBlob.header(of: bytes).key { added.withLock { $0.append(key) } }
     }
+
     func commit() async throws(BlobStoreError) {
         try await inner.commit()
         if onlooker.isAlive() { onlooker.oracle.put(added.withLock { $0 }, at: onlooker.node) }
@@ -140,27 +145,18 @@ private final class ObservedBatch: BlobBatch {
 }
 
 /// A store that says that it stored, and does not: what a holder uses that lies.
-struct HollowBlobs: BlobStore {
-    let inner: any BlobStore
+struct HollowBlobs: WrappedStore {
+    let wrapped: any BlobStore
     let isHollow: @Sendable () -> Bool
 
-    func batch() -> any BlobBatch {
-        CollectedBlobs(put: { (blobs) throws(BlobStoreError) in
+    func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        CollectedWrites(put: { (writes) throws(BlobStoreError) in
             guard !isHollow() else { return }
-            try await inner.put(blobs)
+            try await wrapped.put(writes, into: pack, isNew: isNew)
         })
     }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) { try await inner.remove(names) }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) { try await inner.quarantine(name) }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        isHollow() ? nil : try await inner.read(name)
-    }
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        isHollow() ? nil : try await inner.quarantined(name)
-    }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) { try await inner.takeBack(name) }
-    func room() async throws(BlobStoreError) -> DiskRoom { try await inner.room() }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await inner.names(after: name, limit: limit)
+
+    func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        isHollow() ? nil : try await wrapped.read(count, at: place)
     }
 }

@@ -140,7 +140,7 @@ struct Faults: Sendable {
         guard let (chunk, key) = world.plot({ world.oracle.somethingKept(at: holder.id, $0.next()) }) else { return }
         note("bit flipped")
         world.oracle.harm(chunk, at: holder.id)
-        await holder.storage.rot(key)
+        if let row = world.oracle.row(of: key, at: holder.id) { await holder.storage.rot(row) }
     }
 
     private func wipe(_ holder: HolderProcess) async {

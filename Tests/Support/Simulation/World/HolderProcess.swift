@@ -96,10 +96,11 @@ final class HolderProcess: Sendable {
 
     /// What a new process finds must be at least what was confirmed to those before it.
     private func compare(_ stores: HolderStores) async throws {
-        let rows = try await stores.index.holdings(after: nil, limit: .max)
-        let blobs = try await stores.blobs.names(after: nil, limit: .max)
+        stores.index.use(keys)
+let rows = try await stores.index.holdings(after: nil, limit: .max)
+        let blobs = try await stores.blobs.blobPlaces()
         if !stores.isIndexLost { tellOfUnread(besides: rows) }
-        world.oracle.finds(stores.isIndexLost ? nil : rows, Set(blobs), at: id)
+        world.oracle.finds(stores.isIndexLost ? nil : rows, blobs, at: id)
     }
 
     /// The disk that kept blobs from a rebuild may keep the rows from the oracle, too: then it is told at the next start.
@@ -117,7 +118,7 @@ final class HolderProcess: Sendable {
         let onlooker = Onlooker(node: id, oracle: world.oracle) { [weak self] in self?.isLife(life) ?? false }
         let index = ObservedIndex(stores, onlooker)
         let world = world
-        let blobs = HollowBlobs(inner: ObservedBlobs(stores.blobs, onlooker)) { [weak self] in
+        let blobs = HollowBlobs(wrapped: ObservedBlobs(stores.blobs, onlooker)) { [weak self] in
             guard let self, isHollow else { return false }
             world.tally.fault(Lie.hollow.fault)
             return true

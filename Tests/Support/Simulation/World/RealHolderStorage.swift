@@ -55,7 +55,7 @@ final class RealHolderStorage: HolderStorage {
             }
             return HolderStores(
                 isIndexLost: directory.isRebuilding, mayLackRows: found.mayLackRows, index: index, heads: heads,
-                blobs: SizedBlobs(inner: blobs, disk: disk, totalBytes: totalBytes), witnessing: index)
+                blobs: SizedBlobs(wrapped: blobs, disk: disk, totalBytes: totalBytes), witnessing: index)
         } catch {
             try? await index.close()
             throw error
@@ -70,7 +70,11 @@ final class RealHolderStorage: HolderStorage {
     func set(_ trouble: DiskTrouble) { disk.set(trouble) }
     func setAway(_ isAway: Bool) { disk.setAway(isAway ? Self.volume : nil) }
     var strayFiles: [String] { disk.strayFiles }
-    func rot(_ key: HoldingKey) async { disk.flipBit(of: Self.path(key)) { $0.index($1) } }
+    func rot(_ holding: Holding) async {
+        disk.flipBit(of: Self.path(holding.place.pack)) { draw, size in
+            min(Int(holding.place.offset) + draw.index(StoredBlob.size(forSealed: holding.size)), size - 1)
+        }
+    }
     func wipe() {
         opened.withLock { $0 = nil }
         disk.wipe()
@@ -103,55 +107,48 @@ final class RealHolderStorage: HolderStorage {
             return error.kind == .degraded && disk.isLife(opened.life)
         }
     }
-    func isDurable(_ key: HoldingKey) -> Bool {
-        let path = Self.path(key)
-        return (disk.isDurable(path) || isReplaced(path))
-            && (disk.isDurable("index.sqlite-wal") || survivesInIndex(key))
+    func isDurable(_ holding: Holding) -> Bool {
+        (disk.isDurable(Self.path(holding.place.pack)) || survivesInPack(holding))
+            && (disk.isDurable("index.sqlite-wal") || survivesInIndex(holding))
     }
 
-    /// A blob that is stored again takes the place of the first: until that is durable, one or the other is there.
-    private func isReplaced(_ path: String) -> Bool {
-        disk.extremes.allSatisfy { tree in
-            tree.bytes(path).map { (try? StoredBlob.header(of: $0)) != nil } ?? false
+    /// Another batch may be writing to the same pack.
+    private func survivesInPack(_ holding: Holding) -> Bool {
+        let path = Self.path(holding.place.pack)
+        func blob(in pack: [UInt8]?) -> ArraySlice<UInt8>? {
+            pack?.dropFirst(Int(holding.place.offset)).prefix(holding.storedSize)
         }
+        guard let written = blob(in: disk.bytes(path)), written.count == holding.storedSize else { return false }
+        return disk.extremes.allSatisfy { blob(in: $0.bytes(path)) == written }
     }
 
     /// What a transaction that failed left in the log may come or go, as long as the row is there either way.
-    private func survivesInIndex(_ key: HoldingKey) -> Bool {
+    private func survivesInIndex(_ holding: Holding) -> Bool {
         disk.extremes.allSatisfy { tree in
             (try? tree.layingOut(["index.sqlite", "index.sqlite-wal"]) { folder in
                 let database = try Database.open(at: folder + "/index.sqlite", schema: .chunkIndex)
-                return try database.first("SELECT 1 FROM holdings WHERE key = ?", .blob(key.value.bytes)) { _ in true }
+                return try database.first("SELECT 1 FROM entries WHERE chunk = ?", .blob(holding.chunk.value.bytes)) { _ in true }
             }) == true
         }
     }
 
-    private static func path(_ key: HoldingKey) -> String {
-        let digits = key.description
+    private static func path(_ pack: PackID) -> String {
+        let digits = pack.description
         return "blobs/\(digits.prefix(2))/\(digits)"
     }
 }
 
 /// The real disk's room is not the same in every run: the profile's is told instead.
-private struct SizedBlobs: BlobStore {
-    let inner: FileBlobStore
+private struct SizedBlobs: WrappedStore {
+let wrapped: any BlobStore
     let disk: RealDisk
     let totalBytes: Int64
 
     func room() async throws(BlobStoreError) -> DiskRoom {
-        _ = try await inner.room()
+        _ = try await wrapped.room()
         return DiskRoom(freeBytes: max(0, totalBytes - disk.tree.fileBytes), totalBytes: totalBytes)
     }
-    func batch() -> any BlobBatch { inner.batch() }
-    func remove(_ names: [HoldingKey]) async throws(BlobStoreError) { try await inner.remove(names) }
-    func quarantine(_ name: HoldingKey) async throws(BlobStoreError) { try await inner.quarantine(name) }
-    func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await inner.quarantined(name) }
-    func takeBack(_ name: HoldingKey) async throws(BlobStoreError) { try await inner.takeBack(name) }
-    func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try await inner.read(name) }
-    func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
-        try await inner.names(after: name, limit: limit)
     }
-}
 
 extension DiskTree {
     fileprivate var fileBytes: Int64 {

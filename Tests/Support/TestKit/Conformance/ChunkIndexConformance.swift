@@ -11,6 +11,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
     case headRoundTrip, headReplacesWhatWasNamed, headNeedsAHolding, headGoesWithItsHolding, aHoldingVouchesForOne
     case headSurvivesReopen, earlierHeadsAreRemembered
     case concurrentCommitsAllArrive
+    case neighboursChangeAlone, deadBlobsCountUntilFreed, packsAreListed
 
     /// Checks this rule against a fresh index. Throws `ConformanceFailure`, or whatever the index throws.
     package func check(
@@ -38,6 +39,9 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         case .headSurvivesReopen: try await checkHeadReopening(subject)
         case .earlierHeadsAreRemembered: try await checkEarlierHeads(subject.port)
         case .concurrentCommitsAllArrive: try await checkConcurrentCommits(index)
+        case .neighboursChangeAlone: try await checkNeighbours(index)
+        case .deadBlobsCountUntilFreed: try await checkDeadBlobs(index)
+        case .packsAreListed: try await checkPackQueries(index)
         }
     }
 
@@ -115,7 +119,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         try require(!(try await index.hasGroup([], otherThan: .numbered(40))), "chunks without a group are one")
         try await index.commit([Sample.holding(1, chunk: 40, group: 5, .trashed, trashedUntil: 9)])
         try require(try await index.hasGroup([5, 5], otherThan: .numbered(41)), "a trashed chunk leaves its group")
-        try await index.remove([.numbered(1)])
+        try await index.lose([.numbered(1)])
         try require(!(try await index.hasGroup([5, 5], otherThan: .numbered(41))), "a removed chunk is in its group")
     }
 
@@ -123,11 +127,11 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         let holdings = (1...3).map { Sample.holding($0, chunk: 40 + $0) }
         try await index.commit(holdings)
         if self == .removeUnknownSucceeds {
-            try await index.remove([.numbered(9)])
-            try await index.remove([])
+            try await index.lose([.numbered(9)])
+            try await index.lose([])
             try await requireAll(holdings, in: index)
         } else {
-            try await index.remove([.numbered(1), .numbered(3), .numbered(3)])
+            try await index.lose([.numbered(1), .numbered(3), .numbered(3)])
             try await requireAll([holdings[1]], in: index)
             try require(try await index.holdings(of: [.numbered(41)]), is: [:], "holdings of a removed chunk")
         }
@@ -155,7 +159,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         expected.trashedChunks = 2
         expected.damagedChunks = 0
         try require(try await index.usage(), is: expected, "usage after replacing")
-        try await index.remove([.numbered(1), .numbered(1), .numbered(8)])
+        try await index.lose([.numbered(1), .numbered(1), .numbered(8)])
         expected.chunks = 3
         expected.storedBytes -= 300
         expected.trashedChunks = 1
@@ -186,7 +190,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
                 [1]: .init(chunks: 1, storedBytes: 400), [2]: .init(chunks: 2, storedBytes: 205, neededBytes: 205),
                 [3]: .init(chunks: 1, storedBytes: 107, neededBytes: 107),
             ], "usage after changes")
-        try await index.remove([.numbered(1), .numbered(3), .numbered(3)])
+        try await index.lose([.numbered(1), .numbered(3), .numbered(3)])
         try require(
             try await index.usageByMember(),
             is: [
@@ -269,7 +273,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
     private func checkReopening(_ subject: PortUnderTest<any ChunkIndex & HeadStore>) async throws {
         let holdings = (1...5).map { Sample.holding($0, chunk: 40 + $0, group: 3, .trashed, trashedUntil: 7) }
         try await subject.port.commit(holdings)
-        try await subject.port.remove([.numbered(2)])
+        try await subject.port.lose([.numbered(2)])
         let usage = try await subject.port.usage()
         let again = try await subject.reopen()
         try await requireAll(holdings.filter { $0.key != .numbered(2) }, in: again)
@@ -299,9 +303,9 @@ package enum ChunkIndexConformance: String, ConformanceRule {
             try require(try await index.keep([1], for: key, by: 1, replacing: nil), "the first is refused")
             try require(try await index.keep([1], for: key, by: 2, 4, 9, replacing: [1]), "the same is refused")
             try require(try await index.keep([5], for: .numbered(2), by: 3, replacing: nil), "another's is refused")
-            try await index.remove([.numbered(1), .numbered(2)])
+            try await index.lose([.numbered(1), .numbered(2)])
             try require(try await index.head(for: key), is: [1], "the head that another holding vouches for")
-            try await index.remove([.numbered(4)])
+            try await index.lose([.numbered(4)])
             try require(try await index.head(for: key) == nil, "a head outlives its holding")
             try require(try await index.head(for: .numbered(2)), is: [5], "the other head")
         case .aHoldingVouchesForOne:
@@ -343,9 +347,9 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         try await keep(9, for: other, by: 1, 2, after: nil, at: 3 * day)
         try require(try await index.head(for: key), is: nil, "a head that nothing vouches for")
         try require(try await index.earlierHeads(for: key), is: [[5], [4], [1]], "earlier heads after that")
-        try await index.remove([.numbered(1)])
+        try await index.lose([.numbered(1)])
         try require(try await index.earlierHeads(for: key).count, is: 3, "heads that one holding vouched for still")
-        try await index.remove([.numbered(2)])
+        try await index.lose([.numbered(2)])
         try require(try await index.earlierHeads(for: key), is: [], "heads whose holdings are gone")
     }
 
@@ -354,7 +358,7 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         _ = try await subject.port.keep([5, 6], for: .numbered(1), by: 1, replacing: nil)
         let again = try await subject.reopen()
         try require(try await again.head(for: .numbered(1)), is: [5, 6], "the head after reopening")
-        try await again.remove([.numbered(1)])
+        try await again.lose([.numbered(1)])
         try require(try await again.head(for: .numbered(1)) == nil, "what vouched for it was forgotten")
     }
 

@@ -100,7 +100,8 @@ extension DiskVolume {
         case QULOUD_DISK_CLOSE: close(&call)
         case QULOUD_DISK_WRITE: write(&call)
         case QULOUD_DISK_RESIZE: size(&call, .resize)
-        case QULOUD_DISK_ALLOCATE: size(&call, .allocate)
+        // `FALLOC_FL_PUNCH_HOLE`
+        case QULOUD_DISK_ALLOCATE: call.flags & 2 == 0 ? size(&call, .allocate) : punch(&call)
         case QULOUD_DISK_SYNC, QULOUD_DISK_SYNC_DATA, QULOUD_DISK_SYNC_ALL: sync(&call)
         case QULOUD_DISK_RENAME: rename(&call)
         case QULOUD_DISK_LINK: link(&call)
@@ -202,6 +203,17 @@ extension DiskVolume {
                 kind == .resize ? size != bytes.count : size > bytes.count
             else { return [] }
             return [.effect(.resize(open.number, size: size))]
+        }
+    }
+
+    private mutating func punch(_ call: inout quloud_disk_call) -> Int {
+        guard let open = opened[call.descriptor] else { return Int(-EIO) }
+        let hole = Int(call.offset) - call.count..<Int(call.offset)
+        return make(.allocate, open.path, &call) { volume, result in
+            guard result >= 0, case .file(let bytes)? = volume.model.live.nodes[open.number]?.content else { return [] }
+            let range = hole.clamped(to: bytes.indices)
+            let zeros = [UInt8](repeating: 0, count: range.count)
+            return range.isEmpty ? [] : [.effect(.write(open.number, offset: range.lowerBound, bytes: zeros))]
         }
     }
 

@@ -1,29 +1,58 @@
 package import QuloudCore
 import Synchronization
 
-/// A blob store that forgets everything with the process.
+/// A blob store that forgets everything with the process. Tests can address the blobs in it by their holding keys.
 package final class InMemoryBlobStore: BlobStore {
+    private struct File {
+        /// What was written, by offset. The rest reads as zeros.
+        var writes: [Int64: [UInt8]] = [:]
+        var size: Int64 = 0
+        var used: Int64 { writes.values.reduce(0) { $0 + Int64($1.count) } }
+
+        func read(_ count: Int, at offset: Int64) -> [UInt8] {
+            let end = min(offset + Int64(count), size)
+            guard offset < end else { return [] }
+            if let exact = writes[offset], exact.count == end - offset { return exact }
+            var bytes = [UInt8](repeating: 0, count: Int(end - offset))
+            for (start, written) in writes where start < end && start + Int64(written.count) > offset {
+                let (first, last) = (max(start, offset), min(start + Int64(written.count), end))
+                bytes.replaceSubrange(Int(first - offset)..<Int(last - offset), with: written[Int(first - start)..<Int(last - start)])
+            }
+            return bytes
+        }
+    }
+
     private struct State {
-        var blobs: [HoldingKey: [UInt8]] = [:]
-        var quarantined: [HoldingKey: [UInt8]] = [:]
-        var used: Int64 = 0
+        var files: [PackID: File] = [:]
+        var quarantined: Set<PackID> = []
+        /// Where each holding's blob was written last.
+        var places: [HoldingKey: BlobPlace] = [:]
+        /// Blobs that are gone, as if each had been a file.
+        var lost: [BlobPlace: [UInt8]] = [:]
+        var used: Int64 { files.values.reduce(0) { $0 + $1.used } }
         var isDegraded = false
         var isAbsent = false
+        var punches = true
         var refusals = 0
         var unreadable: Set<HoldingKey> = []
         var isUnreadable = false
+        var reads: [BlobPlace] = []
+
+        func blob(_ key: HoldingKey) -> [UInt8]? { places[key].flatMap { files[$0.pack]?.writes[$0.offset] } }
     }
+
     private let state = Mutex(State())
     private let totalBytes: Int64
+    package let appends: Bool
 
-    /// - Parameter totalBytes: room for blobs; a batch that would exceed it throws `.full` and stores nothing.
-    package init(totalBytes: Int64 = 1 << 40) { self.totalBytes = totalBytes }
+    /// - Parameter totalBytes: a batch that would exceed it throws `.full` and stores nothing.
+    package init(totalBytes: Int64 = 1 << 40, appends: Bool = true) { (self.totalBytes, self.appends) = (totalBytes, appends) }
 
-    package func batch() -> any BlobBatch {
-        CollectedBlobs { () throws(BlobStoreError) in
+    package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        CollectedWrites { () throws(BlobStoreError) in
             try self.admit()
-        } put: { (blobs) throws(BlobStoreError) in
-            try self.store(blobs)
+        } put: { (writes) throws(BlobStoreError) in
+            try self.store(writes, in: pack, isNew: isNew)
         }
     }
 
@@ -36,51 +65,57 @@ package final class InMemoryBlobStore: BlobStore {
         if isRefused { throw BlobStoreError(.full, "write a blob: no room left") }
     }
 
-    private func store(_ blobs: [NamedBlob]) throws(BlobStoreError) {
+    private func store(_ writes: [CollectedWrites.Write], in pack: PackID, isNew: Bool) throws(BlobStoreError) {
         try present { (state) throws(BlobStoreError) in
             guard !state.isDegraded else { throw Self.degraded }
-            var next = state
-            for blob in blobs {
-                next.used += Int64(blob.bytes.count) - Int64(next.blobs[blob.name]?.count ?? 0)
-                next.blobs[blob.name] = blob.bytes
+            guard isNew || state.files[pack] != nil else { throw BlobStoreError(.failed, "the pack is gone") }
+            guard state.used + writes.reduce(0, { $0 + Int64($1.bytes.count) }) <= totalBytes else {
+                throw BlobStoreError(.full, "store \(writes.count) blobs: no room left")
             }
-            guard next.used <= totalBytes else {
-                throw BlobStoreError(.full, "store \(blobs.count) blobs: no room left")
+            for (offset, bytes) in writes {
+                let size = max(state.files[pack]?.size ?? 0, offset + Int64(bytes.count))
+                state.files[pack, default: File()].writes[offset] = bytes
+                state.files[pack]?.size = size
+                guard let header = try? StoredBlob.header(of: bytes) else { continue }
+                state.places[header.key ?? HoldingKey(pack.value)] = BlobPlace(pack, at: offset)
             }
-            state = next
         }
     }
 
-    package func read(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        if state.withLock({ $0.isUnreadable || $0.unreadable.contains(name) }) {
+    package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        if state.withLock({ state in state.isUnreadable || state.unreadable.contains { state.places[$0] == place } }) {
             throw BlobStoreError(.failed, "input/output error")
         }
-        return try present { $0.blobs[name] }
-    }
-
-    package func quarantined(_ name: HoldingKey) async throws(BlobStoreError) -> [UInt8]? {
-        try present { $0.quarantined[name] }
-    }
-
-    package func remove(_ names: [HoldingKey]) async throws(BlobStoreError) {
-        try present { state in
-            for name in names { state.used -= Int64(state.blobs.removeValue(forKey: name)?.count ?? 0) }
+        return try present { state in
+            state.reads.append(place)
+            // A longer read is a scan, which goes on behind it.
+            if state.lost[place]?.count == count { return nil }
+            return state.files[place.pack]?.read(count, at: place.offset)
         }
     }
 
-    package func quarantine(_ name: HoldingKey) async throws(BlobStoreError) {
+    package func size(of pack: PackID) async throws(BlobStoreError) -> Int64? { try present { $0.files[pack]?.size } }
+
+    package func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
         try present { state in
-            // Still takes room, as it does on a disk.
-            guard let blob = state.blobs.removeValue(forKey: name) else { return }
-            state.used -= Int64(state.quarantined.updateValue(blob, forKey: name)?.count ?? 0)
+            guard appends, state.punches else { return false }
+            for (offset, bytes) in state.files[pack]?.writes ?? [:] {
+                for hole in holes where hole.overlaps(offset..<offset + Int64(bytes.count)) {
+                    let range = (Int(hole.lowerBound - offset)..<Int(hole.upperBound - offset)).clamped(to: bytes.indices)
+                    state.files[pack]?.writes[offset]?.replaceSubrange(range, with: repeatElement(0, count: range.count))
+                    if range == bytes.indices { state.files[pack]?.writes[offset] = nil }
+                }
+            }
+            return true
         }
     }
 
-    package func takeBack(_ name: HoldingKey) async throws(BlobStoreError) {
-        try present { state in
-            guard let blob = state.quarantined.removeValue(forKey: name) else { return }
-            state.used -= Int64(state.blobs.updateValue(blob, forKey: name)?.count ?? 0)
-        }
+    package func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        try present { state in for pack in packs { state.files[pack] = nil } }
+    }
+
+    package func quarantine(_ pack: PackID) async throws(BlobStoreError) {
+        try present { state in if state.files.removeValue(forKey: pack) != nil { state.quarantined.insert(pack) } }
     }
 
     package func room() async throws(BlobStoreError) -> DiskRoom {
@@ -90,9 +125,9 @@ package final class InMemoryBlobStore: BlobStore {
         }
     }
 
-    package func names(after name: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
+    package func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try present { state in
-            let later = state.blobs.keys.filter { key in name.map { key > $0 } ?? true }
+            let later = state.files.keys.filter { name in pack.map { name > $0 } ?? true }
             return Array(later.sorted().prefix(max(limit, 0)))
         }
     }
@@ -106,17 +141,71 @@ package final class InMemoryBlobStore: BlobStore {
         }
     }
 
-    package func failToRead(_ name: HoldingKey) { state.withLock { _ = $0.unreadable.insert(name) } }
+    private static let degraded = BlobStoreError(.degraded, "store blobs: an earlier write failed")
+}
 
+// MARK: - By holding key
+
+extension InMemoryBlobStore {
+    package func read(_ key: HoldingKey) async throws(BlobStoreError) -> [UInt8]? { try present { $0.blob(key) } }
+
+    /// The keys of the blobs that are there, in order.
+    package func names(after key: HoldingKey?, limit: Int) async throws(BlobStoreError) -> [HoldingKey] {
+        try present { state in
+            let later = state.places.keys.filter { name in state.blob(name) != nil && key.map { name > $0 } ?? true }
+            return Array(later.sorted().prefix(limit))
+        }
+    }
+
+    /// These blobs are gone, and their neighbours stay.
+    package func lose(_ keys: [HoldingKey]) {
+        state.withLock { state in
+            for place in keys.compactMap({ state.places[$0] }) {
+                state.lost[place] = state.files[place.pack]?.writes.removeValue(forKey: place.offset) ?? state.lost[place]
+            }
+        }
+    }
+
+    /// What was lost is there again.
+    package func findAgain() {
+        state.withLock { state in
+            for (place, bytes) in exchange(&state.lost, with: [:]) { state.files[place.pack]?.writes[place.offset] = bytes }
+        }
+    }
+
+    /// Changes a stored blob behind the store's back, as a failing disk does. Does nothing when it is not there.
+    package func tamper(with key: HoldingKey, _ change: (inout [UInt8]) -> Void) {
+        state.withLock { state in
+            guard let place = state.places[key], var bytes = state.blob(key) else { return }
+            change(&bytes)
+            state.files[place.pack]?.writes[place.offset] = bytes
+        }
+    }
+
+    package func failToRead(_ key: HoldingKey) { state.withLock { _ = $0.unreadable.insert(key) } }
+}
+
+// MARK: - The whole store
+
+extension InMemoryBlobStore {
     /// Every read fails, or works again.
     package func setUnreadable(_ isUnreadable: Bool) { state.withLock { $0.isUnreadable = isUnreadable } }
 
-    /// Loses every blob, and goes on working.
-    package func empty() { state.withLock { ($0.blobs, $0.used) = ([:], 0) } }
+    /// Loses every pack, and goes on working.
+    package func empty() { state.withLock { $0.files = [:] } }
+
+    /// Loses the last write of a pack.
+    package func tear(_ pack: PackID) {
+        state.withLock { state in
+            guard let last = state.files[pack]?.writes.keys.max() else { return }
+            state.files[pack]?.writes[last] = nil
+            state.files[pack]?.size = last
+        }
+    }
 
     /// As a snapshot of a virtual machine has it.
     package func copy() -> InMemoryBlobStore {
-        let (copy, saved) = (InMemoryBlobStore(totalBytes: totalBytes), state.withLock { $0 })
+        let (copy, saved) = (InMemoryBlobStore(totalBytes: totalBytes, appends: appends), state.withLock { $0 })
         copy.state.withLock { $0 = saved }
         return copy
     }
@@ -126,24 +215,20 @@ package final class InMemoryBlobStore: BlobStore {
     /// Its volume goes, or comes back.
     package func setAbsent(_ isAbsent: Bool) { state.withLock { $0.isAbsent = isAbsent } }
 
-    private static let degraded = BlobStoreError(.degraded, "store blobs: an earlier write failed")
+    /// From now on as on exFAT.
+    package func stopPunching() { state.withLock { $0.punches = false } }
 
-    /// The next so many blobs find no room.
+    /// The next so many writes find no room.
     package func refuse(next count: Int) { state.withLock { $0.refusals = count } }
 
     /// From now on as after a failed sync: what is there is read, nothing more is taken.
     package func degrade() { state.withLock { $0.isDegraded = true } }
 
-    /// Blobs in quarantine, by name.
-    package var quarantined: [HoldingKey: [UInt8]] { state.withLock { $0.quarantined } }
+    package var quarantined: Set<PackID> { state.withLock { $0.quarantined } }
 
-    /// Changes a stored blob behind the store's back, as a failing disk does. Does nothing when it is not there.
-    package func tamper(with name: HoldingKey, _ change: (inout [UInt8]) -> Void) {
-        state.withLock { state in
-            guard var bytes = state.blobs[name] else { return }
-            change(&bytes)
-            state.used += Int64(bytes.count) - Int64(state.blobs[name]?.count ?? 0)
-            state.blobs[name] = bytes
-        }
-    }
+    /// Blobs and tables.
+    package var usedBytes: Int64 { state.withLock(\.used) }
+
+    /// Where reads began since the last call.
+    package func takeReads() -> [BlobPlace] { state.withLock { exchange(&$0.reads, with: []) } }
 }

@@ -5,11 +5,28 @@ import Synchronization
 package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
     private struct State {
         var holdings: [HoldingKey: Holding] = [:]
+        var packs: [PackID: PackRecord] = [:]
         var takesChanges = true
         var stockRecords: [[UInt8]: [UInt8]] = [:]
         var heads: [HeadKey: (vouchers: Set<HoldingKey>, record: [UInt8])] = [:]
 
         var earlier: [HeadKey: [(record: [UInt8], vouchers: Set<HoldingKey>, at: Timestamp)]] = [:]
+
+        mutating func apply(_ change: PackChange) {
+            switch change {
+            case .length(let pack, let length): packs[pack, default: PackRecord(pack)].length = length
+            case .dead(let pack, let blobs, let bytes):
+                guard let old = packs[pack] else { return }
+                packs[pack]?.deadBlobs = max(0, old.deadBlobs + blobs)
+                packs[pack]?.deadBytes = max(0, old.deadBytes + bytes)
+            case .read(let pack, let moment): packs[pack]?.readAt = moment
+            case .removed(let pack): if !holdings.values.contains(where: { $0.place.pack == pack }) { packs[pack] = nil }
+            }
+        }
+
+        mutating func noteDead(_ holding: Holding) {
+            apply(.dead(holding.place.pack, blobs: 1, bytes: Int64(holding.storedSize)))
+        }
 
         /// These vouch for nothing any more.
         /// - Parameter moment: `nil` when they are gone: then what they vouched for is not remembered.
@@ -35,10 +52,18 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
 
     package init() {}
 
-    package func commit(_ holdings: [Holding]) async throws(ChunkIndexError) {
+    package func use(_ keys: NodeKeys) {}
+
+package func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         try state.withLock { (state) throws(ChunkIndexError) in
             guard state.takesChanges else { throw .failed("change the index: an earlier write failed") }
-            for holding in holdings { state.holdings[holding.key] = holding }
+            for holding in holdings {
+                let pack = holding.place.pack
+                state.packs[pack] = state.packs[pack] ?? PackRecord(pack)
+                let old = state.holdings.updateValue(holding, forKey: holding.key)
+                if let old, old.place != holding.place { state.noteDead(old) }
+            }
+            for change in changes { state.apply(change) }
         }
     }
 
@@ -74,9 +99,10 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
         state.withLock { $0.stockRecords[member] = stockRecord }
     }
 
-    package func remove(_ keys: [HoldingKey]) async throws(ChunkIndexError) {
+    package func remove(_ holdings: [Holding]) async throws(ChunkIndexError) {
+        let keys = holdings.map(\.key)
         state.withLock { state in
-            for key in keys { state.holdings[key] = nil }
+            for key in keys { if let old = state.holdings.removeValue(forKey: key) { state.noteDead(old) } }
             state.unvouch(Set(keys), at: nil)
             for key in state.earlier.keys {
                 state.earlier[key]?.removeAll { $0.vouchers.allSatisfy { state.holdings[$0] == nil } }
@@ -87,6 +113,7 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
     package func usage() async throws(ChunkIndexError) -> HolderUsage {
         state.withLock { state in
             var usage = HolderUsage()
+usage.storedBytes = state.packs.values.reduce(0) { $0 + $1.deadBytes }
             for holding in state.holdings.values {
                 usage.chunks += 1
                 usage.storedBytes += Int64(holding.storedSize)
@@ -134,11 +161,27 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
             .compactMap { $0.value.max { $0.leaseUntil < $1.leaseUntil } }.filter { $0.leaseUntil < moment }
     }
 
-    package func keys(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [HoldingKey] {
-        try await holdings(after: key, limit: limit).map(\.key)
+    package func holdings(in packs: [PackID]) async throws(ChunkIndexError) -> [Holding] {
+        let wanted = Set(packs)
+        let found = state.withLock { $0.holdings.values.filter { wanted.contains($0.place.pack) } }
+        let byPack = Dictionary(grouping: found.sorted { $0.place < $1.place }, by: \.place.pack)
+        return packs.flatMap { byPack[$0] ?? [] }
     }
-    package func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
-        Array(sorted { holding in key.map { holding.key > $0 } ?? true }.prefix(max(limit, 0)))
+
+    package func packs(_ query: PackQuery, limit: Int) async throws(ChunkIndexError) -> [PackRecord] {
+        let all = state.withLock(\.packs)
+        func ordered(after pack: PackID?) -> [PackRecord] {
+            all.values.filter { record in pack.map { record.pack > $0 } ?? true }.sorted { $0.pack < $1.pack }
+        }
+        func readAt(_ record: PackRecord) -> Timestamp { record.readAt ?? Timestamp(milliseconds: .min) }
+        let found =
+            switch query {
+            case .after(let pack): ordered(after: pack)
+            case .named(let packs): packs.compactMap { all[$0] }
+            case .untidy(let pack): ordered(after: pack).filter { $0.deadBlobs > 0 }
+            case .unread(let moment): ordered(after: nil).filter { readAt($0) < moment }.sorted { readAt($0) < readAt($1) }
+            }
+        return Array(found.prefix(max(limit, 0)))
     }
 
     private func sorted(where isWanted: (Holding) -> Bool) -> [Holding] {
@@ -146,11 +189,11 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
     }
 
     package func keep(
-        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [HoldingKey], replacing old: [UInt8]?,
+        _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
         state.withLock { state in
-            let here = Set(holdings).filter { state.holdings[$0] != nil }
+            let here = Set(holdings.map(\.key)).filter { state.holdings[$0] != nil }
             guard !here.isEmpty, state.heads[key]?.record == old else { return false }
             if old != nil, old != record { state.remember(key, at: moment) }
             state.heads[key] = nil

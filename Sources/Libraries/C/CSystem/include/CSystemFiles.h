@@ -26,7 +26,7 @@ int quloud_rename_new(int old_directory, const char *old_name, int new_directory
 int quloud_make_special(int directory, const char *name, unsigned int mode, unsigned int major, unsigned int minor);
 unsigned int quloud_device_major(unsigned long long device);
 unsigned int quloud_device_minor(unsigned long long device);
-int quloud_allocate(int file, long long size);
+int quloud_punch_hole(int file, long long offset, long long size);
 /// Starts writing dirty pages back; a hint, never durability.
 int quloud_start_writing(int file);
 /// Sets `O_DIRECT`, or takes it away.

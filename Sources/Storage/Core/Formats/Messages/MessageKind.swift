@@ -48,6 +48,7 @@ package enum MessageKind: UInt8, Sendable {
     case repairToken = 46
     case repairRequest = 47
     case repairResponse = 48
+    case instalment = 49
     case clusterRequest = 56
     case clusterPlan = 57
     case hostOffer = 58

@@ -16,9 +16,10 @@ package struct Holding: Sendable, Equatable {
     package let chunk: ChunkID
     /// Bytes of the sealed chunk.
     package let size: Int
-    /// Bytes of the stored blob on disk, in quarantine too; zero when it is missing.
+    package var place: BlobPlace
+    /// Bytes of the stored blob on disk; zero when it is missing.
     package var storedSize: Int
-    /// Verifiers, mailbox and slot, sealed under the node's wrapping key (`HoldingTerms`).
+    /// Verifiers, mailbox and slot, as `RowTerms` seals them.
     package var sealedTerms: [UInt8]
     /// Keyed tag of the request's group, if it has one: two chunks of one group never lie on one node.
     package let groupTag: [UInt8]?
@@ -32,6 +33,11 @@ package struct Holding: Sendable, Equatable {
     /// Until then it is let go for nobody who asks.
     package var guardedUntil: Timestamp?
 
+    /// The blocks of its pack that its blob takes up.
+    package var extent: Range<Int64> {
+        place.offset..<place.offset + Int64(BlobPlace.aligned(StoredBlob.size(forSealed: size)))
+    }
+
     /// Its time in the trash has ended: nobody gets it any more, though it may lie there yet.
     package func isOver(at moment: Timestamp) -> Bool {
         state == .trashed && trashedUntil.map { $0 <= moment } ?? false
@@ -40,8 +46,9 @@ package struct Holding: Sendable, Equatable {
     package init(
         key: HoldingKey, chunk: ChunkID, size: Int, storedSize: Int, sealedTerms: [UInt8], groupTag: [UInt8]?,
         leaseUntil: Timestamp, storedAt: Timestamp, state: State = .stored, trashedUntil: Timestamp? = nil,
-        guardedUntil: Timestamp? = nil, memberTag: [UInt8]? = nil
-    ) {
+        guardedUntil: Timestamp? = nil, memberTag: [UInt8]? = nil, place: BlobPlace? = nil
+) {
+self.place = place ?? BlobPlace(alone: key)
         self.memberTag = memberTag
         self.key = key
         self.chunk = chunk

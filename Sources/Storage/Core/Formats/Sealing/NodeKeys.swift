@@ -13,6 +13,7 @@ package struct NodeKeys: Sendable {
     private let wrapping: SecretBytes
     private let naming: SecretBytes
     private let witnessing: SecretBytes
+    let indexing: SecretBytes
 
     /// - Parameter secret: 32 bytes.
     package init(secret: SecretBytes) throws(CryptoError) {
@@ -24,6 +25,7 @@ package struct NodeKeys: Sendable {
         wrapping = KDF.derive(from: secret, purpose: "wrapping")
         naming = KDF.derive(from: secret, purpose: "naming")
         witnessing = KDF.derive(from: secret, purpose: "witnessing")
+        indexing = KDF.derive(from: secret, purpose: "indexing")
     }
 
     package var id: NodeID { NodeID(identity.publicKey) }
@@ -35,7 +37,11 @@ package struct NodeKeys: Sendable {
 
     /// Names one owner's claim on one chunk: a stolen disk or index does not tell who owns what.
     package func holdingKey(chunk: ChunkID, ownershipKey: Point) -> HoldingKey {
-        let name = BLAKE2b.hash([chunk.value, ownershipKey.encoded], key: naming, personal: "holding", count: 32)
+        holdingKey(chunk: chunk, encodedKey: ownershipKey.encoded)
+    }
+
+    func holdingKey(chunk: ChunkID, encodedKey: Bytes32) -> HoldingKey {
+        let name = BLAKE2b.hash([chunk.value, encodedKey], key: naming, personal: "holding", count: 32)
         return HoldingKey(Bytes32(name) ?? Bytes32())
     }
 

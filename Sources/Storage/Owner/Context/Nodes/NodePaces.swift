@@ -24,6 +24,12 @@ package final class NodePaces: Sendable {
         paces.withLock { ($0[node] ?? LinkPace()).allowance(for: bytes) }
     }
 
+    /// As `LinkPace.width`, for the slowest of the nodes.
+    func width(at nodes: Set<NodeID>, within range: ClosedRange<Int>) -> Int {
+        let widths = paces.withLock { paces in nodes.compactMap { paces[$0]?.width(within: range) } }
+        return widths.min() ?? LinkPace().width(within: range)
+    }
+
     /// Who would be through with one more chunk sooner has a lower rank; those that are about as fast have the same.
     func rank(of node: NodeID) -> Int {
         let wait = paces.withLock { $0[node]?.wait(for: Limits.sealedChunkSizeMax) } ?? .zero

@@ -3,22 +3,60 @@ import QuloudCrypto
 
 /// What goes to the broker: the bytes of chunks, and the tickets that ask holders to take them.
 extension Placer {
+    /// What a holder is asked to take at once: less on a slow line, so that receipts keep coming.
+    var instalmentBytes: Int {
+        let most = context.settings.placement.instalmentBytes
+        return context.paces.taking.width(at: lastAsked, within: min(512 << 10, most)...most)
+    }
+
+    /// Closes the instalment if it is full, or if its time is up.
+    func closeInstalmentIfDue() {
+        let hasWaited = packer.hasWaited(context.settings.placement.instalmentWait, now: context.time.uptime)
+        if hasWaited || packer.isFull(at: instalmentBytes) { closeInstalment() }
+    }
+
+    func closeInstalment() {
+        if let orders = packer.close() { publishing.put(orders) }
+    }
+
     func publishAll() async throws {
-        while let order = await publishing.take().first {
-            let id = order.chunk.id
-            guard flights[id]?.placement.isComplete == false, await !isHopeless(order) else {
-                await settle([id])
-                continue
+        while let instalment = await publishing.take().first {
+            var orders: [Order] = []
+            for order in instalment {
+                let isWanted = flights[order.chunk.id]?.placement.isComplete == false
+                if isWanted, await !isHopeless(order) { orders.append(order) } else { await settle([order.chunk.id]) }
             }
-            try await publishBytes(order)
-            let candidates = await search.found
-            guard let flight = flights[id], !isOutOfSpace else {
-                await settle([id])
-                continue
+            try await publishBytes(orders)
+            try await begin(orders)
+        }
+    }
+
+    private func publishBytes(_ orders: [Order]) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for (number, order) in orders.enumerated() {
+                if number >= 3 { try await group.next() }
+                group.addTask { try await self.publishBytes(order) }
             }
-            let step = flight.placement.begin(
-                candidates: usable(candidates, for: order, outstanding: outstanding()), now: context.time.uptime)
-            try await perform(step, on: id)
+            for try await _ in group {}
+        }
+    }
+
+    /// Asks for the chunks of an instalment, whose bytes can be fetched now.
+    private func begin(_ orders: [Order]) async throws {
+        let candidates = await search.found
+        guard !isOutOfSpace else { return await settle(orders.map(\.chunk.id)) }
+        var steps: [(ChunkID, ChunkPlacement.Step)] = []
+        for order in orders {
+            guard let flight = flights[order.chunk.id] else { continue }
+            if route.ends(before: order.chunk, context.settings.placement) { route = PackRoute(outstanding: outstanding()) }
+            route.add(order.chunk)
+            let holders = usable(candidates, for: order, outstanding: route.outstanding)
+            steps.append((order.chunk.id, flight.placement.begin(candidates: holders, now: context.time.uptime)))
+        }
+        let begun = orders.compactMap { flights[$0.chunk.id] }
+        lastAsked = begun.reduce(into: []) { $0.formUnion($1.placement.asked) }
+        try await perform(steps)
+        for flight in begun {
             flight.placement.ticketsSent(now: context.time.uptime)
             flight.isPublished = true
         }
@@ -46,8 +84,9 @@ extension Placer {
     func usable(_ candidates: [Candidates.Holder], for order: Order, outstanding: [NodeID: Int]) -> [NodeID] {
         let taken = order.chunk.piece.flatMap { families[$0.chunk]?.taken(by: flights) } ?? []
         let open = candidates.filter { !order.excluded.contains($0.node) && !taken.contains($0.node) }
-        return CandidateOrder.order(
-            open, outstanding: outstanding, count: order.wanted, draws: open.map { _ in context.entropy.unit() },
+        let draws = open.map { route.draw(for: $0.node, fresh: context.entropy.unit) }
+return CandidateOrder.order(
+open, outstanding: outstanding, count: order.wanted, draws: draws,
             site: context.settings.site)
     }
 
@@ -60,40 +99,33 @@ extension Placer {
         return counts
     }
 
-    func perform(_ step: ChunkPlacement.Step, on id: ChunkID) async throws {
-        guard let flight = flights[id] else { return }
-        switch step {
-        case .wait: return
-        case .giveUp: return await settle([id])
-        case .openCall(let slots): try await publishTickets(flight, slots.map { (.lane($0), $0) })
-        case .direct(let nodes):
-            for node in nodes where flight.passages[node] == nil {
-                flight.passages[node] = context.paces.taking.begin(
-                    flight.order.sealed.count, at: node, now: context.time.uptime)
+    /// Carries out the steps of several chunks, with one ticket for each holder where that can be done.
+    func perform(_ steps: [(ChunkID, ChunkPlacement.Step)]) async throws {
+        var calls: [TicketWriter.Call] = []
+        var given: [ChunkID] = []
+        for (id, step) in steps {
+            guard let flight = flights[id] else { continue }
+            switch step {
+            case .wait: continue
+            case .giveUp: given.append(id)
+            case .openCall(let slots): calls += slots.map { flight.call(to: .lane($0), slot: $0) }
+            case .direct(let nodes):
+                for node in nodes where flight.passages[node] == nil {
+                    flight.passages[node] = context.paces.taking.begin(
+                        flight.order.sealed.count, at: node, now: context.time.uptime)
+                }
+                calls += nodes.enumerated().map { flight.call(to: .node($1), slot: $0 % Limits.lanes) }
             }
-            try await publishTickets(flight, nodes.enumerated().map { (.node($1), $0 % Limits.lanes) })
         }
+        await settle(given)
+        try await TicketWriter(context: context, mailbox: mailbox.id).publish(calls)
     }
+}
 
-    func publishTickets(_ flight: Flight, _ places: [(TicketAddress, Int)]) async throws {
-        let tickets = try places.map { address, slot in
-            Ticket(
-                address: address, chunk: flight.order.chunk.id,
-                request: try request(flight, at: address, slot).signed(with: flight.claim, entropy: context.entropy))
-        }
-        try await context.fabric.publish(tickets)
-    }
-
-    func request(_ flight: Flight, at address: TicketAddress, _ slot: Int) -> StoreRequest {
-        let now = context.time.now
-        let order = flight.order
-        let node: NodeID? = if case .node(let node) = address { node } else { nil }
-        return StoreRequest(
-            chunk: order.chunk.id, node: node, size: order.sealed.count, slot: slot,
-            lease: context.settings.lease,
-            guardFor: context.settings.guardFor, retrievalKey: flight.retrievalKey,
-            ownershipKey: flight.claim.publicPoint, mailbox: mailbox.id, group: order.group,
-            excluded: Array(order.excluded.sorted().prefix(Limits.excludedMax)), issued: now,
-            expires: now.advanced(by: .seconds(900)))
+extension Placer.Flight {
+    fileprivate func call(to address: TicketAddress, slot: Int) -> TicketWriter.Call {
+        TicketWriter.Call(
+            order: order, claim: claim, retrievalKey: retrievalKey, address: address, slot: slot,
+            mayShare: placement.round <= 2)
     }
 }

@@ -10,17 +10,20 @@ extension Placer {
         else { return }
         // A holder that was slow to announce itself may have space.
         let candidates = try await search.all(for: [])
-        for id in refusal.chunks {
+        var steps: [(ChunkID, ChunkPlacement.Step)] = []
+let outstanding = outstanding()
+for id in refusal.chunks {
             guard let flight = flights[id], flight.placement.refuse(refusal.node) else { continue }
             refusing.insert(refusal.node)
             context.attendance.space.noteRefusal(by: refusal.node)
             if let passage = flight.passages.removeValue(forKey: refusal.node) {
                 context.paces.taking.forget(passage, at: refusal.node)
             }
-            let others = usable(candidates, for: flight.order, outstanding: outstanding())
+            let others = usable(candidates, for: flight.order, outstanding: outstanding)
             let step = flight.placement.replaceRefusers(from: isOutOfSpace ? [] : others, now: context.time.uptime)
-            try await perform(step, on: id)
-        }
+            steps.append((id, step))
+}
+try await perform(steps)
     }
 
     /// Whether an order need not go to the broker, because the run is ending or every holder would refuse it.

@@ -3,8 +3,9 @@ import QuloudCore
 /// What becomes of chunks as time goes on, and in the end.
 extension Placer {
     func tick() async throws {
-        let now = context.time.uptime
-        guard now - lastTick >= .milliseconds(500) else { return }
+        closeInstalmentIfDue()
+let now = context.time.uptime
+guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
         withdrawTickets(from: await search.dropGone())
         if context.disruptions != disruptions { try await repeatCalls(now: now) }
@@ -23,7 +24,7 @@ extension Placer {
         guard !steps.isEmpty else { return }
         // Giving up needs no new candidates, and chunks that were refused must not wait for a search.
         if refusing.isEmpty || steps.contains(where: { $0.1 != .giveUp }) { try await search.renew() }
-        for (id, step) in steps { try await retry(step, on: id) }
+        try await retry(steps)
     }
 
     /// A removed or vanished holder will not answer, so its tickets count as refused and other holders are asked at once.
@@ -42,11 +43,13 @@ extension Placer {
     private func repeatCalls(now: Duration) async throws {
         disruptions = context.disruptions
         quiet.brokerReturned(now: now)
-        for id in flights.filter(\.value.isPublished).keys {
+        var steps: [(ChunkID, ChunkPlacement.Step)] = []
+for id in flights.filter(\.value.isPublished).keys {
             guard let step = flights[id]?.placement.repeatCalls(now: now), step != .wait else { continue }
             forgetPassages(of: id)
-            try await retry(step, on: id)
-        }
+steps.append((id, step))
+}
+try await retry(steps)
     }
 
     /// Nodes are known to be slow from what they took before. Those that nothing is known of are given no more time before
@@ -67,18 +70,32 @@ extension Placer {
         return context.time.uptime - quiet.since < (isStranded ? context.settings.brokerPatience : patience)
     }
 
-    /// Before anything is asked for again, the broker gets back what it forgot.
-    func retry(_ step: ChunkPlacement.Step, on id: ChunkID) async throws {
-        guard let flight = flights[id] else { return }
-        guard step != .giveUp else { return await settle([id]) }
+    /// Before anything is asked for again, the broker gets back what it forgot. The tickets follow some chunks at a time.
+    private func retry(_ steps: [(ChunkID, ChunkPlacement.Step)]) async throws {
+        var ready: [(ChunkID, ChunkPlacement.Step)] = []
+        var bytes = 0
+        for (id, step) in steps {
+            guard let flight = flights[id] else { continue }
+            if step != .giveUp {
+                try await restoreBytes(of: flight)
+                bytes += flight.order.sealed.count
+            }
+            ready.append((id, step))
+            guard bytes >= instalmentBytes else { continue }
+            try await perform(ready)
+            (ready, bytes) = ([], 0)
+        }
+        try await perform(ready)
+    }
+
+    private func restoreBytes(of flight: Flight) async throws {
+        let id = flight.order.chunk.id
         let has = (try? await context.fabric.has(id, in: mailbox.id)) ?? false
         // Called again and again, and nobody could use it: perhaps what the broker has is not what was published.
         let isDoubtful = flight.placement.holders.isEmpty && flight.placement.round > 2
-        if !has || isDoubtful {
-            try await publishBytes(flight.order)
-            forgetPassages(of: id)
-        }
-        try await perform(step, on: id)
+        guard !has || isDoubtful else { return }
+        try await publishBytes(flight.order)
+        forgetPassages(of: id)
     }
 
     /// What nodes were asked to take was not there: that it took long says nothing of their links.

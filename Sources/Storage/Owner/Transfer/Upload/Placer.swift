@@ -46,7 +46,12 @@ package actor Placer {
     private let memoryMax: Int
     let search: CandidateSearch
     private let journal = WorkQueue<Order>()
-    let publishing = WorkQueue<Order>()
+    var packer: Packer<Order>
+    /// Instalments.
+    let publishing = WorkQueue<[Order]>()
+    var route = PackRoute()
+    /// The holders of the last instalment.
+    var lastAsked: Set<NodeID> = []
     /// Chunks from the moment an order was taken until they are settled, and how many bytes of content wait for each.
     var placing: [ChunkID: Int] = [:]
     var flights: [ChunkID: Flight] = [:]
@@ -97,6 +102,7 @@ package actor Placer {
         self.needsAll = needsAll
         search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
         gate = ByteGate(capacity: memoryMax)
+packer = Packer(memoryMax: memoryMax / 4)
         disruptions = context.disruptions
     }
 
@@ -142,7 +148,10 @@ package actor Placer {
 
     /// Returns once every order so far is settled, with what has come of them. None may be placed meanwhile.
     func flush() async throws -> PlacementSummary {
-        while queued > 0 { try await context.time.sleep(for: .milliseconds(20)) }
+        while queued > 0 {
+closeInstalment()
+try await context.time.sleep(for: .milliseconds(20))
+}
         try await stopIfOutOfSpace()
         await dropSurplus()
         // They would grow for as long as a holder is away.
@@ -189,7 +198,7 @@ package actor Placer {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.search.run() }
             group.addTask { try await self.keepJournal() }
-            for _ in 0..<6 { group.addTask { try await self.publishAll() } }
+            for _ in 0..<2 { group.addTask { try await self.publishAll() } }
             group.addTask { try await self.collect() }
             // Not `waitForAll`: that waits for the others, too, when one has failed and nobody stops them.
             for try await _ in group {}
@@ -214,12 +223,15 @@ package actor Placer {
             if !fresh.isEmpty { try await context.catalog.prepare(fresh) }
             for order in orders {
                 try await takeOff(order, candidates)
-                publishing.put(order)
+                let spread = order.chunk.piece.flatMap { families[$0.chunk]?.pieces.count } ?? 1
+                packer.add(order, bytes: order.sealed.count, memory: charge(order), spread: spread, now: context.time.uptime)
+                closeInstalmentIfDue()
             }
             try await gather(after: orders.count)
         }
         try Task.checkCancellation()
-        publishing.close()
+        closeInstalment()
+publishing.close()
     }
 
     /// While there is enough to do, a transaction for each chunk would cost more than the wait.

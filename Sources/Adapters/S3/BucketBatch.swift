@@ -1,0 +1,30 @@
+import QuloudCore
+import Synchronization
+
+/// A pack that stays in memory until its commit, because an object is written whole.
+package final class BucketBatch: BlobBatch {
+    package typealias Put = @Sendable ([UInt8]) async throws(BlobStoreError) -> Void
+
+    /// Nil after the commit.
+    private let object = Mutex<[UInt8]?>([])
+    private let isNew: Bool
+    private let put: Put
+
+    package init(isNew: Bool, _ put: @escaping Put) { (self.isNew, self.put) = (isNew, put) }
+
+    package func write(_ bytes: [UInt8], at offset: Int64) throws(BlobStoreError) {
+        guard isNew else { throw BlobStoreError(.failed, "cannot append to an object in a bucket") }
+        try object.withLock { (object) throws(BlobStoreError) in
+            guard var content = object.take() else { throw .committedBefore }
+            let range = Int(offset)..<Int(offset) + bytes.count
+            content += repeatElement(0, count: max(0, range.upperBound - content.count))
+            content.replaceSubrange(range, with: bytes)
+            object = content
+        }
+    }
+
+    package func commit() async throws(BlobStoreError) {
+        guard let bytes = object.withLock({ $0.take() }) else { throw .committedBefore }
+        if !bytes.isEmpty { try await put(bytes) }
+    }
+}

@@ -1,0 +1,75 @@
+import QuloudCore
+import QuloudCrypto
+
+/// Signs the store requests of a run, and puts those for one holder into instalments.
+struct TicketWriter: Sendable {
+    /// One chunk that is asked of one address.
+    struct Call: Sendable {
+        let order: Placer.Order
+        let claim: ClaimKeys
+        let retrievalKey: Point
+        let address: TicketAddress
+        let slot: Int
+        /// False once instalments have gone unanswered: the holder may have gone back to an older version.
+        let mayShare: Bool
+    }
+
+    let context: OwnerContext
+    let mailbox: MailboxID
+
+    func publish(_ calls: [Call]) async throws {
+        guard !calls.isEmpty else { return }
+        let profiles = try await context.profiles()
+        var tickets: [Ticket] = []
+        var shared: [NodeID: [Call]] = [:]
+        for call in calls {
+            // An older holder drops what it cannot parse, and any holder may read a lane.
+            if case .node(let node) = call.address, call.mayShare, profiles[node]?.has(.instalments) == true {
+                shared[node, default: []].append(call)
+            } else {
+                tickets.append(try ticket([call]))
+            }
+        }
+        for (_, own) in shared.sorted(by: { $0.key < $1.key }) {
+            tickets += try Self.instalments(of: own, bytesMax: context.settings.placement.instalmentBytes).map(ticket)
+        }
+        try await context.fabric.publish(tickets)
+    }
+
+    /// An instalment ends with the chunk that brings it to `bytesMax`.
+    private static func instalments(of calls: [Call], bytesMax: Int) -> [[Call]] {
+        var instalments: [[Call]] = [[]]
+        var bytes = 0
+        for call in calls {
+            if bytes >= bytesMax || instalments[instalments.count - 1].count == Instalment.requestsMax {
+                instalments.append([])
+                bytes = 0
+            }
+            instalments[instalments.count - 1].append(call)
+            bytes += call.order.sealed.count
+        }
+        return instalments
+    }
+
+    /// In order of id, so that the holder does not learn a file's sequence of sizes.
+    private func ticket(_ calls: [Call]) throws -> Ticket {
+        let calls = calls.sorted { $0.order.chunk.id < $1.order.chunk.id }
+        let requests = try calls.map { try request($0).signed(with: $0.claim, entropy: context.entropy) }
+        let ids = calls.map(\.order.chunk.id)
+        guard calls.count > 1 else { return Ticket(address: calls[0].address, chunk: ids[0], request: requests[0]) }
+        let name = ChunkID(SHA256.hash(ids.flatMap(\.value.bytes)))
+        return Ticket(address: calls[0].address, chunk: name, request: Instalment(requests).encoded)
+    }
+
+    private func request(_ call: Call) -> StoreRequest {
+        let now = context.time.now
+        let order = call.order
+        let node: NodeID? = if case .node(let node) = call.address { node } else { nil }
+        return StoreRequest(
+            chunk: order.chunk.id, node: node, size: order.sealed.count, slot: call.slot,
+            lease: context.settings.lease, guardFor: context.settings.guardFor, retrievalKey: call.retrievalKey,
+            ownershipKey: call.claim.publicPoint, mailbox: mailbox, group: order.group,
+            excluded: Array(order.excluded.sorted().prefix(Limits.excludedMax)), issued: now,
+            expires: now.advanced(by: .seconds(900)))
+    }
+}
