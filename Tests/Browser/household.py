@@ -119,9 +119,11 @@ class Household(Fleet):
                 proofs = 0 if was_away else 30 + (ago * 37 + place * 11) % 60
                 catalog.execute("INSERT OR REPLACE INTO node_days VALUES (?, ?, ?, 0, ?, ?, ?, ?)", (
                     node, now // DAY - ago, proofs, 0 if was_away else 280, 288 if was_away else 4, proofs, proofs * 90))
-            for number, (chunk,) in enumerate(catalog.execute("SELECT chunk FROM replicas WHERE node = ?", (key,)).fetchall()):
+            rows = catalog.execute("DELETE FROM replica_rows WHERE node = ? RETURNING *", (key,)).fetchall()
+            for number, (row, bit) in enumerate((row, bit) for row in rows for bit in range(64) if row[3] >> bit & 1):
                 ago = number * number * 13 % (8 + place * 5)
-                catalog.execute("UPDATE replicas SET proven_at = ? WHERE chunk = ? AND node = ?", (now - ago * DAY, chunk, key))
+                catalog.execute("INSERT INTO replica_rows VALUES (?, ?, ?, 1 << ?, 1, ?, ?, ?, ?, ?, ?, ?)",
+                                (*row[:2], bit, bit, *row[5:9], now - ago * DAY, *row[10:]))
         catalog.execute("UPDATE last_audit SET finished_at = ?", (now - 2 * hour,))
         catalog.execute("UPDATE drills SET finished_at = ?", (now - 3 * DAY,))
         catalog.execute("UPDATE snapshots SET created_at = created_at - ?", (5 * hour,))

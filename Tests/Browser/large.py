@@ -45,9 +45,10 @@ def fill(path, chunks):
     catalog.executemany(f"INSERT INTO chunks VALUES ({', '.join('?' * len(columns))})", (
         [(sample | {"number": number, "id": ids[number - first], "fingerprint": ids[number - first], "live": len(nodes), "placed": 1,
                     "quorum": len(nodes)})[name] for name in columns] for number in range(first, first + chunks)))
-    columns, sample = rows_like(catalog, "replicas")
-    catalog.executemany(f"INSERT INTO replicas VALUES ({', '.join('?' * len(columns))})", (
-        [(sample | {"chunk": number, "node": node, "ordinal": number, "state": 0, "state_at": None, "detail": None,
+    columns, sample = rows_like(catalog, "replica_rows")
+    catalog.executemany(f"INSERT INTO replica_rows VALUES ({', '.join('?' * len(columns))})", (
+        [(sample | {"block": number >> 6, "node": node, "first": number & 63, "count": 1, "state": 0,
+                    "mask": 1 << (number & 63) if number & 63 < 63 else -(1 << 63), "state_at": None, "detail": None,
                     "proven_at": now - number * 7919 % (25 * DAY), "next_audit": now + 9 * DAY})[name] for name in columns]
         for number in range(first, first + chunks) for node in nodes))
     size = catalog.execute("SELECT sealed_size FROM chunks LIMIT 1").fetchone()[0]

@@ -59,15 +59,14 @@ import Testing
         let name = "\(blob.name)"
         let file = "blobs/\(name.prefix(2))/\(name)"
         let blobs = try await FileBlobStore.open(path(disk, "blobs"))
-        disk.add(DiskFault([.sync], .fail(ENOSPC), path: "blobs/\(name.prefix(2))"))
+        // The first sync is the file's.
+        disk.add(DiskFault([.sync], .fail(ENOSPC), path: "blobs/\(name.prefix(2))", after: 1))
         await #expect(throws: BlobStoreError.self) { try await blobs.put([blob]) }
         #expect(!disk.isDurable(file), "the fault did not strike")
         let again = try await FileBlobStore.open(path(disk, "blobs"))
         try await again.batch(into: blob.name, isNew: false).commit()
-#expect(disk.isDurable(file))
+        #expect(disk.isDurable(file))
     }
-
-
 
     @Test func losesWhatWasNotSynced() throws {
         let disk = try SimulatedDisk()

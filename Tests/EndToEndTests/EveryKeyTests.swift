@@ -96,7 +96,7 @@ import Testing
         let nowhere = "'http://127.0.0.1:9'"
         let singles = [
             "node.data_dir": "'\(folder)/elsewhere'", "node.name": "'attic'", "node.label": "'home'",
-            "node.region": "'eu'",
+            "node.region": "'eu'", "node.daily_hour": "'4:30'",
             "fabric.broker": "'nats://127.0.0.1:9'", "fabric.token_file": secret, "fabric.credentials_file": secret,
             "fabric.nkey_seed_file": secret, "fabric.ca_file": "'\(folder)/ca.pem'",
             "fabric.tls_name": "'broker.example'",

@@ -34,7 +34,7 @@ import Testing
             try #require(try await fleet.owner.run("pause", "1h").exit == .code(0))
             #expect(try await isRestorable() == true)
             try #require(fleet.holders[0].blobs.max { $0.room < $1.room }).damage()
-let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
+            let restore = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out")
             #expect(restore.exit != .code(0), "\(restore)")
             #expect(try await isRestorable() == false)
         }

@@ -24,7 +24,7 @@ class Answers:
         self.incarnation, self.since, self.began = os.urandom(32), 0, time.monotonic()
         self.by_name = {"retrieve": self.retrieve, "prove": self.prove, "renew": self.renew, "release": self.release,
                         "commit": self.commit, "keep": self.keep, "witness": self.witness, "presence": self.presence,
-                        "locate": self.locate, "announce": self.announce, "head": self.keep}
+                        "locate": self.locate, "announce": self.announce, "head": self.keep, "hello": self.hello}
 
     def give(self, question):
         name = question.subject.split(".")[-1]
@@ -144,6 +144,11 @@ class Answers:
         self._check(Context.read(Reader(message, wire.PRESENCE_REQUEST)), question, clocks=False)
         since = u8(self.since > 0) + i64(self.since)
         return wire.write_answer(self.node, wire.PRESENCE, message, self.incarnation, since)
+
+    def hello(self, message, question):
+        self._check(Context.read(Reader(message, wire.HELLO_REQUEST)), question, clocks=False)
+        profile = text("interop") + u16(2) + u16(2) + u16(1) + u16(1) + long(b"packs")
+        return wire.write_answer(self.node, wire.HELLO, message, profile)
 
     # Witnessing (section 17)
 

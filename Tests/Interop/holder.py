@@ -9,7 +9,7 @@ from answering import Answers
 from fabric import token
 from shelf import Holding, Shelf
 from sodium import Refused, tree_hash
-from wire import StoreRequest, now
+from wire import now
 
 TICKETS, LANES = "QULOUD_TICKETS", [f"lane-{slot}" for slot in range(8)]
 SECONDS = 10**9      # as JetStream counts
@@ -73,7 +73,8 @@ class Holder:
         """A ticket from a lane, or from the own queue."""
         try:
             message, member = self.fabric.said(delivery.subject, delivery.data)
-            done = self._store(StoreRequest.read(message), token(member), lane)
+            stored = [self._store(request, token(member), lane) for request in wire.read_instalment(message)]
+            done = all(stored)
         except Refused as reason:
             print(f"a ticket is worth nothing: {reason}", flush=True)
             done = True

@@ -58,7 +58,7 @@ class History:
         return ordered
 
     def records(self, snapshot):
-        parts, _ = read_root(self.fetcher.read(snapshot.manifest))
+        parts, _ = read_root(self.fetcher.read(snapshot.manifest), self.fetcher.read)
         self.fetcher.locate([reference for part in parts for reference in part])
         pieces = self.fetcher.pieces
         return [record for part in parts for record in read_records(b"".join(map(self.fetcher.read, part)), pieces)]

@@ -213,15 +213,34 @@ class Record(NamedTuple):
 DIRECTORY, FILE, MORE, SYMLINK, HARD_LINK, SPECIAL = range(1, 7)
 
 
-def read_root(data):
-    """The parts of a manifest, each a list of references, and the databases that it names: path, size, SHA-256."""
+def _read_parts(reader):
+    return [[Reference.read(reader) for _ in range(reader.u8())] for _ in range(reader.u32())]
+
+
+def read_node(data):
+    reader = Reader(data)
+    if reader.take(5) != b"QLMN\x01":
+        raise Refused("not a node of a manifest")
+    children = _read_parts(reader)
+    reader.end()
+    return children
+
+
+def read_root(data, fetch=None):
+    """The parts of a manifest, each a list of references, and the databases that it names: path, size, SHA-256.
+
+    `fetch` gives the plaintext of an inner node.
+    """
     reader = Reader(data)
     head = reader.take(5)
-    if head not in (b"QLMF\x01", b"QLMF\x02"):
+    if head not in (b"QLMF\x01", b"QLMF\x02", b"QLMF\x03"):
         raise Refused("not a manifest")
-    parts = [[Reference.read(reader) for _ in range(reader.u8())] for _ in range(reader.u32())]
+    depth = reader.u8() if head[4] == 3 else 0
+    parts = _read_parts(reader)
+    for _ in range(depth):
+        parts = [child for part in parts for node in part for child in read_node(fetch(node))]
     databases = [(reader.long(), reader.i64(), reader.b32()) for _ in range(reader.u32())]
-    if head[4] == 2:
+    if head[4] == 2 or (head[4] == 3 and reader.more()):
         for _ in range(reader.u16()):
             reader.long(), reader.short()
         for _ in ("users", "groups"):

@@ -234,7 +234,15 @@ def custody(v):
     v.equal("log", log.log())
 
 
-FILES = {"owner-keys": owner_keys, "node-keys": node_keys, "cutting": cutting, "sealed-chunks": sealed_chunks, "pieces": pieces,
+def packs(v):
+    requests = wire.read_instalment(v["instalment"])
+    v.true("an instalment has two equal requests", len(requests) == 2 and requests[0] == requests[1])
+    parts, _ = read_root(v["manifest_root"], lambda _: v["manifest_node"])
+    v.true("the node has two parts", [len(part) for part in parts] == [1, 2])
+
+
+FILES = {"packs": packs,
+         "owner-keys": owner_keys, "node-keys": node_keys, "cutting": cutting, "sealed-chunks": sealed_chunks, "pieces": pieces,
          "opening": opening, "storage-proof": storage_proof, "messages": messages, "manifests": manifests,
          "key-parts": keyparts.check, "custody": custody,
          "sharing": sharing.check, "trustees": trustees.check, "sums": sums}

@@ -13,6 +13,7 @@ STORE_REQUEST, STORE_ACKS, STORE_COMMIT, RETRIEVE, LOCATE, RENEW, RELEASE, PROVE
     JOIN_HELLO, JOIN_SHARE, JOIN_CARD, JOIN_WELCOME, JOIN_REFUSAL, ROSTER, \
     FAREWELL, ASK_SUMS, SUMS = range(1, 28)
 ASK_WITNESS, WITNESSED, DISCARD = 30, 31, 32
+HELLO_REQUEST, HELLO, INSTALMENT = 38, 39, 49
 
 ANYBODY = NOTHING = bytes(32)
 LARGEST_CHUNK, LARGEST_PLAINTEXT, LARGEST_MESSAGE = 983_040, 917_504, 524_288
@@ -187,7 +188,7 @@ def head_put_signs(context, head, replaced, chunks):
 # Answers that their node signs, under these names (sections 9, 13 and 17)
 
 _NAMES = {PROOFS: "proof_of_storage_response", SUMS: "sums_response", STANDING: "standing_response", OUTCOME: "outcome", ANNOUNCE: "announce",
-          HEAD_HELD: "head_held", PRESENCE: "presence", WITNESSED: "witness_response"}
+          HEAD_HELD: "head_held", PRESENCE: "presence", WITNESSED: "witness_response", HELLO: "hello"}
 
 
 def _to_sign(kind, request, fields):
@@ -222,6 +223,16 @@ class Standing(NamedTuple):
 
 
 # Store requests and receipts (section 10)
+
+def read_instalment(message):
+    """The store requests in a ticket, which may be a single one."""
+    if message[:4] != prefix(INSTALMENT):
+        return [StoreRequest.read(message)]
+    reader = Reader(message, INSTALMENT)
+    requests = [StoreRequest.read(reader.long()) for _ in range(reader.u8())]
+    reader.end()
+    return requests
+
 
 class StoreRequest(NamedTuple):
     chunk: bytes

@@ -68,18 +68,21 @@ import Testing
         try await audited { directory in
             unlink(directory.indexClosed.path)
             let database = try Database.open(at: directory.index, schema: .chunkIndex)
-            try database.run("DELETE FROM holdings")
+            for sql in Self.forgetting { try database.run(sql) }
             try database.close()
         }
     }
 
+    private static let forgetting = ["entries", "standings", "packs"].map { "DELETE FROM \($0)" }
+
     /// Makes a database so large that it is checked while its role runs, and takes its mark away.
-    private static func enlarge(_ path: String, _ schema: Schema, _ mark: ClosedMark, then sql: String) throws {
+    private static func enlarge(_ path: String, _ schema: Schema, _ mark: ClosedMark, then statements: [String]) throws
+    {
         unlink(mark.path)
         let database = try Database.open(at: path, schema: schema)
         try database.run("CREATE TABLE padding AS SELECT zeroblob(\(LateCheck.earlyBytesMax))")
         try database.run("CREATE TABLE last_page (value)")
-        try database.run(sql)
+        for sql in statements { try database.run(sql) }
         try database.close()
     }
 
@@ -94,7 +97,7 @@ import Testing
             try await fleet.running(third) {
                 _ = try await fleet.perform(BackupRequest(paths: [RawText(source)]), owner)
             }
-            try Self.enlarge(directory.index, .chunkIndex, directory.indexClosed, then: "DELETE FROM holdings")
+            try Self.enlarge(directory.index, .chunkIndex, directory.indexClosed, then: Self.forgetting)
             if isDamaged { try Self.garble(directory.index, page: try Self.pages(of: directory.index)) }
             try await fleet.running(third) {
                 var isReady = false
@@ -117,7 +120,7 @@ import Testing
             try FleetTests.makeSource(source)
             _ = try await fleet.perform(BackupRequest(paths: [RawText(source)]), owner)
             let directory = DataDirectory(path: owner.node.dataDirectory)
-            try Self.enlarge(directory.catalog, .ownerCatalog, directory.catalogClosed, then: "SELECT 1")
+            try Self.enlarge(directory.catalog, .ownerCatalog, directory.catalogClosed, then: [])
             try Self.garble(directory.catalog, page: try Self.pages(of: directory.catalog))
             try await fleet.running(owner) {
                 while try await fleet.perform(StatusRequest(), owner).machine.failures?.first?.component != .owner {

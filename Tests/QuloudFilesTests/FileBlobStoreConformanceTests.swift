@@ -23,9 +23,9 @@ import Testing
     }
 
     @Test(arguments: BlobStoreConformance.allCases)
-func conforms(_ rule: BlobStoreConformance) async throws {
-try await TestFolder.with { folder in
-            let open: @Sendable () async throws -> any BlobStore = { 
+    func conforms(_ rule: BlobStoreConformance) async throws {
+        try await TestFolder.with { folder in
+            let open: @Sendable () async throws -> any BlobStore = {
                 try await FileBlobStore.open(folder["blobs"])
             }
             let path = String(decoding: folder["blobs"], as: UTF8.self)

@@ -89,14 +89,6 @@ import Testing
         }
     }
 
-
-
-
-
-
-
-
-
     @Test(arguments: ["write", "fsync", "fsync directory"])
     func aFailingDeviceEndsPutting(call: String) async throws {
         try await withStore { folder, store, failing in
@@ -115,12 +107,6 @@ import Testing
             try await again.put(blobs(5))
         }
     }
-
-
-
-
-
-
 
     @Test(arguments: ["write", "fsync"])
     func noRoomLeavesNothingReadableAndPasses(call: String) async throws {

@@ -26,7 +26,7 @@ import Testing
             let saved = SavedHeads(old, in: place)
             for (number, (key, record)) in heads.enumerated() {
                 // The first as a blob from before format 4 vouches.
-let voucher = Voucher(.numbered(UInt64(number + 1)), of: number == 0 ? nil : .numbered(2))
+                let voucher = Voucher(.numbered(UInt64(number + 1)), of: number == 0 ? nil : .numbered(2))
                 #expect(
                     try await saved.keep(
                         record, for: key, vouchedBy: [voucher], replacing: nil, at: Timestamp(seconds: 1)))

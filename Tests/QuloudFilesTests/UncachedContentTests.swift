@@ -20,17 +20,25 @@ import Testing
         #expect(try !isFirstPageCached(file), "after writing")
         #expect(try file.readUncached(count: size) == bytes)
         #expect(try !isFirstPageCached(file), "after reading")
-        #expect(try file.read(at: 0, count: size + 1) == bytes)
+        #expect(try file.read(at: 0, count: size) == bytes)
         #expect(try isFirstPageCached(file), "after an ordinary read")
     }
 
     @Test(arguments: sizes) func readsOfAnyLengthAreExact(size: Int) throws {
         let (file, bytes) = (try create("file"), pattern(size))
-        try file.writeUncached(bytes)
+        try file.write(bytes, from: 0, count: size, at: 0)
         for count in [size, size + 1, size / 2] {
             #expect(try file.readUncached(count: count) == Array(bytes.prefix(count)))
         }
         #expect(try file.read(at: 0, count: size + 1) == bytes)
+    }
+
+    @Test(arguments: sizes) func aWriteAtAnOffsetFillsNoMoreThanItsLastBlock(size: Int) throws {
+        let (file, bytes) = (try create("file"), pattern(size))
+        try file.writeUncached(bytes, at: 8_192)
+        #expect(try file.readUncached(at: 8_192, count: size) == bytes)
+        let rest = try file.read(at: Int64(8_192 + size), count: 8_192)
+        #expect(rest.count < 4_096 && rest.allSatisfy { $0 == 0 })
     }
 
     private func pattern(_ size: Int) -> [UInt8] { (0..<size).map { UInt8($0 % 251) } }

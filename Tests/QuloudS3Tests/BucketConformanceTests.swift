@@ -37,7 +37,7 @@ import Testing
         let (source, target) = (try server.client(from), try server.client(to))
         #expect(try await target.list(limit: 1) { $0 } == [], "something was written in the store's place")
         for key in try await source.list(limit: 100, { $0 }) {
-            try await target.put(key, try await source.get(key) ?? [])
+            try await target.put(key, try await source.get(key, at: 0, count: 4 << 20)?.bytes ?? [])
             try await source.delete(key)
         }
     }

@@ -92,7 +92,7 @@ import Testing
     @Test func anOversizedObjectCanBeQuarantined() async throws {
         try await withStore { server, store in
             try await server.client().put("00/\(blob.name)", [UInt8](repeating: 0, count: 2 << 20))
-            
+
             try await store.quarantine(blob.name)
             #expect(try await store.content(of: blob.name) == nil)
         }

@@ -60,8 +60,8 @@ import Testing
         try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
     }
 
-    @Test(arguments: StockCatalogConformance.allCases)
-    func stocksConform(to rule: StockCatalogConformance) async throws {
+    @Test(arguments: LayoutCatalogConformance.allCases)
+    func layoutsConform(to rule: LayoutCatalogConformance) async throws {
         try await withTemporaryFolder { folder in try await rule.check { try await Self.catalog(in: folder) } }
     }
 
@@ -139,8 +139,8 @@ import Testing
     @Test(arguments: CustodyCatalogConformance.allCases)
     func custodyLogsConform(to rule: CustodyCatalogConformance) async throws { try await rule.check(Self.catalog) }
 
-    @Test(arguments: StockCatalogConformance.allCases)
-    func stocksConform(to rule: StockCatalogConformance) async throws { try await rule.check(Self.catalog) }
+    @Test(arguments: LayoutCatalogConformance.allCases)
+    func layoutsConform(to rule: LayoutCatalogConformance) async throws { try await rule.check(Self.catalog) }
 
     @Test(arguments: SnapshotCatalogConformance.allCases)
     func snapshotsConform(to rule: SnapshotCatalogConformance) async throws { try await rule.check(Self.catalog) }

@@ -12,7 +12,8 @@ import Testing
         let some = Sample.chunk(number, quorum: number.isMultiple(of: 2) ? 3 : 4)
         return PreparedChunk(
             chunk: CatalogChunk(
-                id: id(number), epoch: some.epoch, fingerprint: .numbered(number + 10_000), contentKey: some.contentKey,
+                id: id(number), epoch: some.epoch, fingerprint: Fingerprint(id(number).value),
+                contentKey: some.contentKey,
                 plainSize: some.plainSize, sealedSize: some.sealedSize, purpose: some.purpose, quorum: some.quorum,
                 createdAt: some.createdAt), source: [])
     }
@@ -58,7 +59,7 @@ import Testing
             let all = Timestamp(seconds: 1 << 40)
             try await measure("chunks") { _ = try await catalog.chunks(ids) }
             try await measure("fingerprints") {
-                _ = try await catalog.chunks(with: (middle..<middle + 10).map { .numbered($0 + 10_000) })
+                _ = try await catalog.chunks(with: (middle..<middle + 10).map { Fingerprint(id($0).value) })
             }
             try await measure("raise quorum") { try await catalog.setQuorum(to: 4) }
             try await measure("prepare") { try await catalog.prepare([chunk(middle)]) }
@@ -126,11 +127,14 @@ import Testing
     private func indexCosts(chunks: UInt64) async throws -> [String: UInt32] {
         try await withTemporaryFolder { folder in
             let index = try await SQLiteChunkIndex.open(at: folder + "/index.sqlite")
-            try await index.commit(
-                (0..<chunks).map {
-                    Sample.holding(
-                        $0, chunk: $0, group: UInt8($0 % 200), lease: Int64($0), $0 % 7 == 0 ? .trashed : .stored)
-                })
+            let holdings = (0..<chunks).map { number in
+                Holding(
+                    key: .numbered(number), chunk: id(number), size: 900, storedSize: 1000, sealedTerms: [1],
+                    groupTag: [3, UInt8(number % 200)],
+                    leaseUntil: Timestamp(seconds: Int64(number)), storedAt: Timestamp(seconds: 10),
+                    state: number % 7 == 0 ? .trashed : .stored)
+            }
+            try await index.commit(holdings)
             var costs: [String: UInt32] = [:]
             func measure(_ name: String, _ call: () async throws -> Void) async throws {
                 try await call()
@@ -140,13 +144,15 @@ import Testing
             }
             let middle = chunks / 2
             let all = Timestamp(seconds: 1 << 40)
-            try await measure("commit") { try await index.commit([Sample.holding(middle, chunk: middle)]) }
-            try await measure("holdings") { _ = try await index.holdings(of: [.numbered(middle), .numbered(1 << 40)]) }
+            try await measure("commit") { try await index.commit([holdings[Int(middle)]]) }
+            try await measure("holdings") { _ = try await index.holdings(of: [id(middle), id(1 << 40)]) }
             try await measure("group") { _ = try await index.hasGroup([3, 3], otherThan: .numbered(1)) }
             try await measure("usage") { _ = try await index.usage() }
             try await measure("expired") { _ = try await index.expired(of: nil, before: all, limit: 10) }
-            try await measure("page") { _ = try await index.holdings(in: index.packs(.after(.numbered(middle)), limit: 10).map(\.pack)) }
-            try await measure("remove") { try await index.lose([.numbered(3)]) }
+            try await measure("page") {
+                _ = try await index.holdings(in: index.packs(.after(.numbered(middle)), limit: 10).map(\.pack))
+            }
+            try await measure("remove") { try await index.remove([holdings[3]]) }
             try await index.close()
             return costs
         }

@@ -80,21 +80,28 @@ import Testing
         #expect(try await catalog.chunks(with: fingerprints) == (try await twin.chunks(with: fingerprints)))
         #expect(try await catalog.replicas(of: ids) == (try await twin.replicas(of: ids)))
         #expect(try await catalog.pendingReleases() == (try await twin.pendingReleases()))
-        let position = (ids[entropy.int(in: 0..<60)], NodeID.numbered(UInt64(entropy.int(in: 100..<106))))
+        let limit = entropy.int(in: 1..<30)
         for node in [nil, NodeID.numbered(103)] {
-            let page = try await catalog.replicas(after: position, on: node, limit: 30)
-            #expect(page == (try await twin.replicas(after: position, on: node, limit: 30)))
+            var position: (chunk: ChunkID, node: NodeID)?
+            for _ in 0..<2 {
+                let page = try await catalog.replicas(after: position, on: node, limit: limit)
+                #expect(page == (try await twin.replicas(after: position, on: node, limit: limit)))
+                position = page.last.map { ($0.chunk, $0.node) }
+            }
         }
-        #expect(
-            try await catalog.chunksBelowQuorum(after: position.0, limit: 20)
-                == (try await twin.chunksBelowQuorum(after: position.0, limit: 20)))
+        var last: ChunkID?
+        for _ in 0..<2 {
+            let page = try await catalog.chunksBelowQuorum(after: last, limit: limit)
+            #expect(page == (try await twin.chunksBelowQuorum(after: last, limit: limit)))
+            last = page.last?.id
+        }
         #expect(try await catalog.nextAuditDue() == (try await twin.nextAuditDue()))
         let due = try await catalog.replicasDue(by: Timestamp(seconds: 500), on: .numbered(103), limit: 1000)
         let twinDue = try await twin.replicasDue(by: Timestamp(seconds: 500), on: .numbered(103), limit: 1000)
         #expect(due.map(\.nextAudit) == twinDue.map(\.nextAudit))
         #expect(try await catalog.silences() == (try await twin.silences()))
-        let lost = try await catalog.replicasLostBySilence(on: .numbered(103), after: position.0, limit: 20)
-        #expect(lost == (try await twin.replicasLostBySilence(on: .numbered(103), after: position.0, limit: 20)))
+        let lost = try await catalog.replicasLostBySilence(on: .numbered(103), after: nil, limit: 20)
+        #expect(lost == (try await twin.replicasLostBySilence(on: .numbered(103), after: nil, limit: 20)))
     }
 
     @Test func indexAgreesWithItsTwinAfterRandomChanges() async throws {
@@ -117,9 +124,9 @@ import Testing
                 }
                 #expect(try await index.usage() == (try await twin.usage()), "round \(round)")
                 let moment = Timestamp(seconds: 450)
-                #expect(
-                    try await index.discarded(before: moment, limit: 8)
-                        == (try await twin.discarded(before: moment, limit: 8)))
+                let found = try await index.discarded(before: moment, limit: 99)
+                let expected = try await twin.discarded(before: moment, limit: 99)
+                #expect(found.sorted { $0.key < $1.key } == expected.sorted { $0.key < $1.key })
             }
             try await index.close()
         }

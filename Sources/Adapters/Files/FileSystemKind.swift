@@ -74,8 +74,6 @@ package enum FileSystemKind: Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-
-
     /// Whether to go past the page cache is known to be cheap. Over a network, or through a program, each call would wait for long.
     var bypassesCacheWell: Bool { self == .ext4 || self == .xfs }
 }

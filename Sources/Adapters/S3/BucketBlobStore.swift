@@ -4,7 +4,6 @@ import QuloudCore
 ///
 /// The marker is checked before every change, and before a pack is called gone or a listing is believed.
 package struct BucketBlobStore: BlobStore {
-    
 
     private let client: S3Client
     package let id: StoreID
@@ -96,4 +95,3 @@ package struct BucketBlobStore: BlobStore {
         if let failure { throw failure }
     }
 }
-

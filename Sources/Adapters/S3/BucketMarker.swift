@@ -11,7 +11,9 @@ package struct BucketMarker: Sendable {
     package init(_ client: S3Client) { self.client = client }
 
     package static func store(in bytes: [UInt8]) -> StoreID? {
-        guard bytes.starts(with: heading.utf8) || bytes.starts(with: formerHeading.utf8), bytes.last == UInt8(ascii: "\n") else { return nil }
+        guard bytes.starts(with: heading.utf8) || bytes.starts(with: formerHeading.utf8),
+            bytes.last == UInt8(ascii: "\n")
+        else { return nil }
         return StoreID(hex: String(decoding: bytes.dropFirst(heading.utf8.count).dropLast(), as: UTF8.self))
     }
 

@@ -36,7 +36,7 @@ package final class S3Client: Sendable {
     }
 
     /// Up to `count` bytes of an object. Nil as for the whole.
-    func get(_ key: String, at offset: Int64, count: Int) async throws(BlobStoreError) -> S3Part? {
+    package func get(_ key: String, at offset: Int64, count: Int) async throws(BlobStoreError) -> S3Part? {
         var request = S3Request(method: "GET", key: key, responseMax: max(count, Self.objectMax))
         request.headers["range"] = "bytes=\(offset)-\(offset + Int64(max(count, 1)) - 1)"
         return try await send(request, to: "read") { response -> S3Part?? in

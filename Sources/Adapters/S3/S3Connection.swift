@@ -73,7 +73,7 @@ final class S3Connection: Sendable {
                     status: status, body: transfer.body, hasETag: hasETag,
                     isDelimited: transfer.header("Content-Length") ?? transfer.header("Transfer-Encoding") != nil,
                     retryAfter: transfer.header("Retry-After").flatMap { UInt16($0) }.map { .seconds($0) },
-contentRange: transfer.header("Content-Range")))
+                    contentRange: transfer.header("Content-Range")))
         case CURLE_WRITE_ERROR: return .failure(status == 200 && hasETag ? .tooLarge : .unconfirmed)
         case CURLE_ABORTED_BY_CALLBACK: return .failure(.cancelled)
         default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))

@@ -13,7 +13,9 @@ package struct S3Part: Sendable, Equatable {
         guard response.hasETag, response.isDelimited else { return nil }
         // A service may send the whole object instead.
         if response.status == 200, response.contentRange == nil {
-            (bytes, objectSize) = (Array(response.body.dropFirst(Int(offset)).prefix(count)), Int64(response.body.count))
+            (bytes, objectSize) = (
+                Array(response.body.dropFirst(Int(offset)).prefix(count)), Int64(response.body.count)
+            )
             return
         }
         guard response.status == 206, let range = response.contentRange.flatMap(Self.range), range.first == offset,

@@ -1,5 +1,6 @@
 import Glibc
 internal import QuloudCore
+import QuloudSystem
 
 extension Database {
     func formatVersion() throws(DatabaseError) -> Int { try first("PRAGMA user_version") { $0.int(0) } ?? 0 }
@@ -27,7 +28,10 @@ extension Database {
             // Another process may have been faster. From here on it has to wait.
             let format = try formatVersion()
             guard format < schema.format else { return }
-            if format > 0 { try keepCopy(of: schema, format: format) }
+            if format > 0 {
+                try requireSpace(toMigrate: schema)
+                try keepCopy(of: schema, format: format)
+            }
             for step in schema.steps where step.format > format { try script(step.sql, operation: "migrate") }
             try script(
                 "PRAGMA application_id = \(schema.applicationID); PRAGMA user_version = \(schema.format);",
@@ -39,6 +43,20 @@ extension Database {
                 operation: "migrate")
             try run("INSERT INTO written_by VALUES (?)", .text(ProgramVersion.text))
         }
+    }
+
+    /// A migration needs the database's size three times: for the copy, the new tables, and their log.
+    private func requireSpace(toMigrate schema: Schema) throws(DatabaseError) {
+        let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+        let pages = try first("PRAGMA page_count") { $0.integer(0) } ?? 0
+        let needed = 3 * pages * (try first("PRAGMA page_size") { $0.integer(0) } ?? 0)
+        // Without an answer, the migration itself finds out, and changes nothing if it fails.
+        guard let free = try? FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY).room().free, free < needed
+        else { return }
+        throw DatabaseError(
+            .full,
+            "the \(schema.name) was not migrated to format \(schema.format): that needs \(Wording.bytes(needed)) of free "
+                + "space in \(folder), which has \(Wording.bytes(free))")
     }
 
     private func keepCopy(of schema: Schema, format: Int) throws(DatabaseError) {

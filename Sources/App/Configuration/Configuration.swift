@@ -66,6 +66,7 @@ package struct Configuration: Sendable, Equatable {
         package var name = ""
         package var label = ""
         package var region = ""
+        package var dailyHour = "02:00"
 
         /// What friends, snapshots and notifications call this machine.
         package var shownName: String { name.isEmpty ? HostName.current : name }

@@ -7,7 +7,7 @@ extension ConfigurationKey {
         switch path {
         case "node.data_dir": []
         case "node.name": [.owner, .notifications, .hosting]
-        case "node.label": [.owner, .holder]
+        case "node.label", "node.daily_hour": [.owner, .holder]
         case "node.region": [.holder]
         case "fabric.patience": [.owner]
         case "fabric.broker", "broker.listen", "broker.public_host", "broker.tls_cert_file":

@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudEventLogs
 import QuloudServices
 
@@ -63,6 +64,16 @@ extension ConfigurationKey {
             "node", "region", \.node.region,
             "The node's approximate location, shown to owners that store data on it. At most 64 characters.",
             check: ConfigurationCheck.label),
+        .text(
+            "node", "daily_hour", \.node.dailyHour,
+            """
+            When the hour for routine audits, renewals and scrubbing begins, in UTC, so that disks can sleep for the rest \
+            of the day. Use the same time on all nodes of a network. "off" spreads the work over the day.
+            """,
+            check: {
+                DailyHour.isOff($0) || DailyHour($0) != nil
+                    ? nil : "is not a time of day; write for example \"02:00\", or \"off\""
+            }),
     ]
 
     private static let holderKeys: [ConfigurationKey] = [

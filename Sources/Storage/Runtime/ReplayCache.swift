@@ -1,7 +1,7 @@
 import QuloudCore
 import Synchronization
 
-/// Nonces of requests that were answered, for as long as their requests are valid. Each belongs to the holdings that proved it: a
+/// Nonces of requests that were answered, for as long as their requests are valid. Each belongs to the members whose holdings proved it: a
 /// member that overhears a nonce can use it up for its own chunks, and for nobody else's. Questions that prove no holding cost nothing:
 /// a member that has more of them here than there is room left is refused, so that a flood is its own affair.
 package final class ReplayCache: Sendable {

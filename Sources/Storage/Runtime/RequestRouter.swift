@@ -83,7 +83,7 @@ package final class RequestRouter: Sendable {
         try replays.admit(request, by: [HoldingKey(signer)], from: question.sender, now: time.now)
     }
 
-    /// A fresh request has not been answered before for any of the holdings that it proved a right to.
+    /// A fresh request has not been answered before for any of the members whose holdings it proved a right to.
     package func admit(_ request: RequestContext, proving holdings: [HoldingKey]) throws(MessageError) {
         if !holdings.isEmpty { try replays.admit(request, by: holdings, now: time.now) }
     }

@@ -37,8 +37,8 @@ struct FreshStoreSubject: CrashSubject {
         var found: CrashLedger.Values = [:]
         for name in try await opened.blobs.packs(after: nil, limit: 9) {
             // What was not committed may be there in part.
-let bytes = try await opened.blobs.content(of: name)
-if bytes == HolderSubject.bytes(name.number) { found["blob \(name.number)"] = bytes }
+            let bytes = try await opened.blobs.content(of: name)
+            if bytes == HolderSubject.bytes(name.number) { found["blob \(name.number)"] = bytes }
         }
         try await opened.index.close()
         return found

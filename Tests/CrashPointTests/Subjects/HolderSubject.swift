@@ -1,7 +1,7 @@
-import QuloudHolder
-import QuloudCrypto
 import QuloudCore
+import QuloudCrypto
 import QuloudFiles
+import QuloudHolder
 import QuloudSQLite
 import QuloudTestKit
 

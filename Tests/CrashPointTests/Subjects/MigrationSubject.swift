@@ -16,7 +16,15 @@ struct MigrationSubject: CrashSubject {
         try old.transaction { () throws(DatabaseError) in
             for number in 1...Self.rows {
                 try old.run("INSERT INTO history VALUES (?, zeroblob(32))", .integer(Int64(number)))
+                try old.run(
+                    """
+                    INSERT INTO chunks (id, epoch, content_key, plain_size, sealed_size, purpose, quorum, created_at)
+                    VALUES (randomblob(32), 0, zeroblob(32), 1, 1, 0, 1, 0)
+                    """)
             }
+            try old.run(
+                "INSERT INTO nodes (id, agreement_key, label, last_seen) VALUES (zeroblob(32), zeroblob(32), '', 0)")
+            try old.run("INSERT INTO replicas SELECT number, 1, 0, 0, NULL, NULL, 0, 0, 0, 0 FROM chunks")
         }
         try old.close()
     }
@@ -38,7 +46,9 @@ struct MigrationSubject: CrashSubject {
             let database = try Database.open(at: "\(folder)/\(name)", schema: schema)
             try database.checkIntegrity()
             let rows = try database.first("SELECT count(*) FROM history") { $0.int(0) }
-            guard rows == Self.rows else {
+            let table = name == "catalog" ? "replica_rows" : "replicas"
+            let replicas = try database.first("SELECT count(*) FROM \(table)") { $0.int(0) }
+            guard rows == Self.rows, replicas == Self.rows else {
                 throw Broken("\(name) has lost rows")
             }
             try database.close()

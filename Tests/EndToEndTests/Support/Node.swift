@@ -90,7 +90,7 @@ final class Node: Sendable {
     }
 
     /// Paths of the packs that it keeps for others.
-var packs: [String] {
+    var packs: [String] {
         let shards = (try? FileManager.default.contentsOfDirectory(atPath: data + "/blobs")) ?? []
         return shards.filter { $0.count == 2 }.sorted().flatMap { shard in
             let folder = data + "/blobs/" + shard

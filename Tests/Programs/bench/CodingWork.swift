@@ -39,7 +39,7 @@ struct CodingWork {
             rate("cut into 4 of 8, with masks, tags and ids") { number in
                 _ = cutter?.cut(chunks[number], into: Array(0..<8), proofs: proofs)
             },
-            try StockTraffic().bytes(kept: 1e9), try StockTraffic().bytes(kept: 1e12),
+
         ])
     }
 

@@ -29,14 +29,14 @@ import Testing
         file.note("a stored blob of the node 20 … 3f: sealed chunk 00 … 63, terms as in its header")
         let terms = try terms()
         let key = node.holdingKey(chunk: SealedChunk.id(of: Self.sealed), ownershipKey: terms.ownershipKey)
-        
+
         file.put("blob_sealed_chunk", Self.sealed)
         file.put("blob_terms", terms.encoded)
         file.put("blob_holding_key", key.value.bytes)
         file.put(
             "blob",
             try StoredBlob.wrap(
-                Self.sealed, chunk: SealedChunk.id(of: Self.sealed), terms: terms,  keys: node)
+                Self.sealed, chunk: SealedChunk.id(of: Self.sealed), terms: terms, keys: node)
         )
         file.note("receipts sealed to the owner's mailbox of epoch 9")
         file.put("receipts", try MessageSample.receiptEnvelope().bytes)

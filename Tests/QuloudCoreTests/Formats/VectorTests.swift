@@ -318,6 +318,26 @@ import Testing
         try file.check("format-4.txt")
     }
 
+    @Test func packs() throws {
+        let (node, request) = (try Fixture.node(), try MessageSample.storeRequest().bytes)
+        let ref = ChunkRef(
+            id: .numbered(1), epoch: EpochID(2), contentKey: SHA256.hash([3]), plainSize: 4, sealedSize: 288)
+        let terms = HoldingTerms(
+            request: try StoreRequest.verified(request), leaseUntil: Fixture.now, storedAt: Fixture.now)
+        let holding = Holding(
+            key: .numbered(0), chunk: ref.id, size: terms.size, storedSize: 0,
+            sealedTerms: RowTerms.seal(terms, of: ref.id, by: node), groupTag: nil, leaseUntil: Fixture.now,
+            storedAt: Fixture.now, place: BlobPlace(.numbered(5), at: 8192))
+        var file = VectorFile()
+        file.note("an instalment with the same store request twice; a manifest root of depth 1, and a node")
+        file.put("instalment", Instalment([request, request]).encoded)
+        file.put("manifest_root", ManifestRoot(parts: [[ref]], depth: 1).encoded)
+        file.put("manifest_node", ManifestNode([[ref], [ref, ref]]).encoded)
+        file.note("the entries of a pack's table at the node 20 … 3f, before they are sealed")
+        file.put("pack_table", PackTable([holding]).encoded)
+        try file.check("packs.txt")
+    }
+
     @Test func custody() throws {
         var file = VectorFile()
         file.note("an entry of each kind; the hash of the last one as a leaf; the log with all of them")

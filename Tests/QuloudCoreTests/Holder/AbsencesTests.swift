@@ -26,10 +26,10 @@ import Testing
         #expect(absences.missed(at: later(5000), listeningFor: Self.day).isEmpty)
     }
 
-    @Test func whatIsKeptIsWrittenOnceAnHourAtMost() throws {
+    @Test func whatIsKeptIsWrittenOnlyAfterAnEighthOfTheSpan() throws {
         let store = InMemoryStateStore()
         let absences = Absences(in: StateDirectory(store))
-        for minute in 0..<120 {
+        for minute in 0..<360 {
             try absences.heard(node, within: Self.day, at: start.advanced(by: .seconds(minute * 60)))
         }
         #expect(store.writes == 2)

@@ -177,8 +177,8 @@ import Testing
         #expect(throws: WireError.newerVersion(2)) { try SnapshotList(encoded: [2] + list.dropFirst()) }
         #expect(throws: WireError.newerVersion(2)) { try HeadContent(encoded: [2] + head.encoded.dropFirst()) }
         var newer = root.encoded
-        newer[4] = 3
-        #expect(throws: WireError.newerVersion(3)) { try ManifestRoot(encoded: newer) }
+        newer[4] = 4
+        #expect(throws: WireError.newerVersion(4)) { try ManifestRoot(encoded: newer) }
     }
 
     /// What cannot be named must not cost the snapshot.

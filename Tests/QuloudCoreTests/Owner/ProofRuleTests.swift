@@ -47,7 +47,7 @@ struct ProofRuleTests {
             var rule = ProofRule(fromSource: fromSource)
             let chosen = rule.perChunk(among: replicas(0..<20, .valid), for: purpose, draw: { 0.5 })
             #expect(chosen.count == 60)
-            #expect(rule.allowsFullAudit == !fromSource)
+
         }
     }
 

@@ -23,7 +23,7 @@ import Testing
         let terms = HoldingTerms(request: request, leaseUntil: Fixture.now, storedAt: Fixture.now)
         let key = node.holdingKey(chunk: chunk, ownershipKey: terms.ownershipKey)
         let blob = try StoredBlob.wrap(
-            sealed, chunk: chunk, terms: terms,  keys: node)
+            sealed, chunk: chunk, terms: terms, keys: node)
         return Made(node: node, chunk: chunk, sealed: sealed, terms: terms, key: key, blob: blob)
     }
 
@@ -77,7 +77,7 @@ import Testing
     @Test func aNewerFormatIsNamed() throws {
         let made = try make()
         var newer = made.blob
-        newer[4] = 2
+        newer[4] = 3
         #expect(throws: BlobError.newerFormat) { try StoredBlob.header(of: newer) }
     }
 

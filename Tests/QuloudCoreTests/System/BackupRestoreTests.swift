@@ -8,7 +8,7 @@ extension SystemTests {
     @Suite struct BackupRestoreTests {
         @Test func backupPlacesEachChunkOnDistinctNodesAndRestoreIsEqual() async throws {
             try await World.with(holders: 5) { world, holders in
-                let owner = try world.owner()
+                let owner = try world.owner { $0.scatter() }
                 owner.tree.fillHome()
                 let result = try await owner.backup()
                 #expect(result.isProtected)

@@ -34,7 +34,7 @@ extension SystemTests {
         @Test(arguments: [1, 5, 12, 30])
         func theBrokerForgetsEverythingInTheMiddle(after count: Int) async throws {
             try await World.with(holders: 4) { world, _ in
-                let owner = try world.owner()
+                let owner = try world.owner { $0.scatter() }
                 owner.tree.fillHome()
                 let left = Shared(count)
                 let fabric = world.fabric
@@ -187,7 +187,7 @@ extension SystemTests {
 
         @Test func aHolderThatStopsInTheMiddleIsReplaced() async throws {
             try await World.with(holders: 4) { world, holders in
-                let owner = try world.owner()
+                let owner = try world.owner { $0.scatter() }
                 owner.tree.fillHome()
                 let count = Shared(0)
                 world.fabric.intercept { [connection = holders[0].connection] crossing in

@@ -389,7 +389,9 @@ private final class WatchedIndex: ChunkIndex {
 
     var takesChanges: Bool { inner.takesChanges }
     func use(_ keys: NodeKeys) {}
-func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) { try await inner.commit(holdings, changes) }
+    func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
+        try await inner.commit(holdings, changes)
+    }
     func holdings(of chunks: [ChunkID]) async throws(ChunkIndexError) -> [ChunkID: [Holding]] {
         try await inner.holdings(of: chunks)
     }

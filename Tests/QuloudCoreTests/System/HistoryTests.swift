@@ -125,7 +125,10 @@ extension SystemTests {
 
         @Test func aHolderThatMissedSomeHeadsTakesTheNewest() async throws {
             try await World.with(holders: 3) { world, holders in
-                let owner = try world.owner { $0.quorum = 2 }
+                let owner = try world.owner {
+                    $0.quorum = 2
+                    $0.scatter()
+                }
                 owner.tree.fillHome()
                 #expect(try await owner.backup().headCopies == 3)
                 world.fabric.intercept { [id = holders[2].id] crossing in
@@ -318,7 +321,10 @@ extension SystemTests {
         /// dropped unasked.
         @Test func theNewestSnapshotsAreNotGivenUpForAnOlderList() async throws {
             try await World.with(holders: 3) { world, holders in
-                let owner = try world.owner { $0.quorum = 1 }
+                let owner = try world.owner {
+                    $0.quorum = 1
+                    $0.scatter()
+                }
                 owner.tree.write("/home/file", testBytes(200_000))
                 try await owner.backup()
                 // All of them keep the first head, however busy this machine is.

@@ -29,9 +29,7 @@ extension SystemTests {
                 #expect(second.valid == 3 * chunks && second.bySums == second.valid && second.fromSource == 0)
                 let sample = try await owner.audit(.sample(5))
                 #expect(sample.byChunkProof == sample.valid && sample.bySums == 0)
-                var settings = owner.context.settings
-                settings.stockFrom = 1
-                let all = try await Audit(owner.context.with(settings), tree: owner.tree, fromSource: true) { _ in }
+                let all = try await Audit(owner.context, tree: owner.tree, fromSource: true) { _ in }
                     .run(.all(on: nil))
                 #expect(all.valid == 3 * chunks && all.byChunkProof == all.valid && all.fromSource == chunks)
             }
@@ -60,17 +58,15 @@ extension SystemTests {
             }
         }
 
-        /// The broker goes away after the liveness check, and one holder has no link. With 1, holders get a full audit.
-        @Test(arguments: [1, 1024])
-        func aHolderOutOfReachIsNeitherWaitedForNorJudged(stockFrom: Int) async throws {
+        /// The broker goes away after the liveness check, and one holder has no link.
+        @Test func aHolderOutOfReachIsNeitherWaitedForNorJudged() async throws {
             try await withBackup { _, holders, owner, chunks in
                 owner.pass(.seconds(60))
                 let node = holders[0].id
                 let before = try await owner.catalog.replicas(after: nil, on: node, limit: 100)
-                var settings = owner.context.settings
-                settings.stockFrom = stockFrom
+
                 // An export's fabric is the one that is used as it is given, without waiting for the broker.
-                let context = owner.context.with(settings).uploading(
+                let context = owner.context.uploading(
                     onlyTo: node, over: ChallengesCutOff(base: owner.connection, node: node))
                 let audit = try await Audit(context, tree: owner.tree) { _ in }.run(.all(on: nil))
                 #expect(audit.unasked == [node: chunks] && audit.wasBrokerAway)
@@ -78,7 +74,7 @@ extension SystemTests {
                 #expect(audit.silent.isEmpty && audit.suspect.isEmpty && audit.lost.isEmpty)
                 #expect(try await owner.catalog.replicas(after: nil, on: node, limit: 100) == before)
                 #expect(try await owner.catalog.silences().isEmpty)
-                #expect(try await owner.catalog.stockRuns().isEmpty)
+
                 #expect(try await owner.catalog.lastAudit()?.suspect == chunks)
             }
         }

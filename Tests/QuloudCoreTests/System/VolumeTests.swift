@@ -72,14 +72,14 @@ extension SystemTests {
             try await afterBackup { _, holders, _, _ in
                 let holder = holders[0]
                 let held = try #require(try await holder.holdings().first)
-                
+
                 var damaged = held
                 damaged.state = .damaged
                 try await holder.index.commit([damaged])
                 let scrub = Scrub(holder.context)
                 #expect(try await scrub.advance(by: .seconds(150), within: .seconds(100)) == 0)
                 #expect(try await holder.holdings().first == held)
-                
+
             }
         }
 
@@ -88,7 +88,7 @@ extension SystemTests {
                 let holder = holders[0]
                 let before = try await holder.holdings()
                 holder.blobs.lose(before.map(\.key))
-let scrub = Scrub(holder.context)
+                let scrub = Scrub(holder.context)
                 for _ in 0..<3 { _ = try await scrub.advance(by: .seconds(150), within: .seconds(100)) }
                 #expect(try await holder.index.usage().missingChunks < GoneRule.doubtFrom)
                 #expect(holder.context.watch.problem?.contains("volume") == true)

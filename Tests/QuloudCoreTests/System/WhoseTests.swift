@@ -25,7 +25,7 @@ extension SystemTests {
 
         @Test func holdersThatStoreForAStrangerDoNotCount() async throws {
             try await World.with(holders: 4) { world, holders in
-                let owner = try world.owner()
+                let owner = try world.owner { $0.scatter() }
                 owner.tree.fillHome()
                 let stranger = try Fixture.owner([UInt8](repeating: 77, count: 32))
                 // Two of four holders only ever see the stranger's orders.
@@ -35,7 +35,10 @@ extension SystemTests {
                     else {
                         return .pass
                     }
-                    return Self.stolen(crossing.bytes, by: stranger).map { .replace($0) } ?? .pass
+                    let stolen = Instalment.unverified(crossing.bytes).compactMap {
+                        Self.stolen($0.bytes, by: stranger)
+                    }
+                    return .replace(Instalment(stolen).encoded)
                 }
                 let result = try await owner.backup()
                 #expect(try await holders[0].holdings().count > 0 && result.placement.foreignReceipts > 0)

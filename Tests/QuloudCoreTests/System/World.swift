@@ -293,3 +293,8 @@ extension InMemoryTree {
                 xattrs: [ExtendedAttribute(name: Array("user.x".utf8), value: [0, 255])]))
     }
 }
+
+extension OwnerSettings {
+    /// Each chunk gets its own messages and its own choice of holders, so that a small backup reaches them all.
+    mutating func scatter() { (placement.instalmentBytes, placement.packChunks) = (1, 1) }
+}

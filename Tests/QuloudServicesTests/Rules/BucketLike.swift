@@ -12,5 +12,5 @@ struct BucketLike: MeteredStore, WrappedStore {
     var isReadable: Bool { !store.isAbsent }
 
     var wrapped: any BlobStore { store }
-var appends: Bool { false }
+    var appends: Bool { false }
 }

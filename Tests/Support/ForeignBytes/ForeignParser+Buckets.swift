@@ -15,6 +15,7 @@ extension ForeignParser {
             (try? S3Credentials(file: $0)) != nil
         },
         bucket("s3-address", "s3://bucket/some/prefix/") { BucketAddress(String(decoding: $0, as: UTF8.self)) != nil },
+        bucket("s3-range", "bytes 0-99/1000") { S3Part.range(String(decoding: $0, as: UTF8.self)) != nil },
         bucket("s3-endpoint", "http://[::1]:3900/") { S3Endpoint(String(decoding: $0, as: UTF8.self)) != nil },
     ]
 

@@ -5,7 +5,7 @@ import QuloudZstd
 
 extension ForeignParser {
     /// What comes back from holders, and what a holder finds on its disk.
-    static let chunks = [sealedChunk, auditCard, storedBlob, holdingTerms, zstd]
+    static let chunks = [sealedChunk, auditCard, storedBlob, holdingTerms, zstd] + packs
 
     private static let auditCard = ForeignParser("audit-card") {
         var writer = WireWriter()

@@ -68,7 +68,8 @@ extension ForeignParser {
         annex.add(ManifestAnnex.Problem(path: path, reason: "permission denied"))
         (annex.users, annex.groups) = ([0: "root", 1000: "ada"], [100: "users"])
         return [
-            ManifestRoot(parts: []).encoded, ManifestRoot(parts: [refs], annex: annex).encoded,
+            ManifestRoot(parts: []).encoded, ManifestRoot(parts: [refs], annex: annex, depth: 2).encoded,
+            ManifestRoot(parts: [refs], annex: annex).encoded,
             ManifestRoot(parts: [refs, refs], databases: [database, database]).encoded,
         ]
     } parse: { bytes in

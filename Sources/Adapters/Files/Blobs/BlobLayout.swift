@@ -71,7 +71,7 @@ struct BlobLayout: Sendable {
         let temporary = directories[256]
         for name in try temporary.names() { try temporary.unlink(name) }
         return BlobLayout(
-            id: id, root: root, shards: Array(directories[..<256]),  quarantine: directories[257])
+            id: id, root: root, shards: Array(directories[..<256]), quarantine: directories[257])
     }
 
     /// Whether these are still the directories of the store: asked when a call fails strangely, before that is believed.
@@ -108,7 +108,7 @@ struct PackPath: Sendable {
     let name: [UInt8]
 
     init(_ pack: PackID) {
-let digits = pack.description
+        let digits = pack.description
         name = Array(digits.utf8)
         shard = Int(digits.prefix(2), radix: 16) ?? 0
     }

@@ -31,11 +31,12 @@ enum BlobMarker {
             return nil
         }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
-        guard lines.count == 3, lines[0] == format || lines[0] == formerFormat, lines[1].hasPrefix("store "), lines[2].isEmpty,
+        guard lines.count == 3, lines[0] == format || lines[0] == formerFormat, lines[1].hasPrefix("store "),
+            lines[2].isEmpty,
             let id = StoreID(hex: String(lines[1].dropFirst(6)))
         else { throw Errno(EMEDIUMTYPE, "read the format") }
         return (id, String(lines[0]))
-}
+    }
 
     static func draw() -> StoreID? { Bytes32(systemRandomBytes(32)).map(StoreID.init) }
 }

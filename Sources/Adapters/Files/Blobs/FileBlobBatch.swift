@@ -26,10 +26,10 @@ final class FileBlobBatch: BlobBatch {
         try store.refuseIfDegraded()
         try await store.staging.run { () throws(BlobStoreError) in
             do throws(Errno) {
-                try self.state.withLock { (state) throws(Errno) in 
-if state.file == nil { state.file = try self.open() }
-state.written.append(offset..<offset + Int64(BlobPlace.aligned(bytes.count)))
-}
+                try self.state.withLock { (state) throws(Errno) in
+                    if state.file == nil { state.file = try self.open() }
+                    state.written.append(offset..<offset + Int64(BlobPlace.aligned(bytes.count)))
+                }
                 // Bypassing the cache is a flag of the descriptor, so each write has its own.
                 let file = try self.open()
                 try self.store.calls.write(file, bytes, offset)
@@ -62,7 +62,9 @@ state.written.append(offset..<offset + Int64(BlobPlace.aligned(bytes.count)))
 
     private func sync(_ written: FileDescriptor?) throws(BlobStoreError) {
         let file: FileDescriptor
-        do throws(Errno) { file = if let written { written } else { try open() } } catch { throw store.failure(error, "sync a pack") }
+        do throws(Errno) { file = if let written { written } else { try open() } } catch {
+            throw store.failure(error, "sync a pack")
+        }
         try store.sync(file: file)
     }
 

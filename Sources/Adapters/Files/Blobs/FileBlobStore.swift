@@ -29,7 +29,7 @@ package final class FileBlobStore: BlobStore {
         self.calls = calls
         self.directory = directory
         fileSystem = kind
-        
+
     }
 
     /// Opens the store in `directory`.
@@ -85,7 +85,9 @@ package final class FileBlobStore: BlobStore {
 
     package var appends: Bool { true }
 
-    package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch { FileBlobBatch(self, pack: pack, isNew: isNew) }
+    package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
+        FileBlobBatch(self, pack: pack, isNew: isNew)
+    }
 
     package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
         try await reading(place.pack) { [fileSystem] (file) throws(Errno) in

@@ -3,8 +3,11 @@ package import QuloudCore
 extension SQLiteOwnerCatalog: ChunkCatalog {
     private static let columns = """
         id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum, live, created_at, level, library, epoch, successor,
-        needed, piece, (SELECT w.id FROM chunks w WHERE w.number = chunks.whole)
+        needed, piece, (SELECT w.id FROM chunks w WHERE w.number = chunks.whole), number
         """
+
+    private static let hasFingerprint =
+        "fingerprint IS NOT NULL AND substr(fingerprint, 1, 5) = substr(?1, 1, 5) AND fingerprint = ?1"
 
     private static func chunk(_ row: Row) throws(DatabaseError) -> CatalogChunk {
         var chunk = CatalogChunk(
@@ -14,6 +17,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         chunk.successor = row.isNull(12) ? nil : try row.id(12)
         chunk.pieces = PieceCounts(needed: row.int(13), total: chunk.quorum)
         chunk.piece = row.isNull(15) ? nil : PiecePlace(row.int(14), of: try row.id(15))
+
         return chunk
     }
 
@@ -42,7 +46,8 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             var found: [Fingerprint: CatalogChunk] = [:]
             for fingerprint in fingerprints where found[fingerprint] == nil {
                 found[fingerprint] = try database.first(
-                    "SELECT \(Self.columns) FROM chunks WHERE fingerprint = ?", .id(fingerprint), map: Self.chunk)
+                    "SELECT \(Self.columns) FROM chunks WHERE \(Self.hasFingerprint)", .id(fingerprint), map: Self.chunk
+                )
             }
             return found
         }
@@ -51,9 +56,11 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     package func chunks(_ ids: [ChunkID]) throws(CatalogError) -> [ChunkID: CatalogChunk] {
         try read { (database) throws(DatabaseError) in
             var found: [ChunkID: CatalogChunk] = [:]
+            var numbers = ChunkNumbers(of: ids, in: database)
             for id in ids where found[id] == nil {
+                guard let number = try numbers.number(of: id) else { continue }
                 found[id] = try database.first(
-                    "SELECT \(Self.columns) FROM chunks WHERE id = ?", .id(id), map: Self.chunk)
+                    "SELECT \(Self.columns) FROM chunks WHERE number = ?", .integer(number), map: Self.chunk)
             }
             return found
         }
@@ -65,12 +72,12 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             let some = try database.first("SELECT 1 FROM chunks WHERE whole IS NOT NULL LIMIT 1") { $0.int(0) }
             guard some != nil else { return [:] }
             var found: [ChunkID: [CatalogChunk]] = [:]
+            var numbers = ChunkNumbers(of: chunks, in: database)
             for chunk in chunks where found[chunk] == nil {
+                guard let number = try numbers.number(of: chunk) else { continue }
                 let pieces = try database.rows(
-                    """
-                    SELECT \(Self.columns) FROM chunks
-                    WHERE whole = (SELECT number FROM chunks WHERE id = ?) ORDER BY piece
-                    """, .id(chunk), map: Self.chunk)
+                    "SELECT \(Self.columns) FROM chunks WHERE whole = ? ORDER BY piece", .integer(number),
+                    map: Self.chunk)
                 if !pieces.isEmpty { found[chunk] = pieces }
             }
             return found
@@ -102,7 +109,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         _ chunk: CatalogChunk, of whole: Int64? = nil, _ database: Database
     ) throws(DatabaseError) -> Int64 {
         let known = try database.first(
-            "SELECT number, fingerprint IS NULL FROM chunks WHERE id = ?", .id(chunk.id)
+            "SELECT number, fingerprint IS NULL FROM chunks WHERE \(ChunkNumbers.hasID)", .id(chunk.id)
         ) { (number: $0.integer(0), lacksFingerprint: $0.int(1) == 1) }
         guard let known else {
             let fingerprint = try free(chunk.fingerprint, database)
@@ -135,12 +142,13 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     private static func free(_ fingerprint: Fingerprint?, _ database: Database) throws(DatabaseError) -> Fingerprint? {
         guard let fingerprint else { return nil }
         let isStored = try database.first(
-            "SELECT live >= max(needed, 1) FROM chunks WHERE fingerprint = ?", .id(fingerprint)
+            "SELECT live >= max(needed, 1) FROM chunks WHERE \(hasFingerprint)", .id(fingerprint)
         ) {
             $0.int(0) == 1
         }
-        guard isStored != true else { return nil }
-        try database.run("UPDATE chunks SET fingerprint = NULL WHERE fingerprint = ?", .id(fingerprint))
+        guard let isStored else { return fingerprint }
+        guard !isStored else { return nil }
+        try database.run("UPDATE chunks SET fingerprint = NULL WHERE \(hasFingerprint)", .id(fingerprint))
         return fingerprint
     }
 
@@ -161,7 +169,8 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     package func noteSuccessors(_ successors: [ChunkID: ChunkID]) throws(CatalogError) {
         try write { (database) throws(DatabaseError) in
             for (chunk, successor) in successors {
-                try database.run("UPDATE chunks SET successor = ? WHERE id = ?", .id(successor), .id(chunk))
+                try database.run(
+                    "UPDATE chunks SET successor = ?2 WHERE \(ChunkNumbers.hasID)", .id(chunk), .id(successor))
             }
         }
     }
@@ -169,7 +178,8 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     package func accept(losses: [ChunkID]) throws(CatalogError) {
         try write { (database) throws(DatabaseError) in
             for chunk in losses {
-                try database.run("UPDATE chunks SET placed = 0 WHERE id = ? AND live < max(needed, 1)", .id(chunk))
+                try database.run(
+                    "UPDATE chunks SET placed = 0 WHERE \(ChunkNumbers.hasID) AND live < max(needed, 1)", .id(chunk))
             }
         }
     }
@@ -178,7 +188,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         try rows(
             """
             SELECT d.path, s.name, s.offset, s.length FROM sources s LEFT JOIN directories d ON d.key = s.directory
-            WHERE s.chunk = (SELECT number FROM chunks WHERE id = ?) ORDER BY s.position
+            WHERE s.chunk = (SELECT number FROM chunks WHERE \(ChunkNumbers.hasID)) ORDER BY s.position
             """, .id(chunk)
         ) { row in
             let path = row.isNull(0) ? row.bytes(1) : row.bytes(0) + [UInt8(ascii: "/")] + row.bytes(1)
@@ -187,12 +197,14 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     }
 
     package func chunksBelowQuorum(after id: ChunkID?, limit: Int) throws(CatalogError) -> [CatalogChunk] {
-        // The empty blob comes before every id.
-        try rows(
+        let page = try rows(
             """
             SELECT \(Self.columns) FROM chunks INDEXED BY chunks_below_quorum
-            WHERE placed AND live < quorum AND whole IS NULL AND id > ? ORDER BY id LIMIT ?
-            """, id.map { .id($0) } ?? .blob([]), .integer(max(limit, 0)), map: Self.chunk)
+            WHERE placed AND live < quorum AND whole IS NULL AND number > ? ORDER BY number LIMIT ?
+            """, .integer(try place(of: id)), .integer(max(limit, 0))
+        ) { (row) throws(DatabaseError) in (chunk: try Self.chunk(row), number: row.integer(16)) }
+        if let last = page.last { notePageEnd(last.chunk.id, number: last.number) }
+        return page.map(\.chunk)
     }
 
     package func setQuorum(to quorum: Int) throws(CatalogError) {
@@ -212,10 +224,12 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
 
     package func raiseQuorum(of chunks: [ChunkID], to quorum: Int) throws(CatalogError) {
         try write { (database) throws(DatabaseError) in
+            var numbers = ChunkNumbers(of: chunks, in: database)
             for chunk in chunks {
+                guard let number = try numbers.number(of: chunk) else { continue }
                 try database.run(
-                    "UPDATE chunks SET quorum = ?1 WHERE id = ?2 AND quorum < ?1 AND needed = 0", .integer(quorum),
-                    .id(chunk))
+                    "UPDATE chunks SET quorum = ?1 WHERE number = ?2 AND quorum < ?1 AND needed = 0", .integer(quorum),
+                    .integer(number))
             }
         }
     }

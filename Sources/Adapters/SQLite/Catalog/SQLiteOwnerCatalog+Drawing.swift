@@ -55,10 +55,11 @@ extension SQLiteOwnerCatalog {
     }
 
     private static func replicas(of chunk: Int64, _ database: Database) throws(DatabaseError) -> [Replica] {
-        try database.rows(
-            """
-            SELECT \(ReplicaRows.columns) FROM chunks c CROSS JOIN replicas r ON r.chunk = c.number
-            CROSS JOIN nodes n ON n.key = r.node WHERE c.number = ? AND r.state <= 2 ORDER BY r.node
-            """, .integer(Int(chunk)), map: ReplicaRows.replica)
+        let id = try database.first("SELECT id FROM chunks WHERE number = ?", .integer(chunk)) {
+            (row) throws(DatabaseError) in try row.id(0, as: ChunkID.self)
+        }
+        guard let id else { return [] }
+        var reader = ReplicaReader(database)
+        return try reader.replicas(of: id, number: chunk).filter(\.state.counts)
     }
 }

@@ -63,7 +63,7 @@ extension SQLiteOwnerCatalog: RecordCatalog {
     ) throws(CatalogError) -> Int {
         try first(
             """
-            SELECT count(*) FROM replicas INDEXED BY replicas_by_proof
+            SELECT ifnull(sum(count), 0) FROM replica_rows INDEXED BY rows_by_proof
             WHERE state <= 2 AND node = (SELECT key FROM nodes WHERE id = ?) AND proven_at > ? AND proven_at <= ?
             """, .id(node), .time(start), .time(end)
         ) { $0.int(0) } ?? 0

@@ -4,9 +4,8 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
     package func numbers(of chunks: [ChunkID]) throws(CatalogError) -> [ChunkID: Int] {
         try read { (database) throws(DatabaseError) in
             var found: [ChunkID: Int] = [:]
-            for chunk in chunks where found[chunk] == nil {
-                found[chunk] = try database.first("SELECT number FROM chunks WHERE id = ?", .id(chunk)) { $0.int(0) }
-            }
+            var numbers = ChunkNumbers(of: chunks, in: database)
+            for chunk in chunks where found[chunk] == nil { found[chunk] = try numbers.number(of: chunk).map(Int.init) }
             return found
         }
     }
@@ -37,52 +36,65 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
         }
     }
 
-    /// What may lie at its node still, of the replicas that a condition names.
-    private static func remember(_ condition: String) -> String {
-        let gone = LossReason.allCases.filter(\.leavesNothing).map { "\($0.rawValue)" }.joined(separator: ", ")
-        return """
-            INSERT OR IGNORE INTO releases (node, id, epoch, content_key, sealed_size, lease_until)
-            SELECT r.node, c.id, c.epoch, c.content_key, c.sealed_size, r.lease_until FROM chunks c CROSS JOIN replicas r ON r.chunk = c.number
-            WHERE \(condition) AND NOT (r.state = 3 AND r.detail IN (\(gone)))
+    /// Removes a replica, and notes that its node is to release whatever may still lie there.
+    private static func letGo(
+        _ number: Int64, at node: Int64, in edit: inout ReplicaEdit, _ database: Database
+    ) throws(DatabaseError) {
+        guard let standing = try edit.copies(of: number)[node] else { return }
+        try edit.set(number, at: node, to: nil)
+        if case .lost(let reason, _) = standing.state, reason.leavesNothing { return }
+        try database.run(
             """
+            INSERT OR IGNORE INTO releases (node, id, epoch, content_key, sealed_size, lease_until)
+            SELECT ?, id, epoch, x'', sealed_size, ? FROM chunks WHERE number = ?
+            """, .integer(node), .time(standing.leaseUntil), .integer(number))
     }
 
     package func letGo(_ chunks: [ChunkID]) throws(CatalogError) {
-        let remember = Self.remember("c.number = ?")
         try write { (database) throws(DatabaseError) in
+            var (edit, numbers) = (ReplicaEdit(database), ChunkNumbers(of: chunks, in: database))
+            var leaving: [Int64] = []
             for chunk in chunks {
-                let number = try database.first("SELECT number FROM chunks WHERE id = ?", .id(chunk)) { $0.integer(0) }
-                guard let number else { continue }
-                let pieces = try database.rows("SELECT number FROM chunks WHERE whole = ?", .integer(number)) {
+                guard let number = try numbers.number(of: chunk) else { continue }
+                leaving += try database.rows("SELECT number FROM chunks WHERE whole = ?", .integer(number)) {
                     $0.integer(0)
                 }
-                for number in pieces + [number] {
-                    try database.run(remember, .integer(number))
-                    for table in ["replicas", "sources"] {
-                        try database.run("DELETE FROM \(table) WHERE chunk = ?", .integer(number))
-                    }
-                    try database.run("DELETE FROM chunks WHERE number = ?", .integer(number))
-                }
-                for table in ["kept_sealed", "part_paths"] {
+                leaving.append(number)
+                for table in ["kept_sealed", "part_paths", "tallies"] {
                     try database.run("DELETE FROM \(table) WHERE id = ?", .id(chunk))
                 }
+            }
+            for number in leaving {
+                for node in try edit.copies(of: number).keys { try Self.letGo(number, at: node, in: &edit, database) }
+            }
+            try edit.finish()
+            for number in leaving {
+                try database.run("DELETE FROM sources WHERE chunk = ?", .integer(number))
+                try database.run("DELETE FROM chunks WHERE number = ?", .integer(number))
             }
         }
     }
 
     package func letGo(_ copies: [ReplicaID]) throws(CatalogError) {
-        let isIt = "c.id = ? AND r.node = (SELECT key FROM nodes WHERE id = ?)"
-        let remember = Self.remember(isIt)
         try write { (database) throws(DatabaseError) in
+            var (edit, numbers) = (ReplicaEdit(database), ChunkNumbers(of: copies.map(\.chunk), in: database))
             for copy in copies {
-                try database.run(remember, .id(copy.chunk), .id(copy.node))
-                try database.run(
-                    """
-                    DELETE FROM replicas WHERE chunk = (SELECT number FROM chunks WHERE id = ?)
-                        AND node = (SELECT key FROM nodes WHERE id = ?)
-                    """, .id(copy.chunk), .id(copy.node))
+                guard let number = try numbers.number(of: copy.chunk),
+                    let node = try NodeRows.key(of: copy.node, database)
+                else { continue }
+                try Self.letGo(number, at: node, in: &edit, database)
             }
+            try edit.finish()
         }
+    }
+
+    package func arePending(_ chunks: [ChunkID], at node: NodeID) throws(CatalogError) -> Set<ChunkID> {
+        var pending: Set<ChunkID> = []
+        for chunk in chunks {
+            let sql = "SELECT 1 FROM releases WHERE \(Self.isOnNode) AND id = ?2"
+            if try first(sql, .id(node), .id(chunk), map: { _ in true }) == true { pending.insert(chunk) }
+        }
+        return pending
     }
 
     package func pendingReleases() throws(CatalogError) -> [NodeID: PendingReleases] {

@@ -4,7 +4,7 @@ extension SQLiteOwnerCatalog {
     package func silences() throws(CatalogError) -> [NodeID: Silence] {
         try dictionary(
             "SELECT id, silent, owes_proof, missed_at FROM nodes WHERE missed_at IS NOT NULL"
-        ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, ReplicaRows.silence(row, from: 1)) }
+        ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, NodeRows.silence(row, from: 1)) }
     }
 
     @discardableResult
@@ -22,7 +22,7 @@ extension SQLiteOwnerCatalog {
                     .time(moment))
                 now[one.node] = try database.first(
                     "SELECT silent, owes_proof, missed_at FROM nodes WHERE id = ?", .id(one.node)
-                ) { ReplicaRows.silence($0, from: 0) }
+                ) { NodeRows.silence($0, from: 0) }
             }
             return now
         }
@@ -44,21 +44,25 @@ extension SQLiteOwnerCatalog {
         _ node: NodeID, silentFor least: Duration, at moment: Timestamp, limit: Int
     ) throws(CatalogError) -> Int {
         try write { (database) throws(DatabaseError) in
-            try database.run(
+            var (reader, edit) = (ReplicaReader(database), ReplicaEdit(database))
+            guard let key = try NodeRows.key(of: node, database) else { return 0 }
+            let page = try reader.page(
                 """
-                UPDATE replicas SET state = 3, state_at = ?3, detail = ?4 WHERE (chunk, node) IN (
-                    SELECT r.chunk, r.node FROM nodes n
-                    CROSS JOIN replicas r INDEXED BY replicas_by_node ON r.node = n.key
-                    WHERE n.id = ?1 AND n.missed_at IS NOT NULL AND n.silent >= ?2 AND r.state <= 2 LIMIT ?5)
-                """,
-                .id(node), .integer(least.wholeMilliseconds), .time(moment),
-                .integer(Int64(LossReason.silent.rawValue)), .integer(max(limit, 0)))
-            return database.changedRows
+                replica_rows INDEXED BY rows_by_node WHERE state <= 2
+                    AND node = (SELECT key FROM nodes WHERE key = ?1 AND missed_at IS NOT NULL AND silent >= ?2) ORDER BY block
+                """, [.integer(key), .integer(least.wholeMilliseconds)], limit: limit)
+            for (number, replica) in page {
+                var standing = ReplicaRow.Standing(replica)
+                standing.state = .lost(.silent, at: moment)
+                try edit.set(number, at: key, to: standing)
+            }
+            try edit.finish()
+            return page.count
         }
     }
 }
 
-extension ReplicaRows {
+extension NodeRows {
     /// From the columns `silent`, `owes_proof`, `missed_at`.
     static func silence(_ row: Row, from column: Int32) -> Silence {
         Silence(

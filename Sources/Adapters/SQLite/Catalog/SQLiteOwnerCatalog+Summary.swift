@@ -23,7 +23,7 @@ extension SQLiteOwnerCatalog {
             summary.byNode = try database.rows(
                 """
                 SELECT id, agreement_key, label, last_seen, valid, unproved, suspect, lost, sealed_bytes,
-                    (SELECT min(proven_at) FROM replicas INDEXED BY replicas_by_proof WHERE node = nodes.key AND state <= 2),
+                    (SELECT min(proven_at) FROM replica_rows INDEXED BY rows_by_proof WHERE node = nodes.key AND state <= 2),
                     silent, owes_proof, missed_at, ifnull((SELECT profile FROM node_profiles WHERE node = nodes.id), x'')
                 FROM nodes ORDER BY id
                 """
@@ -35,8 +35,8 @@ extension SQLiteOwnerCatalog {
                 counts.lost = row.int(7)
                 var profile = WireReader(row.bytes(13))
                 return NodeSummary(
-                    node: try ReplicaRows.node(row), replicas: counts, sealedBytes: row.integer(8),
-                    oldestProof: row.optionalTime(9), silence: ReplicaRows.silence(row, from: 10),
+                    node: try NodeRows.node(row), replicas: counts, sealedBytes: row.integer(8),
+                    oldestProof: row.optionalTime(9), silence: NodeRows.silence(row, from: 10),
                     profile: try? NodeProfile(from: &profile))
             }
             for node in summary.byNode {

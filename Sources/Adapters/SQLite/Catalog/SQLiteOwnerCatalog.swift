@@ -11,6 +11,8 @@ package actor SQLiteOwnerCatalog: DatabaseActor {
     private nonisolated let executor: any SerialExecutor
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
     private var database: Database?
+    /// The chunks that recent pages ended with, the latest last. One may be pruned before the next page is asked for.
+    private var pageEnds: [(chunk: ChunkID, number: Int64)] = []
 
     private init(_ executor: any SerialExecutor) { self.executor = executor }
 
@@ -42,6 +44,15 @@ package actor SQLiteOwnerCatalog: DatabaseActor {
         } catch {
             throw CatalogError(error)
         }
+    }
+
+    func notePageEnd(_ chunk: ChunkID, number: Int64) { pageEnds = pageEnds.suffix(1023) + [(chunk, number)] }
+
+    /// The number behind which a walk goes on; 0 for the beginning.
+    func place(of chunk: ChunkID?) throws(CatalogError) -> Int64 {
+        guard let chunk else { return 0 }
+        if let end = pageEnds.last(where: { $0.chunk == chunk }) { return end.number }
+        return try read { (database) throws(DatabaseError) in try ChunkNumbers.number(of: chunk, in: database) } ?? 0
     }
 
     /// Closes the database; every later call fails. Closing twice succeeds.

@@ -8,7 +8,7 @@ extension Schema {
                 chunks + replicas + releases + counters + leastQuorum + snapshots + files + records + custody
                     + witnesses),
             Step(format: 3, profiles),
-            Step(format: 4, observations),
+            Step(format: 4, observations + shortChunkIndexes + replicaMasks + chunkCounters + leastQuorum + layouts),
         ])
 
     // From this format on, the custody log may also have records of kinds 28 and 29.

@@ -76,8 +76,6 @@ struct PackEdit {
 
     private typealias Found = (pack: Int64, position: Int, holding: Holding)
 
-    
-
     /// Looks in its own pack first, which spares a renewal a seek for each chunk.
     private mutating func find(_ holding: Holding, near pack: Int64?) throws(DatabaseError) -> Found? {
         if let pack, let found = try find(holding.key, in: pack) { return found }

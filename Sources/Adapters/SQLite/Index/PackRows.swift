@@ -20,7 +20,9 @@ struct PackRows {
     let keys: NodeKeys?
 
     /// The numbers that the entries and standings of a pack may have.
-    static func numbers(in pack: Int64) -> ClosedRange<Int64> { pack << positionBits...((pack + 1) << positionBits) - 1 }
+    static func numbers(in pack: Int64) -> ClosedRange<Int64> {
+        pack << positionBits...((pack + 1) << positionBits) - 1
+    }
 
     static func position(_ entry: Int64) -> Int { Int(entry & (1 << positionBits - 1)) }
 

@@ -70,7 +70,9 @@ final class BucketGate: MeteredStore {
         try await using { try await $0.read(count, at: place) }
     }
 
-    func size(of pack: PackID) async throws(BlobStoreError) -> Int64? { try await using { try await $0.size(of: pack) } }
+    func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
+        try await using { try await $0.size(of: pack) }
+    }
 
     func punch(_ holes: [Range<Int64>], in pack: PackID) -> Bool { false }
 

@@ -192,6 +192,7 @@ extension HolderSettings {
         auditRate = configuration.holder.auditRate > 0 ? Int64(configuration.holder.auditRate) : nil
         grantBytes = configuration.holder.grant > 0 ? Int64(configuration.holder.grant) : nil
         trash = configuration.holder.trash
+        dailyHour = DailyHour(configuration.node.dailyHour)
         label = configuration.node.label
         profile.region = configuration.node.region
         if ConfiguredBucket(configuration.holder) != nil { profile.store.bucketMachine = MachineIdentity.current }

@@ -108,6 +108,7 @@ extension OwnerSettings {
         oneFileSystem = owner.oneFileSystem
         readsOnly = owner.readOnly
         coverWithin = configuration.audit.coverWithin
+        dailyHour = DailyHour(configuration.node.dailyHour)
         retryAfter = configuration.audit.retryAfter
         grace = configuration.audit.grace
         auditBatchBytes = configuration.audit.batchBytes

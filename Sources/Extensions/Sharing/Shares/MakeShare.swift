@@ -69,7 +69,8 @@ package struct MakeShare: Sendable {
         through stage: SealingStage
     ) async throws -> ChunkRef {
         let manifest = ManifestWriter(
-            stage: stage, catalog: context.catalog, grant: ReadGrant(context: context, epoch: stage.vault.epoch))
+            stage: stage, catalog: context.catalog, grant: ReadGrant(context: context, epoch: stage.vault.epoch),
+            isFlat: true)
         var records = SharedRecords(selection, plan.originals)
         try await ManifestReader(context).records(of: snapshot, around: selection.paths) { batch in
             var items: [ManifestWriter.Item] = []

@@ -18,6 +18,11 @@ package struct BitMask: Hashable, Sendable {
         bytes.indices.contains(member >> 3) && bytes[member >> 3] & 1 << (member & 7) != 0
     }
 
+    package mutating func formUnion(_ other: BitMask) {
+        bytes += repeatElement(0, count: max(0, other.bytes.count - bytes.count))
+        for (index, byte) in other.bytes.enumerated() { bytes[index] |= byte }
+    }
+
     package mutating func insert(_ member: Int) {
         while bytes.count <= member >> 3 { bytes.append(0) }
         bytes[member >> 3] |= 1 << (member & 7)

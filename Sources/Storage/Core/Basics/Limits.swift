@@ -39,6 +39,9 @@ package enum Limits {
     package static let repairTokenLifeMax: Duration = .seconds(400 * 86_400)
     /// Pages in the list of one repair token. Their marks fit into one message.
     package static let repairPagesMax = 24_576
+    /// Parts of one manifest: enough for some hundred terabytes.
+    package static let manifestPartsMax = 1 << 21
+
     package static let nameSizeMax = 4096
     package static let pathSizeMax = 1 << 16
     package static let xattrValueSizeMax = 64 * 1024

@@ -35,12 +35,15 @@ package final class Absences: Sendable {
             let span = span ?? state.expected[node]?.span ?? .zero
             state.expected[node] = span > .zero ? Expected(lastHeard: now, span: min(span, Self.spanMax)) : nil
             let (new, old) = (state.expected[node], state.kept[node])
-            if let new, let old, new.span == old.span, now.since(old.lastHeard) < Self.listening { return }
+            if let new, let old, new.span == old.span, now.since(old.lastHeard) < Self.staleness(span) { return }
             guard new != old else { return }
             try file?.write(state.expected)
             state.kept = state.expected
         }
     }
+
+    /// How old the file's time may become. After a restart an owner is missed that much early, but the disk sleeps.
+    private static func staleness(_ span: Duration) -> Duration { max(listening, min(span / 8, DailyHour.day)) }
 
     /// - Parameter uptime: for how long this node has listened.
     package func missed(at now: Timestamp, listeningFor uptime: Duration) -> [NodeID: Expected] {

@@ -17,10 +17,13 @@ extension HolderContext {
         on chunks: [ChunkID], in request: RequestContext, fittingKey: (_ index: Int, ChunkID, HoldingTerms) -> Key?
     ) async throws -> [ProvedClaim<Key>?] {
         let claims = try await matches(of: chunks) { position, holding -> ProvedClaim<Key>? in
-            guard let terms = terms(of: holding), let key = fittingKey(position, holding.chunk, terms) else { return nil }
+            guard let terms = terms(of: holding), let key = fittingKey(position, holding.chunk, terms) else {
+                return nil
+            }
             return ProvedClaim(holding: holding, terms: terms, key: key)
         }
-        let proved: [HoldingKey] = claims.compactMap { $0?.holding.key }
+        // By member and not by holding, or a large renewal would fill the cache.
+        let proved = Set(claims.compactMap { $0?.terms.member }).sorted().map { HoldingKey($0.value) }
         try router.admit(request, proving: proved)
         return claims
     }

@@ -54,7 +54,7 @@ extension HolderContext {
             // It may have been removed or stored anew since it was looked up.
             guard let known = try? await index.holdings(of: [holding.chunk]) else { return .unreadable }
             guard let current = known[holding.chunk]?.first(where: { $0.key == holding.key }) else { return .missing }
-return await reconcile(current, terms)
+            return await reconcile(current, terms)
         }
     }
 
@@ -179,7 +179,7 @@ return await reconcile(current, terms)
     }
 
     private func mayJudgeGone(_ pack: PackID) -> Bool {
-let (mayJudge, change) = watch.isGone(pack)
+        let (mayJudge, change) = watch.isGone(pack)
         noting(change)
         return mayJudge
     }

@@ -120,6 +120,8 @@ package struct HolderSettings: Sendable {
     package var profile = NodeProfile.own
     /// Bytes in a second that are read at most to prove what is here; nil: as many as it can.
     package var auditRate: Int64?
+    /// When routine work is done; nil for any time.
+    package var dailyHour: DailyHour?
     /// Tickets worked on at once.
     package var batch = 16
     /// A pack takes no further batch once it is so long, and never more than so many blobs.

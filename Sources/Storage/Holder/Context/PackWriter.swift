@@ -100,7 +100,8 @@ package actor PackWriter {
                 return (target, offset)
             }
             let pack = await nextPack(for: member)
-            let target = Target(pack: pack, batch: context.blobs.batch(into: pack.id, isNew: pack.committedLength == nil))
+            let target = Target(
+                pack: pack, batch: context.blobs.batch(into: pack.id, isNew: pack.committedLength == nil))
             targets.append(target)
             current[member] = target
         }

@@ -36,6 +36,18 @@ package struct ExpireLeases: Sendable {
         return removed
     }
 
+    /// Whether a sweep cannot wait for the daily hour: somebody needs the space, or the hour was missed.
+    package func isUrgent() async throws -> Bool {
+        let longAgo = context.time.now.advanced(by: .zero - DailyHour.overdue)
+        if try await !context.index.discarded(before: longAgo, limit: 1).isEmpty { return true }
+        let balance = try await context.balance() ?? .max
+        if context.departure.end != nil || balance < FreeSpace.scarce { return true }
+        let usage = try await context.index.usageByMember()
+        let usual = context.settings.grantBytes ?? .max
+        return usage.values.contains { usual - $0.storedBytes < FreeSpace.scarce }
+            || context.grants.all.keys.contains { context.grantLeft(to: $0, usage) < FreeSpace.scarce }
+    }
+
     /// Deletes released and damaged chunks whose time is over. Returns how many.
     func emptyTrash() async throws -> Int {
         var removed = 0
@@ -111,7 +123,6 @@ package struct ExpireLeases: Sendable {
                 return trashed
             })
     }
-
 
 }
 

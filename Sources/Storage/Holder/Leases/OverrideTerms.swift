@@ -36,7 +36,7 @@ package struct OverrideTerms: Sendable {
 
     /// Returns how many holdings `edit` changed.
     private func change(_ edit: (inout Holding) -> Void) async throws -> Int {
-        try await context.changeAll( where: { $0.memberTag == member }) { holdings in
+        try await context.changeAll(where: { $0.memberTag == member }) { holdings in
             var changed: [Holding] = []
             for holding in holdings {
                 var edited = holding

@@ -23,6 +23,6 @@ package struct Retire: Sendable {
     private func remove(_ holdings: [Holding]) async throws -> Int {
         guard !holdings.isEmpty else { return 0 }
         try await context.index.remove(holdings)
-return holdings.count
+        return holdings.count
     }
 }

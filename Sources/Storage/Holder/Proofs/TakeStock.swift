@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudRuntime
 
-/// Goes through all that this node keeps for a member, window by window, and proves it by sums that grow from one to the next. How far it came
+/// Lists what this node keeps for a member. For owners before 0.4 it also goes through all of that, window by window, and proves it by sums that grow from one to the next. How far it came
 /// is kept, so that neither a restart nor an answer that was lost costs more than a window.
 struct TakeStock: Sendable {
     let context: HolderContext
@@ -35,6 +35,7 @@ struct TakeStock: Sendable {
                 of: tag, after: after, before: before, limit: StockResponse.namesMax)
             return .names(page.map(\.chunk), isAll: page.count < StockResponse.namesMax)
         }
+        if request.wish == .storedNames { return try await storedNames(after: request.after, tag) }
         var record = StockRecord(seed: request.seed, after: request.after)
         if request.wish != .begin {
             let kept = try await context.index.stockRecord(of: tag).flatMap { try? StockRecord(encoded: $0) }
@@ -47,6 +48,29 @@ struct TakeStock: Sendable {
         let window = try await read(&record, tag)
         try await context.index.keep(stockRecord: record.encoded, of: tag)
         return .window(window)
+    }
+
+    /// Packs are in order of name, and the chunks of each in order of id.
+    private func storedNames(after last: ChunkID?, _ tag: [UInt8]) async throws -> StockResponse.Content {
+        var pack: PackID?
+        var names: [ChunkID] = []
+        func add(_ holdings: [Holding], after last: ChunkID? = nil) {
+            let own = holdings.filter { $0.memberTag == tag && $0.state == .stored }.map(\.chunk)
+            names += own.filter { chunk in last.map { chunk > $0 } ?? true }.sorted()
+        }
+        if let last {
+            pack = try await context.index.holdings(of: [last])[last]?.first { $0.memberTag == tag }?.place.pack
+            guard let pack else { return .unknown }
+            add(try await context.index.holdings(in: [pack]), after: last)
+        }
+        while names.count < StockResponse.namesMax {
+            guard let next = try await context.index.packs(.after(pack), limit: 1).first?.pack else {
+                return .names(names, isAll: true)
+            }
+            add(try await context.index.holdings(in: [next]))
+            pack = next
+        }
+        return .names(Array(names.prefix(StockResponse.namesMax)), isAll: false)
     }
 
     private func read(_ record: inout StockRecord, _ tag: [UInt8]) async throws -> StockWindow {

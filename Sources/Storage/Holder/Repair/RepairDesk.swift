@@ -124,7 +124,8 @@ package struct RepairDesk: Sendable {
         // Only a new holding, and only where there is no head: a delegate must not displace or unanchor one.
         if held == nil, let head {
             _ = try await context.heads.keep(
-                head.head, for: head.key, vouchedBy: [Voucher(key, of: request.chunk)], replacing: nil, at: context.time.now)
+                head.head, for: head.key, vouchedBy: [Voucher(key, of: request.chunk)], replacing: nil,
+                at: context.time.now)
         }
         return .stored
     }

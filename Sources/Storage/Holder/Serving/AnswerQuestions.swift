@@ -139,7 +139,7 @@ package struct AnswerQuestions: Sendable {
         // An owner never repeats a release that was refused.
         if mayLackRows, kind != .renewRequest, proved.contains(nil) { return nil }
         let answers = try await context.changes.changing(Set(proved.compactMap(\.?.key))) {
-try await change(proved, of: request, by: question.sender.map(context.keys.memberTag))
+            try await change(proved, of: request, by: question.sender.map(context.keys.memberTag))
         }
         if kind == .renewRequest { context.members.leasesChanged() }
         // An unlocked member waits for this space.
@@ -157,13 +157,13 @@ try await change(proved, of: request, by: question.sender.map(context.keys.membe
         _ proved: [Holding?], of request: OwnershipRequest, by member: [UInt8]?
     ) async throws -> [StandingAnswer] {
         let holdings = try await context.current(proved.compactMap(\.self))
-// One moment for all, so that they stand alike and share a row.
-let now = context.time.now
+        // One moment for all, so that they stand alike and share a row.
+        let now = context.time.now
         var changed: [Holding] = []
         var answers: [StandingAnswer] = []
         var askedBack = try await context.askedBack()
         for claimed in proved {
-guard let current = claimed.flatMap({ holdings[$0.key] }) else {
+            guard let current = claimed.flatMap({ holdings[$0.key] }) else {
                 answers.append(.refused)
                 continue
             }
@@ -188,7 +188,9 @@ guard let current = claimed.flatMap({ holdings[$0.key] }) else {
         case isGuarded(until: Timestamp)
     }
 
-    private func apply(_ terms: OwnershipRequest.Terms, to holding: Holding, _ askedBack: AskedBack, _ now: Timestamp) -> Change {
+    private func apply(_ terms: OwnershipRequest.Terms, to holding: Holding, _ askedBack: AskedBack, _ now: Timestamp)
+        -> Change
+    {
         switch terms {
         case .renew(let lease, let guardFor):
             return holding.state.isWhole ? .becomes(renewed(holding, lease, guardFor, now)) : .isDamaged
@@ -261,7 +263,7 @@ guard let current = claimed.flatMap({ holdings[$0.key] }) else {
         // Of a copy that is damaged or gone, nothing is held any more.
         let held = try await claims(request, proofs, by: \.ownershipKey).compactMap(\.?.holding).filter(\.state.isWhole)
         let vouchers = held.map { Voucher($0.key, of: $0.chunk) }
-return try await KeepHeads(context).keep(put, head, vouchedBy: vouchers, question)
+        return try await KeepHeads(context).keep(put, head, vouchedBy: vouchers, question)
     }
 }
 

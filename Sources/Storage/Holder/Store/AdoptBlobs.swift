@@ -39,7 +39,9 @@ struct AdoptBlobs: Sendable {
         // A store that gave up may show names that a power cut takes back.
         _ = try await context.blobs.room()
         do {
-            guard let survey = try await PackSurvey(pack, in: context.blobs, by: context.keys) else { return Adoption() }
+            guard let survey = try await PackSurvey(pack, in: context.blobs, by: context.keys) else {
+                return Adoption()
+            }
             return try await adopt(survey, of: pack)
         } catch {
             // Skipping a whole store would leave an index that denies chunks which are still there.

@@ -84,7 +84,9 @@ package struct FreeSpace: Sendable {
                 for var holding in try await context.index.holdings(in: [pack]) {
                     let size = StoredBlob.size(forSealed: holding.size)
                     // A missing blob may turn up again, in this pack.
-                    guard let blob = try await context.blobs.read(size, at: holding.place), blob.count == size else { return }
+                    guard let blob = try await context.blobs.read(size, at: holding.place), blob.count == size else {
+                        return
+                    }
                     holding.place = try await writer.add(blob, for: nil)
                     moved.append(holding)
                 }

@@ -61,12 +61,13 @@ struct PackSurvey: Sendable {
         var (headers, isBlank, isNewer) = (0, true, false)
         var offset: Int64 = 0
         while offset < size {
-            let window = try await store.read(BlobPlace.aligned(StoredBlob.sizeMax), at: BlobPlace(pack, at: offset)) ?? []
+            let window =
+                try await store.read(BlobPlace.aligned(StoredBlob.sizeMax), at: BlobPlace(pack, at: offset)) ?? []
             guard !window.isEmpty else { break }
             var step = BlobPlace.alignment
             do throws(BlobError) {
                 let header = try StoredBlob.header(of: window)
-headers += 1
+                headers += 1
                 if let blob = scanned(window, header, at: BlobPlace(pack, at: offset), keys) {
                     blobs.append(blob)
                     step = BlobPlace.aligned(blob.storedSize)

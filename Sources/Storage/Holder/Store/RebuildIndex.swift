@@ -16,7 +16,7 @@ package struct RebuildIndex: Sendable {
 
     /// Names compared in one step. A store on disk lists a whole directory for each.
     private static let stretch = 16_384
-    
+
     private static let unreadableMax = 64
     /// One or two blobs that do not open are damaged; when none of so many does, the key is wrong.
     private static let foreignMin = 4
@@ -59,7 +59,7 @@ package struct RebuildIndex: Sendable {
 
     private func refuseForeign(_ sample: ArraySlice<PackID>) async throws {
         var headers = 0
-for pack in sample {
+        for pack in sample {
             guard let survey = try? await PackSurvey(pack, in: context.blobs, by: context.keys),
                 case .foreign(let count) = survey.content
             else { return }

@@ -18,8 +18,20 @@ package actor Scrub {
 
     package init(_ context: HolderContext) { self.context = context }
 
+    /// Does a day's work in the daily hour. At other times it leaves the disk alone, unless a pack is overdue.
+    package func step(after elapsed: Duration, within period: Duration) async throws -> Int {
+        let now = context.time.now
+        guard let hour = context.settings.dailyHour, period >= DailyHour.day * 4 else {
+            return try await advance(by: elapsed, within: period)
+        }
+        if hour.contains(now) { return try await advance(by: elapsed * 24, within: period, next: DailyHour.overdue) }
+        let overdue = try await context.index.packs(.unread(since: now.advanced(by: .zero - period)), limit: 1)
+        return overdue.isEmpty ? 0 : try await advance(by: elapsed, within: period)
+    }
+
     /// Reads as many as are due after `elapsed` more time; returns how many were found damaged or gone that were not known to be.
-    package func advance(by elapsed: Duration, within period: Duration) async throws -> Int {
+    /// - Parameter next: the time until its next chance, if that is not `elapsed`.
+    package func advance(by elapsed: Duration, within period: Duration, next: Duration? = nil) async throws -> Int {
         let usage = try await context.index.usage()
         let count = Double(max(1, usage.chunks))
         gap = nil
@@ -28,7 +40,7 @@ package actor Scrub {
         // A pack has dozens of blobs, and listing more of them than are due does no harm.
         var damaged = try await adoptOrphans(among: Int(due + Self.rounding) / 16 + 1)
         // In time for the next call to be within the period, too.
-        let since = context.time.now.advanced(by: min(elapsed, period) - period + .milliseconds(1))
+        let since = context.time.now.advanced(by: min(next ?? elapsed, period) - period + .milliseconds(1))
         var seen: Set<PackID> = []
         while due + Self.rounding >= 1, gap == nil, !Task.isCancelled {
             let unread = try await context.index.packs(.unread(since: since), limit: 1)
@@ -110,7 +122,7 @@ package actor Scrub {
     private func isSoundBeneath(_ holding: Holding) async throws -> Bool {
         let pack = holding.place.pack
         let found = try await context.openPacks.exclusively(pack) { @Sendable [context] in
-try await AdoptBlobs(context).adopt(claimed: pack)
+            try await AdoptBlobs(context).adopt(claimed: pack)
         }
         guard found?.unreadable == 0, context.watch.problem == nil else { return true }
         return try await context.changes.changing([holding.key]) { [context] in

@@ -4,8 +4,8 @@ import QuloudCore
 extension AcceptChunks {
     func fetch(_ candidates: [Candidate], into batch: inout Batch) async {
         var failure: BlobStoreError?
-// One moment for all, so that they stand alike and share a row.
-let now = context.time.now
+        // One moment for all, so that they stand alike and share a row.
+        let now = context.time.now
         await withTaskGroup(of: (Candidate, Fetched).self) { group in
             var rest = candidates[...]
             let writer = batch.writer
@@ -33,9 +33,9 @@ let now = context.time.now
             for candidate in rest { batch.later.append((candidate.delivery, Self.afterFailure)) }
         }
         for own in Dictionary(grouping: candidates, by: \.delivery.token).sorted(by: { $0.key < $1.key }) {
-pace.note(own.value.reduce(0) { $0 + $1.request.size })
-}
-if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
+            pace.note(own.value.reduce(0) { $0 + $1.request.size })
+        }
+        if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peers: \(failure)")) }
     }
 
     private enum Fetched: Sendable {
@@ -65,7 +65,7 @@ if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peer
                 return Result { try wrap(sealed, candidate, at: now) }
             }??.get()
             pace.gate.arrived(passage)
-            
+
         } catch {
             pace.gate.failed(passage)
             return .failed
@@ -96,7 +96,9 @@ if let failure { context.note(Note(.chunksRefused, "cannot write chunks for peer
         let terms = HoldingTerms(request: request, from: candidate.member, leaseUntil: leaseUntil, storedAt: now)
         let guardedUntil = GuardRule.end(request.guardFor, lease: leaseUntil.since(now), from: now)
         return Wrapped(
-            chunk: try WrappedChunk(sealed, chunk: request.chunk, terms: terms, guardedUntil: guardedUntil, by: context.keys),
-            receipt: context.receipt(chunk: request.chunk, terms: terms, leaseUntil: leaseUntil, mailbox: request.mailbox))
+            chunk: try WrappedChunk(
+                sealed, chunk: request.chunk, terms: terms, guardedUntil: guardedUntil, by: context.keys),
+            receipt: context.receipt(
+                chunk: request.chunk, terms: terms, leaseUntil: leaseUntil, mailbox: request.mailbox))
     }
 }

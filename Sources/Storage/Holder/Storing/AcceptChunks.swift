@@ -225,11 +225,13 @@ package struct AcceptChunks: Sendable {
         let all = settlements.sorted { $0.key < $1.key }.map(\.value)
         // What cannot be settled comes again, and is known then.
         try? await context.fabric.settle(all.filter { $0.settlement == .done }.map(\.delivery), .done)
-        for one in all where one.settlement != .done { try? await context.fabric.settle([one.delivery], one.settlement) }
+        for one in all where one.settlement != .done {
+            try? await context.fabric.settle([one.delivery], one.settlement)
+        }
     }
 
     private func keep(_ batch: Batch) async throws {
-        
+
         try await context.changes.changing(Set(batch.holdings.map(\.key))) {
             try await batch.writer.commit(batch.holdings)
         }

@@ -24,17 +24,17 @@ extension LinkedOwnerFabric {
         let requests = tickets.flatMap { Instalment.unverified($0.request).map(\.request) }
         await link(to: Set(requests.compactMap(\.node)))
         var relayed: [Place] = []
-for request in requests {
-let place = Place(mailbox: request.mailbox, chunk: request.chunk)
-if let holder = request.node, let session = links.holderSession(holder),
+        for request in requests {
+            let place = Place(mailbox: request.mailbox, chunk: request.chunk)
+            if let holder = request.node, let session = links.holderSession(holder),
                 offers.trusts(holder, with: place, now: links.time.uptime)
             {
                 session.watch()
             } else if !relayed.contains(place) {
-relayed.append(place)
-}
-}
-try await putOnRelay(relayed)
+                relayed.append(place)
+            }
+        }
+        try await putOnRelay(relayed)
         // Before the tickets leave, since a holder may ask before the broker has confirmed them.
         for request in requests {
             offers.change(Place(mailbox: request.mailbox, chunk: request.chunk)) { offer in

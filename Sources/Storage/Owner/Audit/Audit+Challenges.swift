@@ -25,6 +25,13 @@ extension Audit {
         /// `nil` if the node is out of reach.
         let answered: Challenge.Answered?
         let took: Duration
+
+        var isUnanswered: Bool {
+            switch answered {
+            case nil, .silent: true
+            case .answers, .wrongSums: false
+            }
+        }
     }
 
     /// Challenges one page of replicas, at all nodes at once.
@@ -51,8 +58,7 @@ extension Audit {
         var round = try await plan(waiting, chunks: chunks, for: purpose)
         let byPair = Dictionary(waiting.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
         while !round.isEmpty { round = try await ask(round, byPair) }
-        try await context.note(records)
-        records = [:]
+        try await context.note(exchange(&records, with: [:]))
     }
 
     private func plan(
@@ -70,10 +76,14 @@ extension Audit {
 
     private func batches(of replicas: [Replica], chunks: [ChunkID: CatalogChunk]) -> [Batch] {
         var all: [Batch] = []
-        for (id, group) in Dictionary(grouping: replicas, by: \.node) {
+        for (id, group) in Dictionary(grouping: replicas, by: \.node).sorted(by: { $0.key < $1.key }) {
             guard let node = nodes[id] else { continue }
-            let held = Set(group.map(\.chunk)).sorted().compactMap { chunks[$0] }
-            let lists = ProofQuestion.batches(of: held, bytesMax: context.settings.auditBatchBytes) { $0.sealedSize }
+            var seen: Set<ChunkID> = []
+            let held = group.filter { seen.insert($0.chunk).inserted }.compactMap { chunks[$0.chunk] }
+            // Neighbours on the disk stay in one request, which does not tell their order.
+            let lists = ProofQuestion.batches(of: held, bytesMax: ProofQuestion.batchBytes(at: id, in: context)) {
+                $0.sealedSize
+            }.map { $0.sorted { $0.id < $1.id } }
             all += lists.map { Batch(node: node, chunks: $0) }
         }
         return all
@@ -84,8 +94,8 @@ extension Audit {
         let (context, isPatient) = (context, isPatient)
         return try await withThrowingTaskGroup(of: [Attempt].self) { group in
             // These go first, so that holders read while the owner encrypts the sources of the others.
-            for batch in round.bulk {
-                group.addTask { try await Audit.attempts(at: batch, in: context, isPatient: isPatient) }
+            for (_, own) in Dictionary(grouping: round.bulk, by: \.node.id).sorted(by: { $0.key < $1.key }) {
+                group.addTask { try await Audit.attempts(at: own, in: context, isPatient: isPatient) }
             }
             for challenge in try await prepared(round) {
                 group.addTask { [try await Audit.attempt(challenge, isPatient: isPatient)] }
@@ -112,14 +122,31 @@ extension Audit {
         return round.halves + made.challenges
     }
 
-    /// Not on the actor: the keys cost two curve multiplications per chunk, which batches can do side by side.
-    private static func attempts(at batch: Batch, in context: OwnerContext, isPatient: Bool) async throws -> [Attempt] {
-        let whole = try await Challenge(context, node: batch.node, chunks: batch.chunks)
+    /// One node's batches, in turn: a hard disk reads two at once at a fraction of the speed. The keys of the next are
+    /// made meanwhile, which costs two curve multiplications per chunk.
+    private static func attempts(at batches: [Batch], in context: OwnerContext, isPatient: Bool) async throws
+        -> [Attempt]
+    {
         var made: [Attempt] = []
-        for challenge in try await whole.aggregated() {
-            made.append(try await attempt(challenge, isPatient: isPatient))
+        var challenges = try await self.challenges(for: batches.first, in: context)
+        for number in batches.indices {
+            async let next = self.challenges(for: batches.dropFirst(number + 1).first, in: context)
+            for challenge in challenges {
+                // A node that lets one go by is not waited for again and again, until it is asked a second time.
+                if !isPatient, let last = made.last, last.isUnanswered {
+                    made.append(Attempt(challenge: challenge, answered: last.answered, took: .zero))
+                } else {
+                    made.append(try await attempt(challenge, isPatient: isPatient))
+                }
+            }
+            challenges = try await next
         }
         return made
+    }
+
+    private static func challenges(for batch: Batch?, in context: OwnerContext) async throws -> [Challenge] {
+        guard let batch else { return [] }
+        return try await Challenge(context, node: batch.node, chunks: batch.chunks).aggregated()
     }
 
     private static func attempt(_ challenge: Challenge, isPatient: Bool) async throws -> Attempt {
@@ -157,11 +184,17 @@ extension Audit {
         if challenge.isAggregate { result.bySums += asked.count } else { result.byChunkProof += asked.count }
         var changes: [ReplicaChange] = []
         var trashed: [Replica] = []
+        let numbers = try await context.catalog.numbers(of: asked.map(\.chunk))
+        // One moment for all, so that they stand alike and share a row.
+        var terms = context.terms
         for replica in asked {
+            if let number = numbers[replica.chunk] {
+                terms.draw = AuditSchedule.draw(forChunk: number, at: terms.now, secret: context.auditSecret)
+            }
             let answer = answers[replica.chunk]
             let given = challenge.evidence(replica.chunk, answer, expires: expires)
             let evidence = isWrong && given == .proof ? .wrongProof : given
-            changes.append(judge(replica, evidence))
+            changes.append(judge(replica, evidence, terms))
             if !replica.state.counts, evidence == .excuse { excuse(node.id) }
             guard evidence == .proof, case .proof(_, let standing) = answer else { continue }
             result.provenBytes += Int64(sizes[replica.chunk, default: 0])

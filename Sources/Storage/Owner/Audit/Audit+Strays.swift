@@ -1,29 +1,58 @@
 import QuloudCore
+import QuloudCrypto
+import QuloudRuntime
 
-/// Chunks that a node keeps and no book tells of: they would make every sum wrong.
+/// Chunks that a node keeps and no book tells of, as a crash or a recovery leaves them. They would use up the quota until
+/// their leases end.
 extension Audit {
-    /// What is not found in time, the next audit finds.
-    func releaseStrays(at node: NodeID, behind start: ChunkID?, upTo end: ChunkID?) async throws {
+    /// Nobody could otherwise be kept from making up names for ever. More are found by the next audit.
+    private static let strangersMax = 1 << 20
+
+    func releaseStrays() async throws {
         // A holder that was not asked may keep the head that shows this catalog to be old.
         guard result.unasked.isEmpty else { return }
-        var (position, strangers) = (start, 0)
-        let deadline = context.time.uptime + Self.asideMax
-        while case .content(.names(let names, let isAll)) = try await ask(node, .names, freshRun(behind: position)) {
-            let here = names.filter { name in end.map { name <= $0 } ?? true }
-            let replicas = try await context.catalog.replicas(of: here)
-            let released = try await context.catalog.stock(
-                at: node, after: position, before: Timestamp(milliseconds: .min), limit: StockResponse.namesMax)
-            let known = Set(released.map(\.chunk)).union(replicas.filter { $0.value.contains { $0.node == node } }.keys)
-            let unknown = here.filter { !known.contains($0) }
-            let strays = try await settled(unknown)
-            if !strays.isEmpty, strays.count <= Limits.batchMax {
-                try await release(strays: strays, at: node)
+        let pending = try await context.catalog.pendingReleases()
+        for holder in try await context.catalog.summary().byNode
+        where answering.contains(holder.node.id) && holder.replicas.counting >= context.settings.largeFrom {
+            let known = holder.replicas.counting + pending[holder.node.id, default: PendingReleases()].copies
+            do {
+                try await releaseStrays(at: holder, namesMax: known + Self.strangersMax)
+            } catch is OutOfReach {
+                return leaveUnasked(holder.node.id)
             }
-            strangers += strays.count
-            guard context.time.uptime < deadline, here.count == names.count,
-                StockPace.leadOn(names, isAll: isAll, behind: position, strangers: strangers)
-            else { return }
-            position = names.last
+        }
+    }
+
+    private func releaseStrays(at holder: NodeSummary, namesMax: Int) async throws {
+        let node = holder.node.id
+        let wish: StockRequest.Wish = holder.profile?.has(.packs) == true ? .storedNames : .names
+        var (position, count) = (ChunkID?.none, 0)
+        while count < namesMax, case .names(let names, let isAll)? = try await ask(node, wish, after: position) {
+            let replicas = try await context.catalog.replicas(of: names)
+            let unlisted = names.filter { !replicas[$0, default: []].contains { $0.node == node } }
+            let pending = try await context.catalog.arePending(unlisted, at: node)
+            let strays = try await settled(unlisted.filter { !pending.contains($0) })
+            for start in stride(from: 0, to: strays.count, by: Limits.batchMax) {
+                try await release(strays: Array(strays[start...].prefix(Limits.batchMax)), at: node)
+            }
+            guard !isAll, names.count == StockResponse.namesMax else { return }
+            (position, count) = (names.last, count + names.count)
+        }
+    }
+
+    /// Nil if the node does not answer.
+    private func ask(
+        _ node: NodeID, _ wish: StockRequest.Wish, after position: ChunkID?
+    ) async throws -> StockResponse.Content? {
+        let start = context.time.uptime
+        do {
+            return try await context.peers.answer(from: node, .prove, timeout: .seconds(60)) {
+                StockRequest(wish, context: $0, seed: Bytes32(), after: position).encoded
+            } accept: {
+                try? StockResponse.verified(Array($0), from: node, request: $1)
+            }?.content
+        } catch  where context.isOutOfReach(error, askedAt: start) {
+            throw OutOfReach()
         }
     }
 

@@ -34,8 +34,10 @@ package actor Audit {
     private let isFromSource: Bool
     var rule: ProofRule
 
-    /// Replicas planned at once, and taken by one run over those that are due.
-    private static let pageSize = 384
+    /// Replicas planned at once.
+    static let pageSize = 384
+    /// A run over what is due begins no new page after so long.
+    private static let round: Duration = .seconds(60)
     /// A look around is good for runs over what is due for so long.
     private static let rollAge: Duration = .seconds(60)
     /// How long one node is asked one thing after the other while all others wait.
@@ -66,22 +68,14 @@ package actor Audit {
         rule = ProofRule(fromSource: isFromSource, newReplicas: try await newReplicas())
         switch scope {
         case .all(let node):
-            if wanted == nil { try await foresee(on: node) }
-            let takesStock = wanted == nil && rule.allowsFullAudit
-            let done = takesStock ? try await takeStock(at: try await largeNodes(node)) : []
-            var position: (chunk: ChunkID, node: NodeID)?
-            while true {
-                let page = try await context.catalog.replicas(after: position, on: node, limit: Self.pageSize)
-                guard let last = page.last else { break }
-                try await audit(page.filter { (wanted?($0.chunk) ?? true) && !done.contains($0.node) })
-                position = (last.chunk, last.node)
-            }
+            try await auditAll(on: node, only: wanted, resumes: wanted == nil && !isFromSource)
             try await auditReturned(present.filter { node == nil || $0 == node }, only: wanted)
-            if wanted == nil { try await StoreCheck(context).run(answering, audited: answering) }
+            guard wanted == nil else { break }
+            try await StoreCheck(context).run(answering, audited: answering)
+            try await releaseStrays()
         case .due:
             isScheduled = true
-            try await takeStockThatIsDue()
-            try await audit(try await due())
+            _ = try await nodes.keys.sorted().concurrently { try await self.auditDue(on: $0) }
         case .sample(let count):
             for start in stride(from: 0, to: count, by: Self.pageSize) {
                 let positions = (start..<min(start + Self.pageSize, count)).map { _ in context.entropy.unit() }
@@ -122,8 +116,6 @@ package actor Audit {
         let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
         if isDue { return true }
         let here = context.attendance.roll(since: uptime - RollCall.every * 2)?.present ?? []
-        let runs = try await Self.runs(in: context.catalog).filter { !$0.value.hasEnded && !resting.contains($0.key) }
-        if runs.contains(where: { here.contains($0.key) }) { return true }
         for node in here.subtracting(context.attendance.excused(at: uptime)).sorted() {
             let lost = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: 1)
             if !lost.isEmpty { return true }
@@ -173,26 +165,23 @@ package actor Audit {
 
     func isUnasked(_ node: NodeID) -> Bool { result.unasked[node] != nil }
 
-    /// What is due on nodes that are there, and what was lost by the silence of nodes that are back; one page in all.
-    private func due() async throws -> [Replica] {
-        let (runs, now) = (try await Self.runs(in: context.catalog), context.time.now)
-        let here = nodes.keys.filter { !silent.contains($0) }.sorted()
-        let waiting = try await context.catalog.nextAudits().filter { here.contains($0.key) && $0.value <= now }
-        var found: [Replica] = []
-        for (node, _) in waiting.sorted(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let share = min(max(16, Self.pageSize / waiting.count), Self.pageSize - found.count)
-            if let run = runs[node], !run.hasEnded {
-                found += try await context.catalog.doubtsDue(after: run.opened, by: now, on: node, limit: share)
-            } else {
-                found += try await context.catalog.replicasDue(by: now, on: node, limit: share)
+    /// What is due on a node, and then what was lost by its silence. Each node goes at its own pace for a while.
+    private func auditDue(on node: NodeID) async throws {
+        let end = context.time.uptime + Self.round
+        var previous: ReplicaID?
+        while !silent.contains(node), context.time.uptime < end {
+            // Little more than one question's worth for a slow node, so that the others need not wait for long.
+            let isSlow = ProofQuestion.batchBytes(at: node, in: context) < context.settings.auditBatchBytes
+            let limit = isSlow ? max(4, ProofQuestion.batchBytes(at: node, in: context) >> 19) : Self.pageSize
+            var page = try await context.catalog.replicasDue(by: context.time.now, on: node, limit: limit)
+            if page.isEmpty, present.contains(node), !context.attendance.excused(at: context.time.uptime).contains(node)
+            {
+                page = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: limit)
             }
+            guard let first = page.first, first.id != previous else { return }
+            previous = first.id
+            try await audit(page)
         }
-        let excused = context.attendance.excused(at: context.time.uptime)
-        for node in here where found.count < Self.pageSize && present.contains(node) && !excused.contains(node) {
-            found += try await context.catalog.replicasLostBySilence(
-                on: node, after: nil, limit: Self.pageSize - found.count)
-        }
-        return found
     }
 
     // MARK: Consequences
@@ -235,8 +224,8 @@ package actor Audit {
             })
     }
 
-    func judge(_ replica: Replica, _ evidence: LossRule.Evidence) -> ReplicaChange {
-        let verb = LossRule.verb(for: replica, evidence, context.terms)
+    func judge(_ replica: Replica, _ evidence: LossRule.Evidence, _ terms: LossRule.Terms? = nil) -> ReplicaChange {
+        let verb = LossRule.verb(for: replica, evidence, terms ?? context.terms)
         switch evidence {
         case .proof: result.valid += 1
         case .excuse: if case .lose = verb {} else { result.undecided += 1 }

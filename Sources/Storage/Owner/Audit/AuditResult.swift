@@ -29,8 +29,6 @@ package struct AuditResult: Sendable, Equatable {
     /// Nodes without a link while the broker was away, with the replicas that this audit would have challenged.
     package var unasked: [NodeID: Int] = [:]
     package var wasBrokerAway = false
-    /// How far nodes came that take days for all that they keep: they go on without anybody waiting for them.
-    package var slow: [NodeID: Double] = [:]
     /// Surplus of nodes that had been given up and came back: they may let it go.
     package var released = 0
     /// Reference copies made again from the owner's files.

@@ -101,10 +101,18 @@ struct Challenge: Sendable {
     /// - Parameter isPatient: waits as long as a node may read.
     func ask(isPatient: Bool = false) async throws -> Answered {
         let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
+        let (paces, start) = (context.paces.proving, context.time.uptime)
+        let usual = ProofQuestion.patience(forReading: bytes)
+        let learnt = paces.isKnown(node.id) ? paces.allowance(for: bytes, at: node.id) : .zero
         let question = ProofQuestion(
             node: node.id, seed: seed, chunks: chunks.map(\.id), keys: keys, wantsSums: proofs != nil,
-            patience: isPatient ? ProofQuestion.longPatience : ProofQuestion.patience(forReading: bytes))
+            patience: isPatient ? ProofQuestion.longPatience : min(usual + learnt, ProofQuestion.longPatience))
         guard let answer = try await question.ask(by: context) else { return .silent }
+        // A short time is mostly the way there and back, or a disk that woke up.
+        let read = chunks.filter { answer.isProof(of: $0.id) }.reduce(0) { $0 + $1.sealedSize }
+        if paces.isKnown(node.id) || context.time.uptime - start > usual {
+            paces.end(paces.begin(read, at: node.id, now: start), at: node.id, now: context.time.uptime)
+        }
         return holds(answer)
             ? .answers(answer.given, expires: answer.expires) : .wrongSums(answer.given, expires: answer.expires)
     }

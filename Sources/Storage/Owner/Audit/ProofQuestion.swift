@@ -27,6 +27,12 @@ struct ProofQuestion: Sendable {
         min(.seconds(10) + .milliseconds(bytes / 4000), longPatience)
     }
 
+    /// How much one question asks of a node: what it reads in half a minute, if that is known to be less than usual.
+    static func batchBytes(at node: NodeID, in context: OwnerContext) -> Int {
+        let usual = context.settings.auditBatchBytes
+        return context.paces.proving.speed(at: node).map { max(1, Int(min($0 * 30, Double(usual)))) } ?? usual
+    }
+
     /// Splits chunks into as many questions as it takes. A batch ends with the chunk that brings it to `bytesMax`.
     static func batches<Chunk>(of chunks: [Chunk], bytesMax: Int, size: (Chunk) -> Int) -> [[Chunk]] {
         var batches: [[Chunk]] = []

@@ -28,9 +28,6 @@ struct ProofRule: Sendable {
         unseen = newReplicas
     }
 
-    /// Whether a large holder may prove all its replicas at once, without lists.
-    var allowsFullAudit: Bool { !isFromSource }
-
     /// The replicas that get a per-chunk proof if their source is unchanged. All others get an aggregate proof.
     /// - Parameter draw: uniform in `0 ..< 1`. It is called once per chunk, so that holders' samples overlap and one
     ///   encryption serves several of them.

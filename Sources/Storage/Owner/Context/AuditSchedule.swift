@@ -1,11 +1,28 @@
 import QuloudCore
+import QuloudCrypto
 
 /// When replicas are challenged. Each is due at a moment drawn at random from the second half of its covering period: the
 /// load spreads evenly, no node can tell when it is asked, and nothing goes unproved for longer than the period.
 package enum AuditSchedule {
     /// - Parameter draw: uniform in `0 ..< 1`.
-    package static func next(after proof: Timestamp, cover: Duration, draw: Double) -> Timestamp {
-        proof.advanced(by: cover * (0.5 + 0.45 * min(max(draw, 0), 1)))
+    package static func next(after proof: Timestamp, cover: Duration, draw: Double, in hour: DailyHour? = nil)
+        -> Timestamp
+    {
+        let due = proof.advanced(by: cover * (0.5 + 0.45 * min(max(draw, 0), 1)))
+        // Earlier and never later, so that the period holds however long the day's audits take.
+        guard let hour, cover >= DailyHour.day * 4 else { return due }
+        return hour.lastStart(by: due)
+    }
+
+    /// The draw for a chunk that is proved today. Neighbours get the same, so they stay due together and share a row.
+    /// - Parameter secret: keeps holders from knowing the day.
+    static func draw(forChunk number: Int, at now: Timestamp, secret: Bytes32) -> Double {
+        var writer = WireWriter()
+        writer.put(secret)
+        writer.put(Int64(number >> 6))
+        writer.put(now.milliseconds / DailyHour.day.wholeMilliseconds)
+        let bits = SHA256.hash(writer.bytes).withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
+        return Double(bits >> 11) * 0x1p-53
     }
 
     /// A receipt is a promise, made by somebody who may have stored nothing: whoever made it is asked for a proof within minutes,

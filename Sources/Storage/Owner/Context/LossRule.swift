@@ -24,6 +24,7 @@ package enum LossRule {
         package var grace: Duration
         /// Uniform in `0 ..< 1`.
         package var draw: Double
+        package var hour: DailyHour?
     }
 
     package static func verb(for replica: Replica, _ evidence: Evidence, _ terms: Terms) -> ReplicaChange.Verb {
@@ -31,7 +32,8 @@ package enum LossRule {
         switch evidence {
         case .proof:
             return .prove(
-                at: terms.now, next: AuditSchedule.next(after: terms.now, cover: terms.cover, draw: terms.draw))
+                at: terms.now,
+                next: AuditSchedule.next(after: terms.now, cover: terms.cover, draw: terms.draw, in: terms.hour))
         case .wrongProof: return .lose(.refuted, at: terms.now)
         case .denial: return .lose(replica.leaseUntil < terms.now ? .expired : .admitted, at: terms.now)
         case .damage: return .lose(.damaged, at: terms.now)

@@ -17,6 +17,8 @@ package final class OwnerContext: Sendable {
     package let broker: BrokerWatch
     /// What is known of the links of nodes.
     package let paces: Paces
+    /// For `AuditSchedule.draw`.
+    let auditSecret: Bytes32
     package let time: any TimeSource
     package let entropy: any Entropy
     package let settings: OwnerSettings
@@ -40,7 +42,6 @@ package final class OwnerContext: Sendable {
     /// It reads what somebody else shares.
     let isReader: Bool
     package let releaseLock: ReleaseLock
-    let censuses: CensusCache
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
@@ -53,7 +54,6 @@ package final class OwnerContext: Sendable {
         isReader = false
         destination = nil
         releaseLock = ReleaseLock()
-        censuses = CensusCache()
         self.keys = keys
         vaults = Vaults(keys, catalog: catalog, time: time, entropy: entropy)
         self.catalog = catalog
@@ -67,6 +67,7 @@ package final class OwnerContext: Sendable {
         self.limits = limits ?? .none(time)
         clock = FabricClock(time)
         paces = Paces()
+        auditSecret = entropy.bytes32()
         broker = BrokerWatch()
         self.attendance = attendance
         self.links = links
@@ -88,13 +89,13 @@ package final class OwnerContext: Sendable {
         self.catalog = catalog
         isReader = scratch != nil || other.isReader
         releaseLock = other.releaseLock
-        censuses = scratch == nil ? other.censuses : CensusCache()
         self.fabric = export?.fabric ?? fabric ?? other.fabric
         (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
         broker = other.broker
         limits = export == nil ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
         destination = export?.node ?? other.destination
         paces = other.paces
+        auditSecret = other.auditSecret
         self.silence = silence
         told = scratch == nil ? other.told : ToldPieces()
         seenLeases = scratch == nil ? other.seenLeases : SeenLeases()
@@ -110,10 +111,18 @@ package final class OwnerContext: Sendable {
     }
 
     /// What evidence is judged by, as of now.
+    /// Whether routine work that is not overdue has to wait for the daily hour.
+    package var isQuietTime: Bool { settings.dailyHour?.contains(time.now) == false }
+
+    /// By when routine work must have become due to be done now.
+    package func routineDeadline(_ now: Timestamp) -> Timestamp {
+        isQuietTime ? now.advanced(by: .zero - DailyHour.overdue) : now
+    }
+
     var terms: LossRule.Terms {
         LossRule.Terms(
             now: time.now, cover: settings.coverWithin, retryAfter: settings.retryAfter, grace: settings.grace,
-            draw: entropy.unit())
+            draw: entropy.unit(), hour: settings.dailyHour)
     }
 
     /// By how much this machine's clock is ahead of the broker's, as `ClockRule.lead`.
@@ -184,6 +193,8 @@ package final class OwnerContext: Sendable {
 package struct Paces: Sendable {
     package let taking = NodePaces()
     package let giving = NodePaces()
+    /// How fast nodes read for proofs.
+    let proving = NodePaces()
 }
 
 package struct OwnerSettings: Sendable {
@@ -199,6 +210,7 @@ package struct OwnerSettings: Sendable {
     package var guardFor: Duration = .seconds(30 * 86_400)
     package var cutting = Cutting.content
     package var chunkSizes = ChunkSizes.standard
+    package var manifestSizes = ChunkSizes.manifest
     package var compressionLevel = 3
     /// Bytes of plaintext and sealed chunks in memory at once.
     package var memoryMax = 44 << 20
@@ -213,8 +225,10 @@ package struct OwnerSettings: Sendable {
     /// Friends are to worry when they hear nothing of this owner for so long; zero for never.
     package var missedAfter = Duration.zero
     package var auditBatchBytes = 64 << 20
-    /// Copies at a node from which on it goes through all of them, and is not asked for lists.
-    package var stockFrom = Limits.batchMax
+    /// Copies at a node from which on an audit of everything saves its place, and also looks for strays there.
+    package var largeFrom = Limits.batchMax
+    /// When routine work is done; nil for any time.
+    package var dailyHour: DailyHour?
     /// How long the broker may be away, or unable to work, before an operation is given up.
     package var brokerPatience: Duration = .seconds(600)
     /// How long a process that does not wait for the broker waits for a link to return, once it has lost all of them.

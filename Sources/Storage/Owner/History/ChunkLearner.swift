@@ -4,7 +4,9 @@ import QuloudCrypto
 /// Brings chunks into the catalog that are known from manifests only, with the holders that say they have them.
 actor ChunkLearner {
     private let context: OwnerContext
-    private var known: Set<ChunkID> = []
+    /// By number, since there may be millions.
+    private var known = ChunkSet()
+    private var count = 0
     private var missing = 0
     private var replicas = 0
     private let holders: Set<NodeID>
@@ -21,11 +23,14 @@ actor ChunkLearner {
         self.isForNews = isForNews
     }
 
-    var counts: (known: Int, missing: Int, replicas: Int) { (known.count, missing, replicas) }
+    var counts: (known: Int, missing: Int, replicas: Int) { (count, missing, replicas) }
 
     /// - Parameter pieces: of those that lie in pieces.
     func learn(_ refs: [ChunkRef], purpose: ChunkPurpose, pieces: [PieceList] = []) async throws {
-        var fresh = refs.filter { known.insert($0.id).inserted }
+        let numbers = try await context.catalog.numbers(of: refs.map(\.id))
+        var seen: Set<ChunkID> = []
+        var fresh = refs.filter { numbers[$0.id].map(known.contains) != true && seen.insert($0.id).inserted }
+        count += fresh.count
         if isForNews {
             let there = try await context.catalog.chunks(fresh.map(\.id))
             fresh.removeAll { there[$0.id]?.isThere == true }
@@ -40,6 +45,7 @@ actor ChunkLearner {
             batch.append(chunk)
         }
         if !batch.isEmpty { try await learn(batch) }
+        known.formUnion(ChunkSet(try await context.catalog.numbers(of: Array(seen)).values))
     }
 
     /// All that a snapshot needs.
@@ -48,20 +54,39 @@ actor ChunkLearner {
         let reader = ManifestReader(context)
         try await learn([snapshot.manifest], purpose: .metadata)
         try await keep([snapshot.manifest])
-        let parts = try await reader.root(of: snapshot).parts
-        try await learn(parts.flatMap(\.self), purpose: .metadata)
-        for part in parts {
-            try await keep(part)
-            let (records, pieces) = try await reader.content(of: part)
-            try await learn(records.flatMap { $0.segments.map(\.chunk) }, purpose: .data, pieces: pieces)
+        let root = try await reader.root(of: snapshot)
+        try await learn(root.chunks, purpose: .metadata)
+        try await keep(root.nodes)
+        // Several at a time: each costs a round trip, and so does the search for its chunks.
+        for start in stride(from: 0, to: root.parts.count, by: 8) {
+            let parts = Array(root.parts[start...].prefix(8))
+            // One that is lost must not hide those before it.
+            try? await keep(Array(parts.joined()))
+            var (refs, pieces) = ([ChunkRef](), [PieceList]())
+            do {
+                for part in parts {
+                    try await keep(part)
+                    let content = try await reader.content(of: part)
+                    refs += content.records.flatMap { $0.segments.map(\.chunk) }
+                    pieces += content.pieces
+                }
+            } catch let error as ChunkUnavailable {
+                try await learn(refs, purpose: .data, pieces: pieces)
+                throw error
+            }
+            try await learn(refs, purpose: .data, pieces: pieces)
         }
     }
 
     /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
     private nonisolated func keep(_ manifest: [ChunkRef]) async throws {
         guard !context.isReader else { return }
-        for ref in manifest where try await context.catalog.sealed(ref.id) == nil {
-            try await context.catalog.keepSealed(try await ChunkFetcher(context).sealed(ref.handle).bytes, of: ref.id)
+        for start in stride(from: 0, to: manifest.count, by: 8) {
+            _ = try await Array(manifest[start...].prefix(8)).concurrently { [context] ref in
+                guard try await context.catalog.sealed(ref.id) == nil else { return }
+                try await context.catalog.keepSealed(
+                    try await ChunkFetcher(context).sealed(ref.handle).bytes, of: ref.id)
+            }
         }
     }
 
@@ -70,7 +95,8 @@ actor ChunkLearner {
         let now = context.clock.now
         try await context.catalog.prepare(batch.map { $0.prepared(context.settings, at: now) })
         let held = found.sorted { $0.key < $1.key }.flatMap(\.value)
-        var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, context: context) }
+        let reception = Reception(context)
+        var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, reception) }
         accepted += try await taken(outOfTrash: held.filter(\.receipt.isOfTrash))
         for chunk in batch where chunk.liesInPieces { chunk.keepOneEach(&accepted) }
         if !accepted.isEmpty { try await context.catalog.record(accepted) }
@@ -88,7 +114,7 @@ actor ChunkLearner {
                 let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
                 let answers = try await NodeRequests(context).renew(chunks, at: node).answers
                 taken += zip(mine, answers).compactMap { signed, answer in
-                    answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, context: context) }
+                    answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
                 }
             } catch let error as FabricError where !error.isOfBroker {
                 try Task.checkCancellation()

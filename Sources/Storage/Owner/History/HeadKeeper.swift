@@ -180,7 +180,9 @@ package struct HeadKeeper: Sendable {
         let shares = try await context.vaults.all().shares
         var found: Set<ChunkHandle> = []
         // From anywhere to the end, then from the beginning.
-        let anywhere = (chunk: ChunkID(context.entropy.bytes32()), node: NodeID(Bytes32()))
+        let number = Int(context.entropy.unit() * Double(try await context.catalog.lastChunkNumber()))
+        let drawn = try await context.catalog.chunks(numberedAfter: number, limit: 1).first
+        let anywhere = drawn.map { (chunk: $0.id, node: NodeID(Bytes32())) }
         for start in [anywhere, nil] {
             var position = start
             for _ in 0..<Self.pagesMax where found.count < Limits.headVouchersMax {

@@ -4,9 +4,14 @@ import QuloudCore
 /// the chunk in its trash at least.
 package struct RenewLeases: Sendable {
     private let context: OwnerContext
-    private static let batch = 256
+    private static let batch = Limits.batchMax
 
-    package init(_ context: OwnerContext) { self.context = context }
+    private let isRoutine: Bool
+
+    /// - Parameter isRoutine: leaves for the daily hour what can wait for it.
+    package init(_ context: OwnerContext, isRoutine: Bool = false) {
+        (self.context, self.isRoutine) = (context, isRoutine)
+    }
 
     /// Renews what ends within half a lease, or ended, or whose guard is half over, of every node as fast as it answers; those that
     /// still run come first.
@@ -45,10 +50,12 @@ package struct RenewLeases: Sendable {
         let now = context.clock.now
         let lease = min(context.settings.lease, Limits.leaseMax)
         let guardFor = min(context.settings.guardFor, lease)
-        let soon = now.advanced(by: guardFor > .zero ? max(lease / 2, lease - guardFor / 2) : lease / 2)
+        let renewedAfter = guardFor > .zero ? guardFor / 2 : lease / 2
+        let canWait = isRoutine && renewedAfter >= DailyHour.overdue * 2
+        let soon = (canWait ? context.routineDeadline(now) : now).advanced(by: lease - renewedAfter)
         var sum = Renewal()
         // A node that grants less than it was asked for must not be asked again and again.
-        var asked: Set<ChunkID> = []
+        var asked = ChunkSet()
         for (start, end) in [(now, soon), (Timestamp(milliseconds: .min), now)] {
             var position: (end: Timestamp, chunk: ChunkID)?
             while true {
@@ -56,7 +63,10 @@ package struct RenewLeases: Sendable {
                 let page = try await context.catalog.replicasExpiring(
                     from: start, before: end, on: node, after: position, limit: Self.batch)
                 guard let last = page.last else { break }
-                let open = page.filter { asked.insert($0.chunk).inserted }
+                let numbers = try await context.catalog.numbers(of: page.map(\.chunk))
+                // In order of id, which tells the holder nothing of files.
+                let open = page.filter { numbers[$0.chunk].map(asked.contains) == false }.sorted { $0.chunk < $1.chunk }
+                asked.formUnion(ChunkSet(numbers.values))
                 if !open.isEmpty {
                     guard let count = try await renew(open, at: node) else { return sum }
                     sum = sum + Renewal(renewed: count, refused: open.count - count)

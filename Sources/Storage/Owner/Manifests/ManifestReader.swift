@@ -8,12 +8,28 @@ package struct ManifestReader: Sendable {
 
     package init(_ context: OwnerContext) { (self.context, fetcher) = (context, ChunkFetcher(context)) }
 
+    /// With the parts that hold the records, however deep they lie.
     package func root(of snapshot: Snapshot) async throws -> ManifestRoot {
         do {
-            return try ManifestRoot(encoded: Array(try await fetcher.open(snapshot.manifest).bytes))
+            var root = try ManifestRoot(encoded: Array(try await fetcher.open(snapshot.manifest).bytes))
+            while root.depth > 0 { root.descend(to: try await children(of: Array(root.parts.joined()))) }
+            return root
         } catch let error as WireError {
             throw ManifestError(error)
         }
+    }
+
+    private func children(of nodes: [ChunkRef]) async throws -> [[ChunkRef]] {
+        var children: [[ChunkRef]] = []
+        for start in stride(from: 0, to: nodes.count, by: 8) {
+            let some = try await Array(nodes[start...].prefix(8)).concurrently { [fetcher] in
+                try ManifestNode(encoded: Array(try await fetcher.open($0).bytes))
+            }
+            children += some.flatMap(\.children)
+            // Nodes that name each other over and over could otherwise fill any memory.
+            guard children.count <= Limits.manifestPartsMax else { throw ManifestError.damaged }
+        }
+        return children
     }
 
     /// Hands over the records in order, in batches.

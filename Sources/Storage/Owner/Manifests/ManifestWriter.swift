@@ -78,6 +78,7 @@ package actor ManifestWriter {
     /// What others are given who read it.
     private let grant: ReadGrant?
     private let cutter: Cutter
+    private let isFlat: Bool
     private static let listsMax = 32
     private var pending: [Item] = []
     private var stream = Stream()
@@ -91,11 +92,16 @@ package actor ManifestWriter {
     /// Those that the entries belong to, or that their ACLs name.
     private(set) var accounts: [AccountKind: Set<UInt32>] = [:]
 
-    package init(stage: SealingStage, catalog: any ChunkCatalog & FileCache, grant: ReadGrant? = nil) {
+    package init(
+        stage: SealingStage, catalog: any ChunkCatalog & FileCache, grant: ReadGrant? = nil, isFlat: Bool = false
+    ) {
         self.stage = stage
         self.catalog = catalog
         self.grant = grant
-        cutter = Cutter(.content, gear: GearTable(key: stage.vault.chunking))
+        // A share is written once, and its reader may have an older version.
+        self.isFlat = isFlat
+        cutter = Cutter(
+            .content, gear: GearTable(key: stage.vault.chunking), sizes: isFlat ? .standard : stage.manifestSizes)
     }
 
     package func add(_ items: [Item]) async throws {
@@ -125,7 +131,8 @@ package actor ManifestWriter {
         try await cut(isEnd: true)
         try await applyChanges()
         try await keepLists()
-        let root = ManifestRoot.naming(databases, parts: try await parts(), annex: annex).encoded
+        let (top, depth) = try await tree(over: parts())
+        let root = ManifestRoot.naming(databases, parts: top, annex: annex, depth: depth).encoded
         guard root.count <= SealedChunk.plainSizeMax, (try? ManifestRoot(encoded: root)) != nil else {
             throw ManifestError.tooLarge
         }
@@ -147,6 +154,21 @@ package actor ManifestWriter {
         try await write(pending.count)
         try await applyChanges()
         return (try await parts(), Set(stream.chunks.map(\.chunk.id)).sorted())
+    }
+
+    /// Stores levels of nodes until the root can name the last one.
+    private func tree(over parts: [[ChunkRef]]) async throws -> (top: [[ChunkRef]], depth: Int) {
+        guard parts.count <= Limits.manifestPartsMax else { throw ManifestError.tooLarge }
+        var (level, depth) = (parts, 0)
+        while level.count > ManifestNode.flatMax, !isFlat {
+            var slots: [ChunkSlot] = []
+            for node in ManifestNode.nodes(over: level) {
+                slots.append(try await stage.submit(node.encoded[...], source: [], purpose: .metadata))
+            }
+            (level, depth) = ([], depth + 1)
+            for slot in slots { level.append([try await slot.value().ref]) }
+        }
+        return (level, depth)
     }
 
     private func parts() async throws -> [[ChunkRef]] {

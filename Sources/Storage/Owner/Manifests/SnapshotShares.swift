@@ -29,7 +29,9 @@ package struct SnapshotShares: Sendable {
                 share.plainBytes += Int64(ref.plainSize)
             }
             note(snapshot.manifest)
-            for part in try await reader.root(of: snapshot).parts {
+            let root = try await reader.root(of: snapshot)
+            root.nodes.forEach(note)
+            for part in root.parts {
                 guard let first = part.first, !seen.contains(first.id) else { continue }
                 part.forEach(note)
                 for record in try await reader.records(in: part) { record.segments.forEach { note($0.chunk) } }

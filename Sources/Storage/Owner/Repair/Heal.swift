@@ -146,14 +146,15 @@ package struct Heal: Sendable {
         var bytes: Int64 { if case .leaving(_, let bytes) = self { bytes } else { .max } }
         var isLast: Bool { if case .belowQuorum(true) = self { true } else { false } }
 
-        /// In order of their ids, after the given one.
+        /// In the catalog's order, after the given one.
         func page(after position: ChunkID?, of catalog: any OwnerCatalog) async throws(CatalogError) -> [CatalogChunk] {
             switch self {
             case .belowQuorum: return try await catalog.chunksBelowQuorum(after: position, limit: Heal.pageSize)
             case .leaving(let node, _), .offSite(let node):
                 let copies = try await catalog.replicas(
                     after: position.map { ($0, node) }, on: node, limit: Heal.pageSize)
-                return try await catalog.chunks(copies.map(\.chunk)).values.sorted { $0.id < $1.id }
+                let chunks = try await catalog.chunks(copies.map(\.chunk))
+                return copies.compactMap { chunks[$0.chunk] }
             }
         }
     }

@@ -23,7 +23,9 @@ package struct RaiseRedundancy: Sendable {
     private func raise(_ snapshot: Snapshot, besides seen: inout Set<[ChunkRef]>) async throws {
         let (reader, copies) = (ManifestReader(context), context.settings.copies)
         try await context.catalog.raiseQuorum(of: [snapshot.manifest.id], to: copies)
-        for part in try await reader.root(of: snapshot).parts where seen.insert(part).inserted {
+        let root = try await reader.root(of: snapshot)
+        try await context.catalog.raiseQuorum(of: root.nodes.map(\.id), to: copies)
+        for part in root.parts where seen.insert(part).inserted {
             try Task.checkCancellation()
             try await context.catalog.raiseQuorum(of: reader.chunks(in: part) + part.map(\.id), to: copies)
         }

@@ -43,7 +43,8 @@ struct UnlistedCopies {
             return !receipt.isOfTrash && receipt.agreementKey.isUsable
                 && !known[receipt.chunk, default: []].contains { $0.node == receipt.node }
         }
-        let claims = Dictionary(grouping: news.map { AcceptedReplica($0, context: context) }, by: \.node.id)
+        let reception = Reception(context)
+        let claims = Dictionary(grouping: news.map { AcceptedReplica($0, reception) }, by: \.node.id)
         return Array(claims.values.sorted { $0.count > $1.count }.prefix(Self.nodesMax))
     }
 

@@ -78,7 +78,9 @@ package struct HolderService: Sendable {
         try? await context.time.sleep(for: Self.expireEvery)
         var reported = 0
         await repeating("removing expired chunks", "deleting expired chunks", every: Self.expireEvery) {
-            let swept = try await ExpireLeases(context).sweep()
+            let leases = ExpireLeases(context)
+            guard try await leases.isUrgent() || !isQuietTime else { return }
+            let swept = try await leases.sweep()
             let reclaimed = context.counters.values.reclaimed
             let removed = swept + reclaimed - reported
             reported = reclaimed
@@ -90,11 +92,13 @@ package struct HolderService: Sendable {
         }
     }
 
+    private var isQuietTime: Bool { context.settings.dailyHour?.contains(context.time.now) == false }
+
     private func scrub() async {
         let scrub = Scrub(context)
         try? await context.time.sleep(for: Self.scrubEvery)
         await repeating("scrubbing", "the scrub", every: Self.scrubEvery) {
-            let damaged = try await scrub.advance(by: Self.scrubEvery, within: scrubWithin)
+            let damaged = try await scrub.step(after: Self.scrubEvery, within: scrubWithin)
             if damaged > 0 {
                 logger.tell(
                     .scrubFound, "the scrub found \(Wording.count(damaged, "damaged or missing chunk"))",

@@ -27,6 +27,7 @@ package actor OwnerSchedule {
     private var nextSample: Duration
     private var nextDueAudit: Duration = .zero
     private var prunedAt: Timestamp?
+    private var hasPublishedHead = false
     /// Work that was cancelled, by its name, with the uptime at which it may start again.
     private var postponed: [String: Duration] = [:]
     /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
@@ -78,17 +79,17 @@ package actor OwnerSchedule {
     private func keepAlive() async {
         let tasks: [PeriodicTask] = [
             PeriodicTask("looking around", title: "the check for online holders", every: RollCall.every) { _ in
-                _ = try await self.owner.lookAround()
+                _ = try await self.owner.lookAround(isRoutine: true)
             },
             PeriodicTask("renewal of leases", title: "lease renewal", after: .seconds(60), every: Self.hour) { _ in
-                _ = try await self.owner.renewLeases()
+                _ = try await self.owner.renewLeases(isRoutine: true)
             },
             PeriodicTask(
                 "releasing of chunks", title: "the release of pruned chunks", after: .seconds(90), every: Self.hour
-            ) { _ in _ = try await self.owner.release() },
+            ) { _ in _ = try await self.owner.release(isRoutine: true) },
             PeriodicTask(
                 "publishing of the head", title: "the upload of the catalog head", after: .seconds(60), every: Self.hour
-            ) { _ in try await self.owner.publishHead() },
+            ) { _ in try await self.publishHead() },
             PeriodicTask(
                 "asking of witnesses", title: "the check with witnesses", after: .seconds(75), every: .seconds(60)
             ) { _ in try await self.owner.askWitnesses() },
@@ -99,6 +100,11 @@ package actor OwnerSchedule {
                 await owner.extensions.running.follow { await self.run($0.flatMap { $0.periodicTasks(of: owner) }) }
             }
         }
+    }
+
+    private func publishHead() async throws {
+        try await owner.publishHead(isRoutine: hasPublishedHead)
+        hasPublishedHead = true
     }
 
     private func run(_ tasks: [PeriodicTask]) async {
@@ -164,7 +170,9 @@ package actor OwnerSchedule {
         var rule = RetryRule()
         while !Task.isCancelled {
             await attempt(what, title, &rule, work)
-            try? await context.time.sleep(for: rule.pause(usual: pause))
+            // Everything begins with the daily hour, so that the disks can sleep again early.
+            let untilHour = context.settings.dailyHour.map { $0.time(untilNextAfter: context.time.now) + Self.tick }
+            try? await context.time.sleep(for: min(rule.pause(usual: pause), untilHour ?? DailyHour.day * 400))
         }
     }
 
@@ -262,7 +270,7 @@ package actor OwnerSchedule {
             uniquingKeysWith: { $1 })
         for snapshot in try await owner.newestOfEachSet() {
             if let at = last[snapshot.notes.set].flatMap(\.self),
-                context.time.now.since(at) < context.settings.drillWithin / 2
+                context.time.now.since(at) < context.settings.drillWithin * (context.isQuietTime ? 0.75 : 0.5)
             {
                 continue
             }
@@ -288,7 +296,7 @@ package actor OwnerSchedule {
         guard plan.audits else { return }
         let now = context.time.uptime
         if plan.samplePerDay > 0, now >= nextSample {
-            nextSample = now + Self.hour * 24
+            nextSample = now + (context.settings.dailyHour?.time(untilNextAfter: context.time.now) ?? DailyHour.day)
             try await audit(.sample(plan.samplePerDay))
         }
         guard now >= nextDueAudit else { return }

@@ -5,8 +5,8 @@ extension OwnerService {
     /// Gathers the facts from the catalog, without the network.
     /// - Parameter unreachable: holders that cannot be asked now, whatever they answered last.
     package func recoverability(without unreachable: Set<NodeID> = []) async throws -> Recoverability {
-        let isUploading = board.work.contains { $0.kind == .backup || $0.kind == .healing }
-        let survey = try await RestoreSurvey(context, without: unreachable, ignoresUploads: isUploading)
+
+        let survey = try await RestoreSurvey(context, without: unreachable)
         let snapshots = try await context.catalog.snapshots()
         let ring = snapshots.isEmpty ? nil : try await context.vaults.all()
         let references = try await custodyCensus(survey)

@@ -38,7 +38,14 @@ extension OwnerService {
         status.fullHolders = try await fullHolders()
         status.logProblem = try await custodyProblem()
         for one in extensions.all { try await one.add(to: &status, of: self) }
-        status.add(try await Audit.progress(in: context))
+
+        let proving = try await FullAudit.progress(in: context)
+        let seen = context.attendance.sightings.lastSeen
+        for (index, holder) in status.holders.enumerated() {
+            guard let node = NodeID(hex: holder.node) else { continue }
+            status.holders[index].proving = proving[node].map { OwnerStatus.Proving(share: $0) }
+            status.holders[index].lastSeen = max(holder.lastSeen, seen[node]?.milliseconds ?? 0)
+        }
         if plan.audits {
             let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }
             status.coverage = OwnerStatus.Coverage(

@@ -7,7 +7,8 @@ extension OwnerService {
     /// Shows the log to the witnesses if it grew, or was not compared with what they saw for an hour.
     package func askWitnesses() async throws {
         let log = CatalogLog(context.catalog)
-        guard let newest = try await log.newestCheckpoint(), witnesses.isDue(newest, at: context.time.uptime),
+        guard let newest = try await log.newestCheckpoint(),
+            witnesses.isDue(newest, at: context.time.uptime, isQuietTime: context.isQuietTime),
             // What no holder keeps yet may be lost with this machine: witnesses would take that for a fork.
             try await !context.catalog.headKeepers().isEmpty
         else { return }
@@ -55,7 +56,7 @@ extension OwnerService {
     }
 
     /// How long a cosignature says that a witness is there.
-    private static let freshWord: Duration = .seconds(86_400)
+    private static let freshWord = DailyHour.overdue + DailyHour.length
     /// Whoever did not act on it by then knows what it was. It stays in the catalog.
     private static let forkIsShown: Duration = .seconds(30 * 86_400)
 }

@@ -334,8 +334,8 @@ package struct OwnerService: Sendable {
     }
 
     /// Returns how many leases were renewed.
-    package func renewLeases() async throws -> Int {
-        let renewed = try await RenewLeases(context).run()
+    package func renewLeases(isRoutine: Bool = false) async throws -> Int {
+        let renewed = try await RenewLeases(context, isRoutine: isRoutine).run()
         if renewed > 0 {
             logger.tell(
                 .leasesRenewed, "renewed the leases on \(Wording.count(renewed, "copy", "copies"))",
@@ -345,8 +345,8 @@ package struct OwnerService: Sendable {
     }
 
     /// Asks holders to let go of what nobody wants any more.
-    package func release() async throws -> Releases {
-        let result = try await history.watching { try await ReleaseChunks(context).run() }
+    package func release(isRoutine: Bool = false) async throws -> Releases {
+        let result = try await history.watching { try await ReleaseChunks(context, isRoutine: isRoutine).run() }
         if result.released > 0 {
             logger.tell(
                 .copiesReleased,
@@ -357,8 +357,8 @@ package struct OwnerService: Sendable {
     }
 
     /// Meets new holders, and counts the silence of those that do not answer.
-    package func lookAround() async throws -> Roll {
-        let roll = try await RollCall(context).run()
+    package func lookAround(isRoutine: Bool = false) async throws -> Roll {
+        let roll = try await RollCall(context, isRoutine: isRoutine).run()
         for (node, replicas) in roll.givenUp { await tell(givenUp: node, replicas) }
         if !context.settings.readsOnly { try await HistoryGuard(context).checkRestarted() }
         return roll
@@ -383,9 +383,12 @@ package struct OwnerService: Sendable {
     }
 
     /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.
-    package func publishHead() async throws {
+    package func publishHead(isRoutine: Bool = false) async throws {
         try await history.watching {
             try await HistoryGuard(context).check()
+            // Asking is answered from memory, but a holder writes what it is given.
+            let isEverywhere = try await context.holdingNodes().isSubset(of: context.catalog.headKeepers())
+            if isRoutine, context.isQuietTime, isEverywhere { return }
             if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
             try await announce(.headPublished)
         }

@@ -24,7 +24,7 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var name: String?
         /// The holder's reliability over the last 30 days.
         package var record: Record?
-        /// The progress of a full audit, if one is running.
+        /// The progress of a full audit, if one is running or was interrupted.
         package var proving: Proving?
         package var runs: NodeVersion?
         /// What is wrong with the holder's store, by its own report; nil if it works.
@@ -225,14 +225,6 @@ extension OwnerStatus {
     mutating func add(_ records: [NodeID: NodeRecord]) {
         for index in holders.indices {
             holders[index].record = NodeID(hex: holders[index].node).flatMap { records[$0] }.map(Record.init)
-        }
-    }
-
-    mutating func add(_ progress: [NodeID: StockProgress]) {
-        for index in holders.indices {
-            holders[index].proving = NodeID(hex: holders[index].node).flatMap { progress[$0] }.map {
-                Proving(share: $0.share, secondsLeft: $0.timeLeft?.inSeconds)
-            }
         }
     }
 

@@ -7,9 +7,9 @@ package final class WitnessWatch: Sendable {
     private static let atLeastEvery: Duration = .seconds(3600)
 
     /// Whether they are to see it: it grew, or it was compared too long ago.
-    func isDue(_ newest: SignedNote, at uptime: Duration) -> Bool {
+    func isDue(_ newest: SignedNote, at uptime: Duration, isQuietTime: Bool = false) -> Bool {
         guard let last = last.withLock(\.self) else { return true }
-        return last.text != newest.text || uptime - last.at >= Self.atLeastEvery
+        return last.text != newest.text || uptime - last.at >= (isQuietTime ? DailyHour.overdue : Self.atLeastEvery)
     }
 
     func note(_ newest: SignedNote, at uptime: Duration) { last.withLock { $0 = (newest.text, uptime) } }

@@ -48,7 +48,7 @@ package enum Asking: String, Sendable, CaseIterable {
     /// The files are gone.
     case lists = "sums over lists"
     /// The node goes through everything.
-    case stock = "sums over all"
+
 }
 
 /// A sealed chunk as the protocol describes it.

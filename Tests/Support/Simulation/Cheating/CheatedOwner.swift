@@ -62,11 +62,9 @@ struct CheatedOwner: Sendable {
 
     @discardableResult
     func audit(_ asking: Asking, _ scope: Audit.Scope = .all(on: nil)) async throws -> AuditResult {
-        var settings = context.settings
-        settings.stockFrom = asking == .stock ? 1 : .max
         let files = asking == .proofs || asking == .narrowing ? tree : InMemoryTree()
         return try await Audit(
-            context.with(settings), tree: files, fromSource: asking == .proofs, observer: { _ in }
+            context, tree: files, fromSource: asking == .proofs, observer: { _ in }
         ).run(scope)
     }
 
@@ -124,7 +122,7 @@ struct CheatedOwner: Sendable {
     private func forgive() async throws {
         try await holders[0].repent(holdings)
         try await catalog.overwrite(rows)
-        for node in holders { try await catalog.keep(stockRun: nil, of: node.keys.id) }
+
         try await catalog.answered(holders.map(\.keys.id), challenge: true)
     }
 }

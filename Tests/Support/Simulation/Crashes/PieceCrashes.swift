@@ -75,9 +75,9 @@ package final class PieceCrashes: Sendable {
         settings.chunkSizes = ChunkSizes(least: 16 << 10, average: 64 << 10, most: 256 << 10, bundled: 1024)
         settings.guardFor = .zero
         // What nobody knows of is found by going through everything.
-        settings.stockFrom = 1
+        settings.largeFrom = 1
         let watch = OwnerWatch(
-            counts: { _ in }, judges: { _, _ in }, provesStock: { _ in }, opens: { _ in }, givesUp: { _, _ in },
+            counts: { _ in }, judges: { _, _ in }, opens: { _ in }, givesUp: { _, _ in },
             signs: { _, _ in }, letsGo: { _, _ in }, keepsRing: { _ in }, finds: { _ in }, misses: { _ in })
         let disk = MountedCatalog(mount: mount, inner: catalog, watch: watch) { mount?.isDead ?? false }
         return OwnerService(

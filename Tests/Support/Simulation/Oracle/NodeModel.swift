@@ -46,8 +46,8 @@ struct NodeModel: Sendable {
     var chunks: [HoldingKey: ChunkID] = [:]
     /// Blobs of which the index does not tell yet.
     var loose: Set<HoldingKey> = []
-/// The last row of each holding, for its place.
-var rows: [HoldingKey: Holding] = [:]
+    /// The last row of each holding, for its place.
+    var rows: [HoldingKey: Holding] = [:]
 
     init(clock: NodeClock, lie: Lie?) {
         self.clock = clock

@@ -34,22 +34,6 @@ extension Oracle {
         }
     }
 
-    /// 7: proofs of all that a node keeps took a while; what it never had, or has long lost, none of them is for.
-    func provesStock(_ replicas: [Replica]) {
-        tally.state("proved by stock", replicas.count)
-        let now = scheduler.uptime
-        for replica in replicas {
-            let isFalse = state.withLock { state -> Bool in
-                guard let kept = state.nodes[replica.node]?.kept[replica.chunk] else { return true }
-                return kept.intactSince == nil && (kept.lastIntact ?? .seconds(-1)) < now - .seconds(3600)
-            }
-            if isFalse {
-                violate(
-                    .auditTruth, "\(replica.node.short) proves \(replica.chunk.short) with its stock, and has it not")
-            }
-        }
-    }
-
     /// 7: a node is given up as a whole only when it was not there for the whole grace period.
     func givesUp(_ node: NodeID, silentFor least: Duration) {
         tally.state("lost: silent")

@@ -96,7 +96,7 @@ final class Oracle: Sendable {
     }
 
     func put(_ keys: [HoldingKey], at node: NodeID) {
-for key in keys {
+        for key in keys {
             let chunk = state.withLock { state -> ChunkID? in
                 state.nodes[node]?.loose.insert(key)
                 return state.nodes[node]?.chunks[key]
@@ -214,8 +214,6 @@ for key in keys {
         }
         noteHarm()
     }
-
-    
 
     // MARK: What is done to holders
 

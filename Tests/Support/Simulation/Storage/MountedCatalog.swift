@@ -7,8 +7,7 @@ import Synchronization
 struct OwnerWatch: Sendable {
     let counts: @Sendable ([AcceptedReplica]) -> Void
     let judges: @Sendable (_ before: [Replica], _ after: [Replica]) -> Void
-    /// Copies that were proved with all that their node keeps.
-    let provesStock: @Sendable ([Replica]) -> Void
+
     let opens: @Sendable (MailboxRecord) -> Void
     let givesUp: @Sendable (_ node: NodeID, _ silentFor: Duration) -> Void
     /// A head, and the history that its owner knows then.
@@ -239,6 +238,11 @@ extension MountedCatalog: ReleaseCatalog {
         let inner = inner
         try await write { () async throws(CatalogError) in try await inner.letGo(copies) }
     }
+    func arePending(_ chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
+        try await look()
+        return try await inner.arePending(chunks, at: node)
+    }
+
     func pendingReleases() async throws(CatalogError) -> [NodeID: PendingReleases] {
         try await look()
         return try await inner.pendingReleases()
@@ -431,41 +435,29 @@ extension MountedCatalog: RecordCatalog {
     }
 }
 
-extension MountedCatalog: StockCatalog {
-    func stock(
-        at node: NodeID, after chunk: ChunkID?, before moment: Timestamp, limit: Int
-    ) async throws(CatalogError) -> [StockItem] {
+extension MountedCatalog: LayoutCatalog {
+    func stretchVersions() async throws(CatalogError) -> [Int: Int] {
         try await look()
-        return try await inner.stock(at: node, after: chunk, before: moment, limit: limit)
+        return try await inner.stretchVersions()
     }
-    func note(
-        stockAt node: NodeID, after first: ChunkID?, upTo last: ChunkID?, placedBefore moment: Timestamp,
-        provenAt proof: Timestamp?, next: Timestamp
-    ) async throws(CatalogError) -> Int {
+
+    func layouts(in stretch: Int, among marks: BitMask) async throws(CatalogError) -> [ChunkLayout: Int64] {
+        try await look()
+        return try await inner.layouts(in: stretch, among: marks)
+    }
+
+    func lastSettledNumber() async throws(CatalogError) -> Int {
+        try await look()
+        return try await inner.lastSettledNumber()
+    }
+
+    func tallies(_ ids: [ChunkID]) async throws(CatalogError) -> [ChunkID: [UInt8]] {
+        try await look()
+        return try await inner.tallies(ids)
+    }
+
+    func keep(tallies: [ChunkID: [UInt8]]) async throws(CatalogError) {
         let inner = inner
-        if !isDead(), proof != nil {
-            let proved = try await inner.replicas(after: first.map { ($0, node) }, on: node, limit: .max).filter {
-                $0.since < moment && (last == nil || $0.chunk <= last ?? $0.chunk)
-            }
-            watch.provesStock(proved)
-        }
-        return try await write(0) { () async throws(CatalogError) in
-            try await inner.note(
-                stockAt: node, after: first, upTo: last, placedBefore: moment, provenAt: proof, next: next)
-        }
-    }
-    func doubtsDue(
-        after start: Timestamp, by moment: Timestamp, on node: NodeID, limit: Int
-    ) async throws(CatalogError) -> [Replica] {
-        try await look()
-        return try await inner.doubtsDue(after: start, by: moment, on: node, limit: limit)
-    }
-    func stockRuns() async throws(CatalogError) -> [NodeID: [UInt8]] {
-        try await look()
-        return try await inner.stockRuns()
-    }
-    func keep(stockRun: [UInt8]?, of node: NodeID) async throws(CatalogError) {
-        let inner = inner
-        try await write { () async throws(CatalogError) in try await inner.keep(stockRun: stockRun, of: node) }
+        try await write { () async throws(CatalogError) in try await inner.keep(tallies: tallies) }
     }
 }

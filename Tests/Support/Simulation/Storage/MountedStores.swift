@@ -9,7 +9,7 @@ struct MountedIndex: ChunkIndex, HeadStore {
     var takesChanges: Bool { get async { !mount.isDegraded(.index) } }
     func use(_ keys: NodeKeys) {}
 
-func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
+    func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         let inner = inner
         try await mount.changeIndex { try? await inner.commit(holdings, changes) }
     }

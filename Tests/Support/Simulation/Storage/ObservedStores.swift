@@ -24,14 +24,14 @@ struct ObservedIndex: ChunkIndex, HeadStore {
 
     func use(_ keys: NodeKeys) { inner.index.use(keys) }
 
-func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
+    func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         if isAlive() { oracle.willCommit(holdings, at: node) }
         try await inner.index.commit(holdings, changes)
         if isAlive() { oracle.committed(holdings, at: node) }
     }
     func remove(_ holdings: [Holding]) async throws(ChunkIndexError) {
-if isAlive() { oracle.removesRows(holdings.map(\.key), at: node) }
-try await inner.index.remove(holdings)
+        if isAlive() { oracle.removesRows(holdings.map(\.key), at: node) }
+        try await inner.index.remove(holdings)
     }
     func keep(
         _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,

@@ -97,7 +97,7 @@ final class HolderProcess: Sendable {
     /// What a new process finds must be at least what was confirmed to those before it.
     private func compare(_ stores: HolderStores) async throws {
         stores.index.use(keys)
-let rows = try await stores.index.holdings(after: nil, limit: .max)
+        let rows = try await stores.index.holdings(after: nil, limit: .max)
         let blobs = try await stores.blobs.blobPlaces()
         if !stores.isIndexLost { tellOfUnread(besides: rows) }
         world.oracle.finds(stores.isIndexLost ? nil : rows, blobs, at: id)
@@ -114,6 +114,10 @@ let rows = try await stores.index.holdings(after: nil, limit: .max)
         settings.capacityBytes = 1 << 40
         settings.reserveFreeBytes = 0
         settings.label = "holder \(number)"
+        // A quarter of the holders take single store requests only, like those of 0.3.
+        if (world.seed &+ UInt64(number)) % 4 == 0 {
+            settings.profile.features.removeAll { $0 == Feature.packs.rawValue }
+        }
         let (lie, isOwn) = state.withLock { ($0.lie, $0.isOwn) }
         let onlooker = Onlooker(node: id, oracle: world.oracle) { [weak self] in self?.isLife(life) ?? false }
         let index = ObservedIndex(stores, onlooker)

@@ -133,7 +133,7 @@ final class OwnerProcess: Sendable {
                 oracle.judges(before, after)
                 linkOracle?.judges(before, after)
             },
-            provesStock: { oracle.provesStock($0) }, opens: { oracle.opens($0, of: keys) },
+            opens: { oracle.opens($0, of: keys) },
             givesUp: { oracle.givesUp($0, silentFor: $1 - jumps) },
             signs: { oracle.signs($0, after: $1) }, letsGo: { oracle.letsGo($0, of: $1) },
             keepsRing: { oracle.keepsRing($0) }, finds: { oracle.finds($0) },

@@ -22,7 +22,7 @@ struct Profile: Sendable {
     let lease: Duration
     let auditBatchBytes: Int
     /// Copies from which on a node proves all that it has.
-    let stockFrom: Int
+    let largeFrom: Int
     /// Probabilities for each message.
     let drop, double, delay, damage, unconfirmed: Double
     /// Time between two larger faults.
@@ -87,7 +87,7 @@ struct Profile: Sendable {
         guardFor = draw.chance(0.5) ? .zero : .seconds(86_400 * draw.int(1...30))
         let others = holders - (ownHolder ? 1 : 0)
         pieces = draw.chance(0.4) ? PieceCounts(needed: draw.int(1...2), total: draw.int(quorum...others)) : nil
-        stockFrom = draw.chance(0.4) ? draw.int(1...20) : 1024
+        largeFrom = draw.chance(0.4) ? draw.int(1...20) : 1024
     }
 
     var hasSlowLines: Bool { ownerLine != nil || !holderLines.isEmpty }

@@ -127,7 +127,9 @@ final class RealHolderStorage: HolderStorage {
         disk.extremes.allSatisfy { tree in
             (try? tree.layingOut(["index.sqlite", "index.sqlite-wal"]) { folder in
                 let database = try Database.open(at: folder + "/index.sqlite", schema: .chunkIndex)
-                return try database.first("SELECT 1 FROM entries WHERE chunk = ?", .blob(holding.chunk.value.bytes)) { _ in true }
+                return try database.first("SELECT 1 FROM entries WHERE chunk = ?", .blob(holding.chunk.value.bytes)) {
+                    _ in true
+                }
             }) == true
         }
     }
@@ -140,7 +142,7 @@ final class RealHolderStorage: HolderStorage {
 
 /// The real disk's room is not the same in every run: the profile's is told instead.
 private struct SizedBlobs: WrappedStore {
-let wrapped: any BlobStore
+    let wrapped: any BlobStore
     let disk: RealDisk
     let totalBytes: Int64
 
@@ -148,7 +150,7 @@ let wrapped: any BlobStore
         _ = try await wrapped.room()
         return DiskRoom(freeBytes: max(0, totalBytes - disk.tree.fileBytes), totalBytes: totalBytes)
     }
-    }
+}
 
 extension DiskTree {
     fileprivate var fileBytes: Int64 {

@@ -86,7 +86,7 @@ final class Story: Sendable {
         // In a third of the worlds, so that every fault also meets the end of a slice.
         if profile.actions % 3 == 0 { settings.checkpointInterval = .milliseconds(20) }
         settings.auditBatchBytes = profile.auditBatchBytes
-        settings.stockFrom = profile.stockFrom
+        settings.largeFrom = profile.largeFrom
         settings.chunkSizes =
             profile.areChunksLarge
             ? ChunkSizes(least: 256 << 10, average: 704 << 10, most: SealedChunk.plainSizeMax, bundled: 1024)

@@ -25,7 +25,9 @@ extension World {
         let holders = Dictionary(uniqueKeysWithValues: holders.map { ($0.id, $0.storage) })
         overhear { [oracle] crossing in
             for (node, key) in oracle.vouched(in: crossing) {
-                guard let storage = holders[node], oracle.row(of: key, at: node).map(storage.isDurable) != true else { continue }
+                guard let storage = holders[node], oracle.row(of: key, at: node).map(storage.isDurable) != true else {
+                    continue
+                }
                 oracle.violate(.receiptDurable, "\(node.short) vouches for \(key.short), which a power cut may lose")
             }
         }

@@ -27,7 +27,8 @@ package enum BlobStoreConformance: String, ConformanceRule {
             try await requireStored(Self.writes, in: try await subject.reopen())
         case .roomIsPlausible:
             let room = try await store.room()
-            try require(room.totalBytes > 0 && (0...room.totalBytes).contains(room.freeBytes), "the room is implausible")
+            try require(
+                room.totalBytes > 0 && (0...room.totalBytes).contains(room.freeBytes), "the room is implausible")
         }
     }
 
@@ -35,7 +36,9 @@ package enum BlobStoreConformance: String, ConformanceRule {
     private static let writes: [CollectedWrites.Write] = [(0, 300), (1, 70_000), (20, StoredBlob.sizeMax), (299, 4096)]
         .map { block, size in (Int64(block) * 4096, SeededEntropy(seed: UInt64(block)).bytes(size)) }
 
-    private static func file(_ number: UInt64) -> NamedBlob { NamedBlob(name: .numbered(number), bytes: [UInt8(number)]) }
+    private static func file(_ number: UInt64) -> NamedBlob {
+        NamedBlob(name: .numbered(number), bytes: [UInt8(number)])
+    }
 
     private func requireStored(_ writes: [CollectedWrites.Write], in store: any BlobStore) async throws {
         for (offset, bytes) in writes {
@@ -95,7 +98,9 @@ package enum BlobStoreConformance: String, ConformanceRule {
     private func checkHoles(_ store: any BlobStore) async throws {
         try await store.put(Self.writes, into: Self.pack, isNew: true)
         var expected = Self.writes
-        if try await store.punch([4096..<20 * 4096], in: Self.pack) { expected[1].bytes = Array(repeating: 0, count: 70_000) }
+        if try await store.punch([4096..<20 * 4096], in: Self.pack) {
+            expected[1].bytes = Array(repeating: 0, count: 70_000)
+        }
         try await requireStored(expected, in: store)
         try require(try await store.size(of: Self.pack), is: 300 * 4096, "the size")
     }

@@ -239,27 +239,27 @@ package enum ChunkCatalogConformance: String, ConformanceRule {
         let order: [UInt64] = [7, 3, 9, 1, 8, 2, 6, 4, 5]
         try await OwnerCatalogReading.place(
             order.map { ($0, $0.isMultiple(of: 3) ? [1, 2] : [1]) }, quorum: 2, in: catalog)
-        try await requireBelow([1, 2, 4, 5, 7, 8], in: catalog)
+        try await requireBelow([7, 1, 8, 2, 4, 5], in: catalog)
         if self == .belowQuorumFollowsTheQuorum {
             try await catalog.setQuorum(to: 1)
-            try await requireBelow([1, 2, 4, 5, 7, 8], in: catalog)
+            try await requireBelow([7, 1, 8, 2, 4, 5], in: catalog)
             try await catalog.setQuorum(to: 3)
-            try await requireBelow([1, 2, 3, 4, 5, 6, 7, 8, 9], in: catalog)
+            try await requireBelow(order, in: catalog)
             try require(try await catalog.summary().pendingReplicas, is: 15, "missing replicas")
             try await catalog.raiseQuorum(of: [.numbered(3), .numbered(99)], to: 5)
             try await catalog.raiseQuorum(of: [.numbered(3)], to: 4)
             try require(
                 try await catalog.summary().pendingReplicas, is: 17, "missing replicas of one that is to have more")
             try await catalog.setQuorum(to: 2)
-            try await requireBelow([1, 2, 3, 4, 5, 7, 8], in: catalog)
+            try await requireBelow([7, 3, 1, 8, 2, 4, 5], in: catalog)
             try require(try await catalog.summary().pendingReplicas, is: 9, "missing replicas when fewer are wanted")
             return
         }
-        let page = try await catalog.chunksBelowQuorum(after: .numbered(2), limit: 3)
-        try require(page.map(\.id), is: [4, 5, 7].map { .numbered($0) }, "a page of chunks below quorum")
+        let page = try await catalog.chunksBelowQuorum(after: .numbered(1), limit: 3)
+        try require(page.map(\.id), is: [8, 2, 4].map { .numbered($0) }, "a page of chunks below quorum")
         try require(page.map(\.liveReplicas), is: [1, 1, 1], "their replicas")
         try require(
-            try await catalog.chunksBelowQuorum(after: .numbered(8), limit: 3), is: [], "the page after the last")
+            try await catalog.chunksBelowQuorum(after: .numbered(5), limit: 3), is: [], "the page after the last")
     }
 
     private func checkFollowing(_ catalog: any OwnerCatalog) async throws {

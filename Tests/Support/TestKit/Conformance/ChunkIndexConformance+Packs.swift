@@ -52,7 +52,8 @@ extension ChunkIndexConformance {
     func checkPackQueries(_ index: any ChunkIndex) async throws {
         let packs = (1...4).map { PackID.numbered($0) }
         let reads = [(0, 30), (2, 10), (3, 20)].map { PackChange.read(packs[$0], at: Timestamp(seconds: $1)) }
-        try await index.commit([], packs.map { .length($0, 4096) } + reads + [.read(.numbered(9), at: Timestamp(seconds: 1))])
+        try await index.commit(
+            [], packs.map { .length($0, 4096) } + reads + [.read(.numbered(9), at: Timestamp(seconds: 1))])
         func names(_ query: PackQuery, _ limit: Int = 9) async throws -> [PackID] {
             try await index.packs(query, limit: limit).map(\.pack)
         }

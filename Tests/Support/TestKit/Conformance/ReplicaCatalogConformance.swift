@@ -206,7 +206,7 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
         let order: [UInt64] = [7, 3, 9, 1, 8, 2, 6, 4, 5]
         try await OwnerCatalogReading.place(
             order.map { chunk in (chunk, [30, 10, 20].filter { ($0 / 10 + chunk) % 4 != 0 }) }, in: catalog)
-        var expected = (1...9 as ClosedRange<UInt64>).flatMap { chunk -> [Replica] in
+        var expected = order.flatMap { chunk -> [Replica] in
             [10, 20, 30].filter { ($0 / 10 + chunk) % 4 != 0 }.map { Sample.replica(chunk, on: $0) }
         }
         if self == .pagesLeaveOutWhatDoesNotCount {
@@ -218,7 +218,7 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
             ])
             expected.removeAll { $0.chunk == .numbered(5) || ($0.chunk == .numbered(4) && $0.node == .numbered(10)) }
         }
-        if self == .pagesFromAnyPosition { return try await checkPositions(expected, catalog) }
+        if self == .pagesFromAnyPosition { return try await checkPositions(expected, in: order, catalog) }
         let node: NodeID? = self == .pagesOfOneNode ? .numbered(10) : nil
         for limit in [1, 2, 5, 100] {
             let found = try await OwnerCatalogReading.pages(of: catalog, on: node, limit: limit)
@@ -231,11 +231,12 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
     }
 
     /// Positions need not be replicas.
-    private func checkPositions(_ expected: [Replica], _ catalog: any OwnerCatalog) async throws {
-        for chunk in 0...10 as ClosedRange<UInt64> {
+    private func checkPositions(_ expected: [Replica], in order: [UInt64], _ catalog: any OwnerCatalog) async throws {
+        let places = Dictionary(uniqueKeysWithValues: order.enumerated().map { (ChunkID.numbered($1), $0) })
+        for (place, chunk) in order.enumerated() {
             for node in [0, 10, 15, 30, 40] as [UInt64] {
                 let position = (ChunkID.numbered(chunk), NodeID.numbered(node))
-                let later = expected.filter { ($0.chunk, $0.node) > position }
+                let later = expected.filter { (places[$0.chunk, default: 0], $0.node) > (place, position.1) }
                 let found = try await catalog.replicas(after: position, on: nil, limit: 100)
                 try require(found, is: later, "replicas after \(chunk), \(node)")
                 let ofOne = try await catalog.replicas(after: position, on: .numbered(10), limit: 100)

@@ -29,7 +29,8 @@ extension BlobStore {
         var found: [BlobPlace: HoldingKey] = [:]
         for pack in try await packs(after: nil, limit: .max) {
             let bytes = try await content(of: pack) ?? []
-            for offset in stride(from: 0, to: bytes.count, by: BlobPlace.alignment) where StoredBlob.begins(bytes[offset...]) {
+            for offset in stride(from: 0, to: bytes.count, by: BlobPlace.alignment)
+            where StoredBlob.begins(bytes[offset...]) {
                 let header = try? StoredBlob.header(of: Array(bytes[offset...].prefix(512)))
                 found[BlobPlace(pack, at: Int64(offset))] = header.map { $0.key ?? HoldingKey(pack.value) }
             }

@@ -4,7 +4,8 @@ extension ChunkIndex {
     /// In order of key.
     package func holdings(after key: HoldingKey?, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         let all = try await holdings(in: packs(.after(nil), limit: .max).map(\.pack))
-        return Array(all.filter { holding in key.map { holding.key > $0 } ?? true }.sorted { $0.key < $1.key }.prefix(limit))
+        return Array(
+            all.filter { holding in key.map { holding.key > $0 } ?? true }.sorted { $0.key < $1.key }.prefix(limit))
     }
 
     /// As if these rows had never been written.

@@ -16,7 +16,8 @@ package final class InMemoryBlobStore: BlobStore {
             var bytes = [UInt8](repeating: 0, count: Int(end - offset))
             for (start, written) in writes where start < end && start + Int64(written.count) > offset {
                 let (first, last) = (max(start, offset), min(start + Int64(written.count), end))
-                bytes.replaceSubrange(Int(first - offset)..<Int(last - offset), with: written[Int(first - start)..<Int(last - start)])
+                bytes.replaceSubrange(
+                    Int(first - offset)..<Int(last - offset), with: written[Int(first - start)..<Int(last - start)])
             }
             return bytes
         }
@@ -46,7 +47,9 @@ package final class InMemoryBlobStore: BlobStore {
     package let appends: Bool
 
     /// - Parameter totalBytes: a batch that would exceed it throws `.full` and stores nothing.
-    package init(totalBytes: Int64 = 1 << 40, appends: Bool = true) { (self.totalBytes, self.appends) = (totalBytes, appends) }
+    package init(totalBytes: Int64 = 1 << 40, appends: Bool = true) {
+        (self.totalBytes, self.appends) = (totalBytes, appends)
+    }
 
     package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
         CollectedWrites { () throws(BlobStoreError) in
@@ -101,8 +104,10 @@ package final class InMemoryBlobStore: BlobStore {
             guard appends, state.punches else { return false }
             for (offset, bytes) in state.files[pack]?.writes ?? [:] {
                 for hole in holes where hole.overlaps(offset..<offset + Int64(bytes.count)) {
-                    let range = (Int(hole.lowerBound - offset)..<Int(hole.upperBound - offset)).clamped(to: bytes.indices)
-                    state.files[pack]?.writes[offset]?.replaceSubrange(range, with: repeatElement(0, count: range.count))
+                    let range = (Int(hole.lowerBound - offset)..<Int(hole.upperBound - offset)).clamped(
+                        to: bytes.indices)
+                    state.files[pack]?.writes[offset]?.replaceSubrange(
+                        range, with: repeatElement(0, count: range.count))
                     if range == bytes.indices { state.files[pack]?.writes[offset] = nil }
                 }
             }
@@ -161,7 +166,8 @@ extension InMemoryBlobStore {
     package func lose(_ keys: [HoldingKey]) {
         state.withLock { state in
             for place in keys.compactMap({ state.places[$0] }) {
-                state.lost[place] = state.files[place.pack]?.writes.removeValue(forKey: place.offset) ?? state.lost[place]
+                state.lost[place] =
+                    state.files[place.pack]?.writes.removeValue(forKey: place.offset) ?? state.lost[place]
             }
         }
     }
@@ -169,7 +175,9 @@ extension InMemoryBlobStore {
     /// What was lost is there again.
     package func findAgain() {
         state.withLock { state in
-            for (place, bytes) in exchange(&state.lost, with: [:]) { state.files[place.pack]?.writes[place.offset] = bytes }
+            for (place, bytes) in exchange(&state.lost, with: [:]) {
+                state.files[place.pack]?.writes[place.offset] = bytes
+            }
         }
     }
 

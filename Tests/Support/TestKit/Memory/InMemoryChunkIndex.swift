@@ -20,7 +20,8 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
                 packs[pack]?.deadBlobs = max(0, old.deadBlobs + blobs)
                 packs[pack]?.deadBytes = max(0, old.deadBytes + bytes)
             case .read(let pack, let moment): packs[pack]?.readAt = moment
-            case .removed(let pack): if !holdings.values.contains(where: { $0.place.pack == pack }) { packs[pack] = nil }
+            case .removed(let pack):
+                if !holdings.values.contains(where: { $0.place.pack == pack }) { packs[pack] = nil }
             }
         }
 
@@ -54,7 +55,7 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
 
     package func use(_ keys: NodeKeys) {}
 
-package func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
+    package func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws(ChunkIndexError) {
         try state.withLock { (state) throws(ChunkIndexError) in
             guard state.takesChanges else { throw .failed("change the index: an earlier write failed") }
             for holding in holdings {
@@ -113,7 +114,7 @@ package func commit(_ holdings: [Holding], _ changes: [PackChange]) async throws
     package func usage() async throws(ChunkIndexError) -> HolderUsage {
         state.withLock { state in
             var usage = HolderUsage()
-usage.storedBytes = state.packs.values.reduce(0) { $0 + $1.deadBytes }
+            usage.storedBytes = state.packs.values.reduce(0) { $0 + $1.deadBytes }
             for holding in state.holdings.values {
                 usage.chunks += 1
                 usage.storedBytes += Int64(holding.storedSize)
@@ -179,7 +180,8 @@ usage.storedBytes = state.packs.values.reduce(0) { $0 + $1.deadBytes }
             case .after(let pack): ordered(after: pack)
             case .named(let packs): packs.compactMap { all[$0] }
             case .untidy(let pack): ordered(after: pack).filter { $0.deadBlobs > 0 }
-            case .unread(let moment): ordered(after: nil).filter { readAt($0) < moment }.sorted { readAt($0) < readAt($1) }
+            case .unread(let moment):
+                ordered(after: nil).filter { readAt($0) < moment }.sorted { readAt($0) < readAt($1) }
             }
         return Array(found.prefix(max(limit, 0)))
     }

@@ -41,6 +41,7 @@ extension InMemoryOwnerCatalog: ReleaseCatalog {
                 state.sources[id] = nil
                 state.sealed[id] = nil
                 state.paths[id] = nil
+                state.tallies[id] = nil
             }
         }
     }
@@ -60,6 +61,10 @@ extension InMemoryOwnerCatalog: ReleaseCatalog {
         guard let chunk = state.chunks[replica.chunk], state.releases[replica.id] == nil else { return }
         state.releases[replica.id] = State.Release(
             epoch: chunk.epoch, contentKey: chunk.contentKey, size: chunk.sealedSize, leaseUntil: replica.leaseUntil)
+    }
+
+    package func arePending(_ chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
+        state.withLock { state in Set(chunks.filter { state.releases[ReplicaID($0, at: node)] != nil }) }
     }
 
     package func pendingReleases() async throws(CatalogError) -> [NodeID: PendingReleases] {

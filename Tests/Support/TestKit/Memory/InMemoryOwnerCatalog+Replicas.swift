@@ -62,7 +62,7 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
             state.allCounting.filter { replica in
                 guard node == nil || replica.node == node else { return false }
                 guard let position else { return true }
-                return (replica.chunk, replica.node) > position
+                return (state.place(replica.chunk), replica.node) > (state.place(position.chunk), position.node)
             }
         }
         return Array(found.prefix(max(limit, 0)))
@@ -92,10 +92,12 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
         let ending = state.withLock { state in
             state.allCounting.filter { replica in
                 guard replica.node == node, replica.leaseUntil >= start, replica.leaseUntil < end else { return false }
-                return position.map { (replica.leaseUntil, replica.chunk) > ($0.end, $0.chunk) } ?? true
+                return position.map {
+                    (replica.leaseUntil, state.place(replica.chunk)) > ($0.end, state.place($0.chunk))
+                } ?? true
             }
         }
-        return Array(ending.sorted { ($0.leaseUntil, $0.chunk) < ($1.leaseUntil, $1.chunk) }.prefix(max(limit, 0)))
+        return Array(ending.sorted { $0.leaseUntil < $1.leaseUntil }.prefix(max(limit, 0)))
     }
 
     package func replicasLostBySilence(
@@ -104,10 +106,10 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
         let lost = state.withLock { state in
             state.replicas.values.compactMap { $0[node] }.filter { replica in
                 guard case .lost(.silent, _) = replica.state else { return false }
-                return chunk.map { replica.chunk > $0 } ?? true
-            }
+                return chunk.map { state.place(replica.chunk) > state.place($0) } ?? true
+            }.sorted { state.place($0.chunk) < state.place($1.chunk) }
         }
-        return Array(lost.sorted { $0.chunk < $1.chunk }.prefix(max(limit, 0)))
+        return Array(lost.prefix(max(limit, 0)))
     }
 
     package func nodes() async throws(CatalogError) -> [KnownNode] {

@@ -33,7 +33,10 @@ package final class InMemoryOwnerCatalog: Sendable {
         /// The last chunk that was there when the newest snapshot was added.
         var settled = 0
         var releases: [ReplicaID: Release] = [:]
-        var stockRuns: [NodeID: [UInt8]] = [:]
+        var tallies: [ChunkID: [UInt8]] = [:]
+        /// The numbers of all chunks and pieces that it ever had.
+        var places: [ChunkID: Int] = [:]
+        var stretches: [Int: (version: Int, layouts: [Int: ChunkLayout])] = [:]
         var witnessWords: [NodeID: WitnessWord] = [:]
         var evidence: [ForkEvidence] = []
         var snapshots: [SnapshotID: Snapshot] = [:]
@@ -87,7 +90,10 @@ package final class InMemoryOwnerCatalog: Sendable {
         }
 
         /// Every counting replica, in order of chunk, then node.
-        var allCounting: [Replica] { replicas.keys.sorted().flatMap { counting($0) } }
+        var allCounting: [Replica] { replicas.keys.sorted { place($0) < place($1) }.flatMap { counting($0) } }
+
+        /// What orders chunks.
+        func place(_ chunk: ChunkID) -> Int { places[chunk] ?? 0 }
     }
     let state = Mutex(State())
 
@@ -134,7 +140,7 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
     package func prepare(_ chunks: [PreparedChunk]) async throws(CatalogError) {
         state.withLock { state in
             for prepared in chunks {
-                for piece in prepared.pieces where state.chunks[piece.id] == nil { state.chunks[piece.id] = piece }
+
                 if !prepared.pieces.isEmpty { state.pieces[prepared.chunk.id] = prepared.pieces.map(\.id) }
                 let given = prepared.chunk
                 if state.chunks[given.id] == nil {
@@ -143,6 +149,12 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
                     state.chunks[given.id] = chunk
                     state.lastNumber += 1
                     state.numbers[given.id] = state.lastNumber
+                    state.places[given.id] = state.lastNumber
+                }
+                for piece in prepared.pieces where state.chunks[piece.id] == nil {
+                    state.chunks[piece.id] = piece
+                    state.lastNumber += 1
+                    state.places[piece.id] = state.lastNumber
                 }
                 if state.chunks[given.id]?.recipe == nil { state.chunks[given.id]?.recipe = given.recipe }
                 if let fingerprint = given.fingerprint, state.chunks[given.id]?.fingerprint == nil {
@@ -179,7 +191,9 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
 
     package func chunksBelowQuorum(after id: ChunkID?, limit: Int) async throws(CatalogError) -> [CatalogChunk] {
         state.withLock { state in
-            let later = state.placed.sorted().filter { chunk in id.map { chunk > $0 } ?? true }
+            let later = state.placed.sorted { state.place($0) < state.place($1) }.filter {
+                state.place($0) > id.map(state.place) ?? -1
+            }
             let below = later.compactMap { state.current($0) }.filter { $0.liveReplicas < $0.quorum }
             return Array(below.prefix(max(limit, 0)))
         }

@@ -16,6 +16,9 @@ package struct ChunkSizes: Sendable {
 
     package static let standard = ChunkSizes(least: 256 * 1024, average: 704 * 1024, most: SealedChunk.plainSizeMax)
 
+    /// Of a manifest's parts, one of which is uploaded again for each changed file.
+    package static let manifest = ChunkSizes(least: 24 * 1024, average: 48 * 1024, most: 192 * 1024)
+
     package init(least: Int, average: Int, most: Int, bundled: Int = BundleRule.fileSizeMax) {
         self.least = least
         self.average = average

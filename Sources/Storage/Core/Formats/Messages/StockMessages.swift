@@ -12,6 +12,8 @@ package struct StockRequest: Sendable, Equatable {
         case sums = 2
         /// The ids of what is behind `after`.
         case names = 3
+        /// The same, pack by pack, which spares the node a seek for each. Needs `Feature.packs`.
+        case storedNames = 4
     }
 
     package let wish: Wish

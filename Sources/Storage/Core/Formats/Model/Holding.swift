@@ -47,8 +47,8 @@ package struct Holding: Sendable, Equatable {
         key: HoldingKey, chunk: ChunkID, size: Int, storedSize: Int, sealedTerms: [UInt8], groupTag: [UInt8]?,
         leaseUntil: Timestamp, storedAt: Timestamp, state: State = .stored, trashedUntil: Timestamp? = nil,
         guardedUntil: Timestamp? = nil, memberTag: [UInt8]? = nil, place: BlobPlace? = nil
-) {
-self.place = place ?? BlobPlace(alone: key)
+    ) {
+        self.place = place ?? BlobPlace(alone: key)
         self.memberTag = memberTag
         self.key = key
         self.chunk = chunk

@@ -18,7 +18,7 @@ package enum LossReason: UInt8, Sendable, CaseIterable {
 }
 
 /// What the owner knows of one copy of one chunk at one node.
-package enum ReplicaState: Sendable, Equatable {
+package enum ReplicaState: Sendable, Hashable {
     case valid
     /// Vouched for by a receipt, and not proved yet.
     case unproved

@@ -6,8 +6,8 @@ package enum Feature: String, Sendable, CaseIterable {
     case repair
     /// As a holder, it says in `hello` what state its store is in.
     case storeState = "store-state"
-    /// As a holder, it takes an `Instalment`.
-    case instalments
+    /// As a holder, it takes an `Instalment`, and lists its chunks in the order of its packs.
+    case packs
 }
 
 /// What a node says about its version. Every version, past and future, has to be able to read this.

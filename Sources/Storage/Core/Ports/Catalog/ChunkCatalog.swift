@@ -12,7 +12,7 @@ package protocol ChunkCatalog: Sendable {
     func noteSuccessors(_ successors: [ChunkID: ChunkID]) async throws(CatalogError)
     /// Where the plaintext can be read again, if it came from files.
     func source(of chunk: ChunkID) async throws(CatalogError) -> [SourcePart]
-    /// Chunks with fewer counting replicas than their quorum, in order of id after `id`; those without any replica ever
+    /// Chunks with fewer counting replicas than their quorum, in order of number after `id`; those without any replica ever
     /// (prepared, never placed) are left out, unless they were prepared as placed once. Never single pieces, but chunks that lack some.
     func chunksBelowQuorum(after id: ChunkID?, limit: Int) async throws(CatalogError) -> [CatalogChunk]
     /// Chunks that are not there are missed no more: as if they were never placed, until a replica counts again. Others are left

@@ -1,5 +1,7 @@
 /// What an owner has observed of a series, and must not forget when its node restarts.
-package enum ObservationKind: String, Sendable, CaseIterable { case source, drill, failure, unfinished, fileProgress }
+package enum ObservationKind: String, Sendable, CaseIterable {
+    case source, drill, failure, unfinished, fileProgress, fullAudit
+}
 
 /// Small records that stay on this machine. A recovery starts without any.
 package protocol ObservationCatalog: Sendable {

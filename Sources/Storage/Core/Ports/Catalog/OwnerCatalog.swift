@@ -14,4 +14,4 @@ package struct CatalogError: Error, Sendable, Equatable, CustomStringConvertible
 /// - Idempotent: every call may be repeated with the same arguments.
 /// - A failed or cancelled call changes nothing. Order of results is stated where it matters; pages are bounded by `limit`.
 package typealias OwnerCatalog = ChunkCatalog & ReplicaCatalog & ReleaseCatalog & SnapshotCatalog & FileCache
-    & RecordCatalog & StockCatalog & CustodyCatalog & WitnessCatalog & ObservationCatalog
+    & RecordCatalog & LayoutCatalog & CustodyCatalog & WitnessCatalog & ObservationCatalog

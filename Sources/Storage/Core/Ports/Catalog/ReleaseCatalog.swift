@@ -38,6 +38,9 @@ package protocol ReleaseCatalog: Sendable {
     func letGo(_ copies: [ReplicaID]) async throws(CatalogError)
     /// All that is to be released. A copy that is recorded as a replica again is not among them any more.
     func pendingReleases() async throws(CatalogError) -> [NodeID: PendingReleases]
+    /// Those of the chunks that the node is yet to release.
+    func arePending(_ chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID>
+
     /// Copies that the node may be asked to let go by `moment`; in no particular order.
     func releases(at node: NodeID, by moment: Timestamp, limit: Int) async throws(CatalogError) -> [ChunkHandle]
     /// The node let them go, or has nothing of them.

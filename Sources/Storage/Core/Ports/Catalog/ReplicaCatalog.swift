@@ -93,6 +93,9 @@ package struct MissedAnswer: Sendable, Equatable {
 }
 
 /// The replica map: which nodes hold which chunk, since when, last proved when.
+///
+/// The order of chunks is that of their numbers, in which they were uploaded and lie on their holders' disks. A walk goes on
+/// after the chunk that its last page ended with, even if that has left the catalog since.
 package protocol ReplicaCatalog: Sendable {
     /// Inserts, or makes a new copy of what was known; learns of the nodes, and keeps each chunk's count of live replicas in step.
     /// Replicas of chunks that the catalog does not know are left out, and so are pieces at nodes that count for another piece of the same

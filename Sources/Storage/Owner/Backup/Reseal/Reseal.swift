@@ -111,7 +111,7 @@ package struct Reseal: Sendable {
     }
 
     private func spare(ofManifest snapshot: Snapshot) async throws -> Int {
-        let refs = try await [snapshot.manifest] + ManifestReader(context).root(of: snapshot).parts.joined()
+        let refs = try await [snapshot.manifest] + ManifestReader(context).root(of: snapshot).chunks
         return try await context.catalog.chunks(refs.map(\.id)).values.map(\.spareNow).min() ?? 0
     }
 

@@ -21,12 +21,14 @@ package struct CopyCount: Hashable, Sendable {
 
     package var isRestorable: Bool { online >= needed }
 
-    /// Counts one copy that any of `replicas` can supply.
-    mutating func add(_ replicas: [Replica], _ holders: HolderStates) {
-        let stored = replicas.filter(\.state.counts)
-        let online = stored.filter {
-            ($0.state == .valid || $0.state == .unproved) && !holders.offline.contains($0.node)
-        }
+    init(_ layout: ChunkLayout, _ holders: HolderStates) {
+        (needed, wanted, isInPieces) = (max(layout.needed, 1), layout.wanted, layout.needed > 0)
+        for copy in layout.copies { add(copy, holders) }
+    }
+
+    /// Counts one copy that any of `stored` can supply.
+    private mutating func add(_ stored: [ChunkLayout.Copy], _ holders: HolderStates) {
+        let online = stored.filter { !$0.isSuspect && !holders.offline.contains($0.node) }
         self.stored += min(stored.count, 1)
         self.online += min(online.count, 1)
         if stored.contains(where: { !holders.atThisSite.contains($0.node) }) { storedOffSite += 1 }

@@ -22,6 +22,7 @@ package final class Attendance: Sendable {
     package let space = HolderSpace()
     package let faults = RetrievalFaults()
     let greetings = GreetingLog()
+    package let sightings = Sightings()
     /// Fulfilled once this process has asked its holders whether they are there.
     package let firstCheck = Promise<Void>()
 

@@ -39,6 +39,9 @@ package final class NodePaces: Sendable {
     /// Who was slow once would never be asked again, and could not show that it is faster by now.
     func forgetIdle() { paces.withLock { $0 = $0.filter { $0.value.underWay > 0 } } }
 
+    /// Bytes in a second.
+    func speed(at node: NodeID) -> Double? { paces.withLock { $0[node]?.speed } }
+
     /// Whether anything is known of it.
     func isKnown(_ node: NodeID) -> Bool { paces.withLock { $0[node]?.speed != nil } }
 }

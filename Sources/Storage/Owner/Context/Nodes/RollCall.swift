@@ -33,7 +33,12 @@ package struct RollCall: Sendable {
     /// How long a node that was given up is waited for in particular; later it has to answer as fast as strangers.
     private static let returning: Duration = .seconds(30 * 86_400)
 
-    package init(_ context: OwnerContext) { self.context = context }
+    private let isRoutine: Bool
+
+    /// - Parameter isRoutine: outside the daily hour, nothing is written unless something has changed.
+    package init(_ context: OwnerContext, isRoutine: Bool = false) {
+        (self.context, self.isRoutine) = (context, isRoutine)
+    }
 
     /// A roll that is at most so old, or a new one.
     func run(atMost age: Duration) async throws -> Roll {
@@ -63,7 +68,10 @@ package struct RollCall: Sendable {
         let released = Set(try await context.catalog.pendingReleases().keys)
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
         let now = context.time.now
-        try await context.catalog.saw(found.map { $0.known(at: now) })
+        let sightings = context.attendance.sightings
+        let isNews = sightings.add(found.map { $0.known(at: now) }, known: try await context.catalog.nodes())
+        let isSaved = isNews || !isRoutine || !context.isQuietTime || !holding.isSubset(of: roll.present)
+        if isSaved { try await sightings.save(in: context) }
         // A greeting opens a link.
         let group = try await context.holderGroup()
         let partners = group.isLarge ? group.members.union(expected) : roll.present
@@ -81,8 +89,9 @@ package struct RollCall: Sendable {
         let silent = try await silent(among: holding.subtracting(roll.present))
         roll.silent = try await note(missed: silent, owesProof: false)
         roll.incompatible = holding.subtracting(roll.present).subtracting(silent)
-        try await context.note(
+        sightings.add(
             Dictionary(uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: !silent.contains($0))) }))
+        if isSaved { try await sightings.save(in: context) }
         for (node, silence) in roll.silent where LossRule.isLost(silence, grace: context.settings.grace) {
             roll.givenUp[node] = try await giveUp(node)
         }

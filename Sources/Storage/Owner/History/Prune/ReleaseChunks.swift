@@ -22,7 +22,12 @@ package struct ReleaseChunks: Sendable {
     private let context: OwnerContext
     private static let batch = 256
 
-    package init(_ context: OwnerContext) { self.context = context }
+    private let isRoutine: Bool
+
+    /// - Parameter isRoutine: leaves for the daily hour what was postponed.
+    package init(_ context: OwnerContext, isRoutine: Bool = false) {
+        (self.context, self.isRoutine) = (context, isRoutine)
+    }
 
     /// - Parameter nodes: only these.
     /// - Throws: `HistoryError`, `CatalogError`, `FabricError` when the broker is away for good.
@@ -47,7 +52,8 @@ package struct ReleaseChunks: Sendable {
     private func releaseBatch(at node: NodeID) async throws -> Releases? {
         try Task.checkCancellation()
         let now = context.clock.now
-        let chunks = try await context.catalog.releases(at: node, by: now, limit: Self.batch)
+        let due = isRoutine ? context.routineDeadline(now) : now
+        let chunks = try await context.catalog.releases(at: node, by: due, limit: Self.batch)
         guard !chunks.isEmpty, let answers = try await ask(node, for: chunks) else { return nil }
         let asked = chunks.map(\.id)
         // Whatever it says, it is not asked again at once.

@@ -20,7 +20,9 @@ package struct WantedChunks: Sendable {
     /// - Throws: `ChunkUnavailable` when a manifest cannot be read: then it is not known what is wanted.
     package mutating func add(_ snapshot: Snapshot) async throws {
         guard try await isNew([snapshot.manifest]) else { return }
-        try await add(parts: reader.root(of: snapshot).parts)
+        let root = try await reader.root(of: snapshot)
+        _ = try await isNew(root.nodes)
+        try await add(parts: root.parts)
     }
 
     /// - Parameter files: its progress in the files that it has not finished.

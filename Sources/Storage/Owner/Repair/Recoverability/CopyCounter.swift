@@ -40,18 +40,6 @@ package struct CopyCounter: Sendable {
         return census
     }
 
-    /// Every chunk that some snapshot may need.
-    func catalogCensus() async throws -> CopyCensus {
-        var (census, position) = (CopyCensus(), 0)
-        while true {
-            let page = try await context.catalog.chunks(numberedAfter: position, limit: Self.page)
-            guard let last = page.last else { return census }
-            position = last.number
-            let counts = try await counts(of: page.map(\.id))
-            for chunk in page { census[counts[chunk.id] ?? CopyCount(), default: 0] += Int64(chunk.sealedSize) }
-        }
-    }
-
     /// How many chunks with a copy on `node` could not be restored from the holders that are not offline.
     package func unrestorableChunks(on node: NodeID) async throws -> Int {
         var (total, position) = (0, ChunkID?.none)
@@ -66,15 +54,10 @@ package struct CopyCounter: Sendable {
     }
 
     private func count(_ chunk: CatalogChunk?, pieces: [CatalogChunk], _ replicas: [ChunkID: [Replica]]) -> CopyCount {
-        var count = CopyCount()
-        guard let chunk else { return count }
-        (count.needed, count.wanted, count.isInPieces) = (chunk.pieces?.needed ?? 1, chunk.quorum, chunk.pieces != nil)
-        if count.isInPieces {
-            for piece in pieces { count.add(replicas[piece.id] ?? [], holders) }
-        } else {
-            for replica in replicas[chunk.id] ?? [] { count.add([replica], holders) }
-        }
-        return count
+        guard let chunk else { return CopyCount() }
+        let parts = chunk.pieces == nil ? [chunk] : pieces
+        let copies = parts.map { replicas[$0.id, default: []].map { ($0.node, $0.state) } }
+        return CopyCount(ChunkLayout(needed: chunk.pieces?.needed ?? 0, wanted: chunk.quorum, copies), holders)
     }
 }
 

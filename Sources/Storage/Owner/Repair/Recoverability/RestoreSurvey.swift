@@ -4,21 +4,18 @@ import QuloudCore
 package struct RestoreSurvey: Sendable {
     private let context: OwnerContext
     package let counter: CopyCounter
-    private let stamp: CensusCache.Stamp
-    private let ignoresUploads: Bool
+
     private let hasCopiesOutOfReach: Bool
     private var shared = RestoreOutlook.Facts()
 
-    /// - Parameters:
-    ///   - gone: holders to treat as offline.
-    ///   - ignoresUploads: reuses earlier counts unless something was lost, as suits a status during a long upload.
-    package init(_ context: OwnerContext, without gone: Set<NodeID> = [], ignoresUploads: Bool = false) async throws {
+    /// - Parameter gone: holders to treat as offline.
+    package init(_ context: OwnerContext, without gone: Set<NodeID> = []) async throws {
         let summary = try await context.catalog.summary()
         var holders = HolderStates(summary, in: context)
         holders.offline.formUnion(gone)
-        (self.context, self.ignoresUploads) = (context.local, ignoresUploads)
+        self.context = context.local
         counter = CopyCounter(self.context, holders: holders)
-        stamp = CensusCache.Stamp(summary, holders)
+
         hasCopiesOutOfReach = summary.byNode.contains {
             $0.replicas.suspect > 0 || $0.replicas.counting > 0 && holders.offline.contains($0.node.id)
         }
@@ -28,23 +25,21 @@ package struct RestoreSurvey: Sendable {
     }
 
     package func census(of snapshot: Snapshot) async throws -> SnapshotCensus {
-        let manifest = snapshot.manifest.id
-        if let known = context.censuses.census(of: manifest, at: stamp, ignoresUploads: ignoresUploads) { return known }
-        let census = try await SnapshotCensus(snapshot, in: context, counter)
-        context.censuses.keep(census, of: manifest, at: stamp)
-        return census
+        do {
+            return try await SnapshotTally.census(of: snapshot, in: context, counter.holders)
+        } catch  where error is ChunkUnavailable || error is ManifestError {
+            var census = try await SnapshotTally.census(of: nil, in: context, counter.holders)
+            census.isExact = false
+            // A restore has to fetch the manifest, too.
+            census.content.add(try await counter.census(of: [snapshot.manifest]))
+            return census
+        }
     }
 
     /// The chunks of all snapshots, however old. Empty while every stored copy is within reach, which saves the count.
     package func censusDuringOutage() async throws -> CopyCensus {
         guard hasCopiesOutOfReach else { return [:] }
-        if let known = context.censuses.census(of: nil, at: stamp, ignoresUploads: ignoresUploads) {
-            return known.content
-        }
-        var census = SnapshotCensus()
-        census.content = try await counter.catalogCensus()
-        context.censuses.keep(census, of: nil, at: stamp)
-        return census.content
+        return try await SnapshotTally.census(of: nil, in: context, counter.holders).content
     }
 
     /// - Parameter index: what leads from the history to the content.

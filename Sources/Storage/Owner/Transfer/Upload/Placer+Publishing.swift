@@ -48,7 +48,9 @@ extension Placer {
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
         for order in orders {
             guard let flight = flights[order.chunk.id] else { continue }
-            if route.ends(before: order.chunk, context.settings.placement) { route = PackRoute(outstanding: outstanding()) }
+            if route.ends(before: order.chunk, context.settings.placement) {
+                route = PackRoute(outstanding: outstanding())
+            }
             route.add(order.chunk)
             let holders = usable(candidates, for: order, outstanding: route.outstanding)
             steps.append((order.chunk.id, flight.placement.begin(candidates: holders, now: context.time.uptime)))
@@ -85,8 +87,8 @@ extension Placer {
         let taken = order.chunk.piece.flatMap { families[$0.chunk]?.taken(by: flights) } ?? []
         let open = candidates.filter { !order.excluded.contains($0.node) && !taken.contains($0.node) }
         let draws = open.map { route.draw(for: $0.node, fresh: context.entropy.unit) }
-return CandidateOrder.order(
-open, outstanding: outstanding, count: order.wanted, draws: draws,
+        return CandidateOrder.order(
+            open, outstanding: outstanding, count: order.wanted, draws: draws,
             site: context.settings.site)
     }
 

@@ -23,6 +23,10 @@ extension Placer {
     }
 
     func take(_ deliveries: [Delivery]) async throws {
+        // A minute's receipts count as received at its beginning.
+        if !(Duration.zero...Duration.seconds(60)).contains(context.clock.now.since(reception.since)) {
+            reception = Reception(context)
+        }
         var accepted: [AcceptedReplica] = []
         var done: [ChunkID] = []
         var others: [Delivery] = []
@@ -66,9 +70,9 @@ extension Placer {
             if let family { families[family]?.noteHolder(receipt.node) }
         }
         switch step {
-        case .counted: accepted.append(AcceptedReplica(signed, context: context))
+        case .counted: accepted.append(AcceptedReplica(signed, reception))
         case .completed:
-            accepted.append(AcceptedReplica(signed, context: context))
+            accepted.append(AcceptedReplica(signed, reception))
             done.append(receipt.chunk)
         case .surplus: surplus[receipt.node, default: []].append(receipt.chunk)
         case .known: break
@@ -96,6 +100,6 @@ extension Placer {
         if let family = left.family { families[family]?.noteHolder(receipt.node) }
         incomplete[receipt.chunk]?.missing -= 1
         incomplete[receipt.chunk]?.closedTo.insert(receipt.node)
-        accepted.append(AcceptedReplica(signed, context: context))
+        accepted.append(AcceptedReplica(signed, reception))
     }
 }

@@ -11,8 +11,8 @@ extension Placer {
         // A holder that was slow to announce itself may have space.
         let candidates = try await search.all(for: [])
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
-let outstanding = outstanding()
-for id in refusal.chunks {
+        let outstanding = outstanding()
+        for id in refusal.chunks {
             guard let flight = flights[id], flight.placement.refuse(refusal.node) else { continue }
             refusing.insert(refusal.node)
             context.attendance.space.noteRefusal(by: refusal.node)
@@ -22,8 +22,8 @@ for id in refusal.chunks {
             let others = usable(candidates, for: flight.order, outstanding: outstanding)
             let step = flight.placement.replaceRefusers(from: isOutOfSpace ? [] : others, now: context.time.uptime)
             steps.append((id, step))
-}
-try await perform(steps)
+        }
+        try await perform(steps)
     }
 
     /// Whether an order need not go to the broker, because the run is ending or every holder would refuse it.

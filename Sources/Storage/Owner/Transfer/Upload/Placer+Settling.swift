@@ -4,8 +4,8 @@ import QuloudCore
 extension Placer {
     func tick() async throws {
         closeInstalmentIfDue()
-let now = context.time.uptime
-guard now - lastTick >= .milliseconds(500) else { return }
+        let now = context.time.uptime
+        guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
         withdrawTickets(from: await search.dropGone())
         if context.disruptions != disruptions { try await repeatCalls(now: now) }
@@ -44,12 +44,12 @@ guard now - lastTick >= .milliseconds(500) else { return }
         disruptions = context.disruptions
         quiet.brokerReturned(now: now)
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
-for id in flights.filter(\.value.isPublished).keys {
+        for id in flights.filter(\.value.isPublished).keys {
             guard let step = flights[id]?.placement.repeatCalls(now: now), step != .wait else { continue }
             forgetPassages(of: id)
-steps.append((id, step))
-}
-try await retry(steps)
+            steps.append((id, step))
+        }
+        try await retry(steps)
     }
 
     /// Nodes are known to be slow from what they took before. Those that nothing is known of are given no more time before

@@ -50,6 +50,7 @@ package actor Placer {
     /// Instalments.
     let publishing = WorkQueue<[Order]>()
     var route = PackRoute()
+    var reception: Reception
     /// The holders of the last instalment.
     var lastAsked: Set<NodeID> = []
     /// Chunks from the moment an order was taken until they are settled, and how many bytes of content wait for each.
@@ -102,7 +103,8 @@ package actor Placer {
         self.needsAll = needsAll
         search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
         gate = ByteGate(capacity: memoryMax)
-packer = Packer(memoryMax: memoryMax / 4)
+        reception = Reception(context)
+        packer = Packer(memoryMax: memoryMax / 4)
         disruptions = context.disruptions
     }
 
@@ -149,9 +151,9 @@ packer = Packer(memoryMax: memoryMax / 4)
     /// Returns once every order so far is settled, with what has come of them. None may be placed meanwhile.
     func flush() async throws -> PlacementSummary {
         while queued > 0 {
-closeInstalment()
-try await context.time.sleep(for: .milliseconds(20))
-}
+            closeInstalment()
+            try await context.time.sleep(for: .milliseconds(20))
+        }
         try await stopIfOutOfSpace()
         await dropSurplus()
         // They would grow for as long as a holder is away.
@@ -224,14 +226,15 @@ try await context.time.sleep(for: .milliseconds(20))
             for order in orders {
                 try await takeOff(order, candidates)
                 let spread = order.chunk.piece.flatMap { families[$0.chunk]?.pieces.count } ?? 1
-                packer.add(order, bytes: order.sealed.count, memory: charge(order), spread: spread, now: context.time.uptime)
+                packer.add(
+                    order, bytes: order.sealed.count, memory: charge(order), spread: spread, now: context.time.uptime)
                 closeInstalmentIfDue()
             }
             try await gather(after: orders.count)
         }
         try Task.checkCancellation()
         closeInstalment()
-publishing.close()
+        publishing.close()
     }
 
     /// While there is enough to do, a transaction for each chunk would cost more than the wait.

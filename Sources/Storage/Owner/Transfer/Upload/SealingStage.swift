@@ -58,6 +58,8 @@ package final class SealingStage: Sendable {
 
     package func close() { jobs.close() }
 
+    var manifestSizes: ChunkSizes { context.settings.manifestSizes }
+
     /// Whoever reads waits for those who place.
     var isFull: Bool { gate.isFull }
 

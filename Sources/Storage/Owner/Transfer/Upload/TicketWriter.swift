@@ -24,7 +24,7 @@ struct TicketWriter: Sendable {
         var shared: [NodeID: [Call]] = [:]
         for call in calls {
             // An older holder drops what it cannot parse, and any holder may read a lane.
-            if case .node(let node) = call.address, call.mayShare, profiles[node]?.has(.instalments) == true {
+            if case .node(let node) = call.address, call.mayShare, profiles[node]?.has(.packs) == true {
                 shared[node, default: []].append(call)
             } else {
                 tickets.append(try ticket([call]))

@@ -85,7 +85,7 @@ package struct AuditReport: Codable, Sendable, Equatable {
     /// Chunks that have no copy left; present only if there was nothing to audit.
     package var chunksWithoutReplica: Int?
     package var seconds: Double
-    /// Holders whose full audit takes days. The daemon continues it in the background.
+    /// Always empty: an audit waits for slow holders.
     package var slow: [SlowNodeReport] = []
     /// Copies whose holders did not answer or postponed the proof; at most 10,000. `silent` has the full counts.
     package var suspect: [ReplicaReport]?
@@ -152,10 +152,7 @@ extension AuditReport {
                 SilentNodeReport($0.key, $0.value, label: labels[$0.key] ?? "")
             }, graceSeconds: grace.inSeconds, released: result.released, fromSource: result.fromSource,
             bySums: result.bySums, provenBytes: result.provenBytes,
-            seconds: took.inSeconds,
-            slow: result.slow.sorted { $0.key < $1.key }.map {
-                SlowNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", share: $0.value)
-            })
+            seconds: took.inSeconds)
         byChunkProof = result.byChunkProof
         wasBrokerUnreachable = result.wasBrokerAway
         // A holder that has none of the copies in question takes nothing from the audit.

@@ -1,0 +1,55 @@
+package import QuloudCore
+
+extension SQLiteOwnerCatalog: LayoutCatalog {
+    package func stretchVersions() throws(CatalogError) -> [Int: Int] {
+        try dictionary("SELECT number, version FROM stretches") { ($0.int(0), $0.int(1)) }
+    }
+
+    package func layouts(in stretch: Int, among marks: BitMask) throws(CatalogError) -> [ChunkLayout: Int64] {
+        try read { (database) throws(DatabaseError) in
+            var reader = ReplicaReader(database)
+            var found: [ChunkLayout: Int64] = [:]
+            for position in marks.members {
+                let number = Int64(stretch * ChunkStretch.length + position)
+                let chunk = try database.first(
+                    "SELECT needed, quorum, sealed_size FROM chunks WHERE number = ? AND whole IS NULL",
+                    .integer(number)
+                ) { (needed: $0.int(0), quorum: $0.int(1), size: $0.integer(2)) }
+                guard let chunk else { continue }
+                var parts = [number]
+                if chunk.needed > 0 {
+                    parts = try database.rows("SELECT number FROM chunks WHERE whole = ?", .integer(number)) {
+                        $0.integer(0)
+                    }
+                }
+                var copies: [[(NodeID, ReplicaState)]] = []
+                for part in parts {
+                    copies.append([])
+                    for row in try reader.rows(of: part) {
+                        copies[copies.count - 1].append((try reader.node(row.node), row.standing.state))
+                    }
+                }
+                found[ChunkLayout(needed: chunk.needed, wanted: chunk.quorum, copies), default: 0] += chunk.size
+            }
+            return found
+        }
+    }
+
+    package func lastSettledNumber() throws(CatalogError) -> Int {
+        try first("SELECT settled FROM totals") { $0.int(0) } ?? 0
+    }
+
+    package func tallies(_ ids: [ChunkID]) throws(CatalogError) -> [ChunkID: [UInt8]] {
+        var found: [ChunkID: [UInt8]] = [:]
+        for id in ids { found[id] = try first("SELECT tally FROM tallies WHERE id = ?", .id(id)) { $0.bytes(0) } }
+        return found
+    }
+
+    package func keep(tallies: [ChunkID: [UInt8]]) throws(CatalogError) {
+        try write { (database) throws(DatabaseError) in
+            for (id, tally) in tallies.sorted(by: { $0.key < $1.key }) {
+                try database.run("INSERT OR REPLACE INTO tallies VALUES (?, ?)", .id(id), .blob(tally))
+            }
+        }
+    }
+}
