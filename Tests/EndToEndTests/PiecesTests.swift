@@ -50,6 +50,35 @@ import Testing
             for other in others { await other.stop() }
         }
     }
+
+    @Test(.timeLimit(.minutes(10))) func oldDataIsConvertedAtTheCostThatWasShown() async throws {
+        try await Fleet.with(holders: 2, quorum: 2) { fleet in
+            let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 6)
+            let original = try description(of: documents.path)
+            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            #expect(try await fleet.owner.run("config", "set", "pieces", "2 of 3").exit == .code(0))
+            let refused = try await fleet.owner.run("convert", "--yes")
+            #expect(refused.exit == .code(1) && "\(refused)".contains("need 3 holders"), "\(refused)")
+
+            let holders = fleet.holders + [try await fleet.join(3)]
+            func stored() -> Int { holders.flatMap(\.blobs).reduce(0) { $0 + $1.room } }
+            let before = stored()
+            let cost = try await fleet.owner.run("convert", "--json").object(ConversionReport.self)
+            #expect(stored() - before < 100_000, "a preview stores nothing")
+            #expect(0.9...1.1 ~= Double(before) / Double(cost.oldBytes))
+            #expect(try await fleet.owner.run("convert", "--yes").exit == .code(0))
+            #expect(0.9...1.1 ~= Double(stored() - before) / Double(cost.newBytes))
+            #expect(cost.newBytes < cost.oldBytes && cost.uploadBytes > cost.downloadBytes)
+
+            #expect(try await fleet.owner.run("prune").exit == .code(0))
+            await holders[0].stop(SIGKILL)
+            let restored = try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/restored")
+            #expect(restored.exit == .code(0), "\(restored)")
+            #expect(try description(of: fleet.folder.path + "/restored" + documents.path) == original)
+            await holders[2].stop()
+        }
+    }
+
     /// What one disk carries is whole, whatever lies in pieces elsewhere.
     @Test(.longForm, .timeLimit(.minutes(10))) func aDiskCarriesWholeChunks() async throws {
         try await Fleet.with(holders: 1, quorum: 2, owner: ["QULOUD_OWNER_PIECES": "2 of 3"]) { fleet in

@@ -94,6 +94,7 @@ import Testing
         ("key rotate --root", KeyRootCommand()),
         ("key passphrase --new-file f", KeyPassphraseCommand(file: "f")),
         ("key passphrase --remove", KeyPassphraseCommand(removes: true)),
+        ("convert photos --yes", ConvertCommand(vault: "photos", isConfirmed: true)),
         ("status", StatusCommand()), ("plan --nodes 8 --lost 5", PlanRequest(nodes: 8, lostPercent: 5).asCommand),
         ("doctor", DoctorCommand()),
         ("version", VersionCommand()),

@@ -79,6 +79,7 @@ enum Reference {
         ("snapshots", [SnapshotReport.self]), ("ls", [EntryReport.self]),
         ("find", [EntryReport.self, FindReport.self]),
         ("stats", [StatisticsReport.self]), ("plan", [PlanReport.self]),
+        ("convert", [ConversionReport.self, RotateReport.self]),
         ("diff", [EntryReport.self, CompareReport.self]),
         ("restore", [RestoreReport.self]), ("restore --dry-run", [RestorePreviewReport.self]),
         ("database add", [DatabaseSet.self]),

@@ -111,6 +111,7 @@ import Testing
             RestorePreviewRequest(RestoreSelection(restore, includes: [], excludes: []), lists: true)
         },
         StatisticsRequest.name: reading { _, _ in StatisticsRequest() },
+        ConversionRequest.name: reading { _, _ in ConversionRequest() },
         PlanRequest.name: reading { _, _ in PlanRequest(lostPercent: 10) },
         IfLostRequest.name: reading { _, _ in IfLostRequest(IfLostRequest.thisMachine) },
     ]

@@ -53,6 +53,7 @@ extension CommandDefinition {
                 DatabaseCommand.definition, LogCommand.definition, TokenCommand.definition, CustodyCommand.definition,
                 PointerCommand.definition,
                 ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
+                ConvertCommand.definition,
             ]
         ),
         ("Rooms", [ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition]),

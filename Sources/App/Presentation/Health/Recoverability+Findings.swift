@@ -101,7 +101,7 @@ extension Recoverability.Item {
             "\(title) can survive the loss of \(HumanText.count(storedSpareHolders, "holder")), "
                 + "but its settings ask for \(wantedSpareHolders)",
             hint: "run `quloud heal`; if that does not help, the data was erasure-coded with earlier settings: "
-                + "run `quloud key rotate --reseal` to upload it again")
+                + "run `quloud convert` to upload it again")
     }
 }
 

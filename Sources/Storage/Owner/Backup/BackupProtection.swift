@@ -36,7 +36,7 @@ struct BackupProtection: Sendable {
             let text =
                 "some of this data was erasure-coded earlier and survives the loss of "
                 + "\(Wording.count(max(result.outlook.storedSpareHolders, 0), "holder")) instead of "
-                + "\(context.settings.spare); run `quloud key rotate --reseal` to upload it again"
+                + "\(context.settings.spare); run `quloud convert` to upload it again"
             observer(.note(Note(.placingWeaker, text)))
         }
         return result

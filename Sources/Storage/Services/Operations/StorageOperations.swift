@@ -18,7 +18,7 @@ package enum StorageOperations {
         ApplyPolicyRequest.self, PinRequest.self,
         PruneRequest.self, UndeleteRequest.self, CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
         // Keys
-        VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self,
+        VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self, ConversionRequest.self,
         // Members
         InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,

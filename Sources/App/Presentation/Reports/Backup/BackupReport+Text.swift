@@ -122,7 +122,7 @@ extension BackupReport {
         if isTooWeak == true {
             return (
                 "part of the snapshot is stored with less redundancy than configured",
-                "run `quloud key rotate --reseal` to upload it again with the current settings"
+                "run `quloud convert` to upload it again with the current settings"
             )
         }
         let headsWanted = headQuorum ?? quorum

@@ -1,0 +1,39 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud convert`: what it takes to store a vault's snapshots with the present redundancy. Changes nothing.
+package struct ConversionRequest: Operation {
+    package static let name = "conversion"
+    package static let fabricNeed = FabricNeed.always
+
+    package var vault: String
+
+    package init(vault: String = KeyRing.usual) { self.vault = vault }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ConversionReport {
+        let owner = try node.owner()
+        let context = owner.context.forNewWork()
+        let cost = try await ResealCost(of: vault, in: context) { owner.settings(of: $0) }
+        let online = try await Discovery(context).holders()
+        return ConversionReport(
+            vault: vault, chunks: cost.chunks, downloadBytes: cost.bytes, uploadBytes: cost.uploadBytes,
+            newBytes: cost.newBytes, oldBytes: cost.oldBytes, holdersNeeded: cost.holders, holdersOnline: online.count,
+            freeBytes: online.reduce(0) { $0 + min(max($1.freeBytes, 0), 1 << 50) })
+    }
+}
+
+package struct ConversionReport: Codable, Sendable, Equatable {
+    package var vault: String
+    package var chunks: Int
+    /// The most that is downloaded. Unchanged local files are read instead.
+    package var downloadBytes: Int64
+    package var uploadBytes: Int64
+    /// The space that the converted data takes at all holders together.
+    package var newBytes: Int64
+    /// The space that the old data takes until it is pruned and its deletion lock has ended.
+    package var oldBytes: Int64
+    package var holdersNeeded: Int
+    package var holdersOnline: Int
+    /// The space that the online holders offer this owner together.
+    package var freeBytes: Int64
+}
