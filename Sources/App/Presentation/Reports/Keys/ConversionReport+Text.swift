@@ -13,18 +13,4 @@ extension ConversionReport {
             the old \(Wording.bytes(oldBytes)) stay until you prune them and their deletion lock ends
             """
     }
-
-    /// Why the conversion cannot succeed now.
-    package var obstacle: Failure? {
-        if holdersOnline < holdersNeeded {
-            return Failure(
-                .failed,
-                "the settings need \(holdersNeeded) holders, and \(holdersOnline) answered; nothing was converted",
-                hint: "bring more holders online, or choose a redundancy that `quloud plan` lists")
-        }
-        guard newBytes > freeBytes else { return nil }
-        return Failure(
-            .failed, "the holders lack \(Wording.bytes(newBytes - freeBytes)) of space; nothing was converted",
-            hint: "ask for a larger quota, add a holder, or forget and prune old snapshots first")
-    }
 }

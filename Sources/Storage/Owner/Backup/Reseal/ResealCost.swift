@@ -9,6 +9,8 @@ package struct ResealCost: Sendable, Equatable {
     /// At all holders together.
     package var newBytes: Int64 = 0
     package var oldBytes: Int64 = 0
+    /// The most that one holder can take, since it gets one copy or piece of each chunk.
+    package var shareBytes: Int64 = 0
     /// The most holders that one chunk needs.
     package var holders = 0
 
@@ -60,6 +62,7 @@ package struct ResealCost: Sendable, Equatable {
         bytes += size
         uploadBytes += pieces == nil ? size : stored
         newBytes += stored
+        shareBytes += (stored + Int64(places) - 1) / Int64(places)
         oldBytes += size * Int64(chunk.liveReplicas) / Int64(chunk.pieces?.needed ?? 1)
         holders = max(holders, places)
     }

@@ -15,10 +15,12 @@ package struct ConversionRequest: Operation {
         let context = owner.context.forNewWork()
         let cost = try await ResealCost(of: vault, in: context) { owner.settings(of: $0) }
         let online = try await Discovery(context).holders()
+        let room = online.map { min(max($0.freeBytes, 0), 1 << 50) }
+        let usable = room.reduce(0) { $0 + min($1, cost.shareBytes) }
         return ConversionReport(
             vault: vault, chunks: cost.chunks, downloadBytes: cost.bytes, uploadBytes: cost.uploadBytes,
             newBytes: cost.newBytes, oldBytes: cost.oldBytes, holdersNeeded: cost.holders, holdersOnline: online.count,
-            freeBytes: online.reduce(0) { $0 + min(max($1.freeBytes, 0), 1 << 50) })
+            freeBytes: room.reduce(0, +), lackingBytes: max(0, cost.newBytes - usable))
     }
 }
 
@@ -36,4 +38,21 @@ package struct ConversionReport: Codable, Sendable, Equatable {
     package var holdersOnline: Int
     /// The space that the online holders offer this owner together.
     package var freeBytes: Int64
+    /// The space that is missing, given that no holder takes two copies or pieces of one chunk.
+    package var lackingBytes: Int64
+
+    /// Why the conversion cannot succeed now.
+    package var obstacle: Failure? {
+        if holdersOnline < holdersNeeded {
+            return Failure(
+                .failed,
+                "the settings need \(holdersNeeded) holders, and \(holdersOnline) answered; nothing was converted",
+                hint: "bring more holders online, or choose a redundancy that `quloud plan` lists")
+        }
+        guard lackingBytes > 0 else { return nil }
+        return Failure(
+            .failed, "the holders lack \(Wording.bytes(lackingBytes)) of space; nothing was converted",
+            hint: "ask for a larger quota, add a holder, or forget and prune old snapshots first")
+    }
+
 }
