@@ -52,6 +52,51 @@ def previous_holder(internet):
     yield its_copies_are_replaced_when_it_is_lost
 
 
+def pieces(internet):
+    """The pieces of "2 of 3" are on hub, garden and shed. The restore in the end needs those that garden has rebuilt."""
+    absence = Absence(internet)
+    laptop, garden, attic, shed = absence.laptop, absence.garden, absence.attic, absence.shed
+    attic.stop()
+    laptop.stop()
+    laptop.sudo("quloud config set audit.grace 3d")
+    laptop.sudo("quloud config set owner.pieces '2 of 3'")
+    films = peers.Films.write(laptop)
+    films.snapshot = laptop.json(f"quloud backup {films.folder}", (0, 3))[-1]["snapshot"]
+    laptop.sudo(f"quloud config set audit.grace {GRACE_SECONDS}s")
+    circle.start([attic, laptop])
+
+    def given():
+        return laptop.json("quloud delegate")[0]["given"][0]
+
+    def the_owner_has_to_choose_it():
+        laptop.sudo("quloud delegate add garden").says("not repaired without `quloud delegate add garden --rebuild-pieces`")
+        laptop.sudo("quloud delegate add garden --rebuild-pieces").says("it may rebuild erasure-coded pieces")
+        expect(given()["rebuildsPieces"] and given()["pieces"] == 0, f"no piece is left out: {given()}")
+
+    def lost_pieces_are_rebuilt_without_the_owner():
+        wanted = stored([absence.hub, garden, attic, shed])
+        laptop.stop()
+        shed.kill()
+        shed.destroy()
+        eventually("every piece and copy is back", lambda: stored(absence.survivors) >= wanted)
+
+    def the_owner_restores_from_them():
+        laptop.sudo("quloud config set audit.grace 3d")
+        readme.start(laptop)
+        restored = max(held["restored"] for held in garden.json("quloud delegate")[0]["held"])
+        eventually("holders have proved them", lambda: restored <= proved(laptop))
+        garden.stop()
+        films.restore()
+
+    yield the_owner_has_to_choose_it
+    yield lost_pieces_are_rebuilt_without_the_owner
+    yield the_owner_restores_from_them
+
+
+def proved(owner):
+    return sum(map(int, re.findall(r"holders proved (\d+) cop", owner.log.read_text())))
+
+
 def findings(machine):
     return {finding.get("name") for finding in peers.status(machine)["findings"]}
 
@@ -124,8 +169,7 @@ class Absence:
         self.laptop.sudo("quloud config set audit.grace 3d")
         readme.start(self.laptop)
         restored = self._held()["restored"]
-        eventually(f"holders have proved all {restored} copies", lambda: restored == sum(
-            map(int, re.findall(r"holders proved (\d+) cop", self.laptop.log.read_text()))))
+        eventually(f"holders have proved all {restored} copies", lambda: restored == proved(self.laptop))
         self.laptop.sudo("quloud friends lost shed")
         eventually("no chunk lacks a copy", lambda: peers.status(self.laptop)["owner"]["chunksBelowQuorum"] == 0)
         peers.audit(self.laptop)

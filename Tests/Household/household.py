@@ -54,12 +54,13 @@ STORIES = {
     "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
-    "previous-holder": delegate.previous_holder,
+    "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }
 # One story for each feature.
 SHORT_FORM = [
     "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
+    "delegate-pieces",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

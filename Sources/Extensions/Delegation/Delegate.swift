@@ -39,7 +39,7 @@ actor Delegate {
         for held in all {
             let now = node.context.time.now
             if now.since(held.token.terms.expires) > Self.keptFor { try await tokens.forget(held.token.id) }
-            guard held.end == nil, !held.token.isExpired(at: now), !held.marks.isEmpty else { continue }
+            guard held.end == nil, !held.token.isExpired(at: now), !held.marks.sections.isEmpty else { continue }
             do { try await look(after: held, as: node) } catch { failure = error }
             try Task.checkCancellation()
         }
@@ -78,7 +78,7 @@ actor Delegate {
         let (token, time) = (held.token, node.context.time)
         let pass = DelegatePass(RepairLine(node.context, token: token), roll: roll, lost: held.lost, head: held.head)
         var isComplete = true
-        for (index, mark) in held.marks.enumerated() {
+        for (index, mark) in held.marks.all.enumerated() {
             guard isOwnerAway(token, at: time.uptime), await !node.background.isHeld() else {
                 isComplete = false
                 break

@@ -24,8 +24,12 @@ package struct AddDelegateRequest: Operation {
     /// A member's name, a label, or the beginning of a node id.
     package var member: String
     package var seconds: Int64
+    /// Gives the delegate what it needs to rebuild erasure-coded pieces.
+    package var rebuildsPieces: Bool?
 
-    package init(_ member: String, for span: Duration) { (self.member, seconds) = (member, span.components.seconds) }
+    package init(_ member: String, for span: Duration, rebuildsPieces: Bool = false) {
+        (self.member, seconds, self.rebuildsPieces) = (member, span.components.seconds, rebuildsPieces)
+    }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> GivenTokenReport {
         let (owner, repair) = (try node.owner(), try node.extensions.required(RepairExtension.self))
@@ -48,7 +52,15 @@ package struct AddDelegateRequest: Operation {
                 .failed, "\(member) runs an older release, and cannot be a delegate",
                 hint: "upgrade it, or choose another member")
         }
-        _ = try await repair.given.give(to: delegate, for: .seconds(seconds), by: owner)
+        let cut = rebuildsPieces == true ? try await owner.context.catalog.summary().chunksInPieces : 0
+        if cut > 0 {
+            let text =
+                "preparing the pieces of \(Wording.count(cut, "chunk")): the first time, this reads your files, and downloads "
+                + "what has changed or is gone"
+            emit(.note(NoteReport(isWarning: false, isNews: false, text: text)))
+        }
+        _ = try await repair.given.give(
+            to: delegate, for: .seconds(seconds), rebuildsPieces: rebuildsPieces == true, by: owner)
         if !node.isRunning { try await repair.revocations.retry(for: owner) }
         if node.friends.roster?.host == node.node, await node.hosting?.status(isFresh: false).isCluster != true {
             let text =

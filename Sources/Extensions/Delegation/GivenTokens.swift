@@ -41,7 +41,9 @@ actor GivenTokens {
         self.revocations = revocations
     }
 
-    func give(to delegate: NodeID, for span: Duration, by owner: OwnerService) async throws -> GivenToken {
+    func give(to delegate: NodeID, for span: Duration, rebuildsPieces: Bool = false, by owner: OwnerService)
+        async throws -> GivenToken
+    {
         try await turn.enter(1)
         defer { turn.leave(1) }
         let (settings, now, secret) = (owner.context.settings, owner.context.time.now, owner.context.entropy.bytes32())
@@ -49,7 +51,9 @@ actor GivenTokens {
             delegate: delegate, issued: now, expires: now.advanced(by: span), lease: settings.lease,
             guardFor: settings.guardFor, grace: settings.grace, auditPeriod: settings.coverWithin, site: settings.site)
         let given = GivenToken(try RepairToken(terms, revokedBy: secret, signedBy: keys.identity), secret: secret)
+        try await owner.sync(for: given.token).requireRoom(rebuildsPieces: rebuildsPieces)
         _ = try await owner.sync(for: given.token).offer()
+        if rebuildsPieces { try await records.write("rebuilds-\(given.token.id)") { @Sendable _ in } }
         for old in try await current(of: owner) where old.token.terms.delegate == delegate {
             await owner.learnLastNews(of: old.token)
         }
@@ -85,6 +89,19 @@ actor GivenTokens {
         }
     }
 
+    /// The choice is this machine's, which alone updates the token's list.
+    func rebuildsPieces(_ id: RepairTokenID) async throws -> Bool {
+        try await records.read("rebuilds-\(id)") { @Sendable _ in true } ?? false
+    }
+
+    private func recipes(for token: RepairToken, by owner: OwnerService) async throws -> RecipeMaker? {
+        guard try await rebuildsPieces(token.id) else { return nil }
+        let older = try await owner.context.catalog.repairTokens().prefix { $0.token != token }
+        var earlier = older.last { $0.revokedAt == nil && $0.token.terms.delegate == token.terms.delegate }?.token
+        if let id = earlier?.id, try await !rebuildsPieces(id) { earlier = nil }
+        return RecipeMaker(owner.context.forNewWork(), token: token, after: earlier, tree: owner.tree)
+    }
+
     /// Includes an expired token until its delegate has told what it did.
     private func current(of owner: OwnerService) async throws -> [GivenToken] {
         var current: [GivenToken] = []
@@ -110,7 +127,7 @@ actor GivenTokens {
         guard isForced || last.map({ start - $0.offeredAt >= pause }) ?? true else { return }
         exchanges[token.id, default: Exchange(offeredAt: start)].offeredAt = start
         let sync = owner.sync(for: token)
-        let marks = try await sync.offer()
+        let marks = try await sync.offer(known: last?.sent?.marks ?? [])
         let copies = try await context.catalog.summary().byNode.map(\.replicas.counting)
         let state = CatalogState(head: head, copies: copies)
         if !isForced, let sent = last?.sent, sent.state == state, sent.marks == marks,
@@ -119,12 +136,13 @@ actor GivenTokens {
             problems[token.id] = nil
             return
         }
+        let recipes = try await recipes(for: token, by: owner)
         let news = try await owner.learn(marks, of: token)
         let sending = context.time.uptime
-        let (chunks, pieces) = try await sync.send(over: marks, news)
+        let (chunks, pieces) = try await sync.send(over: marks, news, recipes: recipes)
         guard news.unread.isEmpty else { throw Failure(.partly, "the delegate's repairs are still being verified") }
         // Last, because the head must not lead to chunks that the list lacks.
-        let confirmed = try await sync.offer(head)
+        let confirmed = try await sync.offer(head, known: marks)
         try await records.write("listed-\(token.id)") { @Sendable writer in
             writer.put(context.time.now)
             writer.put(head?.sequence ?? 0)

@@ -9,8 +9,10 @@ struct HeldToken: Sendable, Equatable {
     var head: [UInt8] = []
     /// `revoked` or `declined`.
     var end: RepairRefusal?
-    /// In order of number.
-    var marks: [RepairPage.Mark] = []
+    /// Each section is a record of its own.
+    var marks = PageMarks()
+    /// The sections that have one. Release 0.3 kept all marks in this record.
+    var savedSections: [UInt64] = []
     /// How long each holder on the list has been unresponsive; nil if it answered last time.
     var silences: [NodeID: Duration?] = [:]
     /// Regular passes so far, and when the last one ended.
@@ -21,7 +23,7 @@ struct HeldToken: Sendable, Equatable {
 
     init(_ token: RepairToken, heardAt: Timestamp) { (self.token, self.heardAt) = (token, heardAt) }
 
-    var entries: Int { marks.reduce(0) { $0 + $1.count } }
+    var entries: Int { marks.entries }
 
     var lost: Set<NodeID> {
         let silent = silences.compactMapValues { $0 }
@@ -41,13 +43,14 @@ struct HeldToken: Sendable, Equatable {
         writer.put(heardAt)
         writer.put(long: head)
         writer.put(end?.rawValue ?? 0)
-        writer.put(counted: marks) { $1.write(to: &$0) }
+        writer.put(counted: [RepairPage.Mark]()) { $1.write(to: &$0) }
         writer.put(counted: silences.sorted { $0.key < $1.key }) { writer, entry in
             writer.put(entry.key)
             writer.put(entry.value?.wholeMilliseconds ?? -1)
         }
         writer.put(auditedAt?.milliseconds ?? -1)
         for count in [passes, totals.restored, totals.short, totals.unchecked] { writer.put(UInt32(clamping: count)) }
+        writer.put(counted: savedSections) { $0.put($1) }
     }
 
     init(from reader: inout WireReader) throws {
@@ -55,7 +58,7 @@ struct HeldToken: Sendable, Equatable {
         heardAt = try reader.timestamp()
         head = try reader.long(limit: HeadPermit.sizeMax)
         end = RepairRefusal(rawValue: try reader.integer())
-        marks = try reader.counted { try RepairPage.Mark(from: &$0) }
+        marks = PageMarks(try reader.counted { try RepairPage.Mark(from: &$0) })
         for (node, span) in try reader.counted({ try ($0.id(NodeID.self), $0.integer(Int64.self)) }) {
             silences.updateValue(span < 0 ? nil : .milliseconds(span), forKey: node)
         }
@@ -65,5 +68,6 @@ struct HeldToken: Sendable, Equatable {
         totals.restored = Int(try reader.integer(UInt32.self))
         totals.short = Int(try reader.integer(UInt32.self))
         totals.unchecked = Int(try reader.integer(UInt32.self))
+        if reader.remaining > 0 { savedSections = try reader.counted { try $0.integer() } }
     }
 }

@@ -7,6 +7,8 @@ final class HeldTokens: Sendable {
     private let cached = Mutex<[RepairTokenID: HeldToken]?>(nil)
     /// The page of each list that last found no room.
     private let refused = Mutex<[RepairTokenID: UInt64]>([:])
+    /// Tokens whose owners have asked for sections, and so can handle more marks than fit into one message.
+    private let sectioned = Mutex<Set<RepairTokenID>>([])
     /// Held for each change.
     private let turn = ByteGate(capacity: 1)
 
@@ -30,12 +32,12 @@ final class HeldTokens: Sendable {
     /// A page that cannot be read is taken off the list, so that the owner sends it again.
     func page(_ number: UInt64, of id: RepairTokenID) async throws -> RepairPage? {
         try await locked {
-            guard var held = try await held(id), held.marks.contains(where: { $0.number == number }) else { return nil }
+            guard var held = try await held(id), held.marks[number] != nil else { return nil }
             do {
                 if let page = try await read(number, of: id) { return page }
                 throw Failure(.failed, "the file repair/\(Self.name(number, id)) in the data directory is missing")
             } catch let failure as Failure {
-                held.marks.removeAll { $0.number == number }
+                held.marks[number] = nil
                 try await save(held)
                 throw failure
             }
@@ -44,10 +46,12 @@ final class HeldTokens: Sendable {
 
     // MARK: For the owner
 
-    func accept(_ token: RepairToken, head: [UInt8], now: Timestamp) async throws -> [RepairPage.Mark] {
+    func accept(_ token: RepairToken, head: [UInt8], bySection: Bool, now: Timestamp) async throws -> PageMarks {
         try await locked {
             if try await held(token.id) == nil { try await add(token, now: now) }
             var held = try await active(token.id)
+            guard bySection || held.marks.count <= Limits.repairMarksMax else { throw RepairRefusal.noSpace }
+            if bySection { sectioned.withLock { _ = $0.insert(token.id) } }
             held.heardAt = now
             if !head.isEmpty { held.head = head }
             try await save(held)
@@ -70,7 +74,7 @@ final class HeldTokens: Sendable {
     func write(_ page: RepairPage, seen: UInt64, of id: RepairTokenID, bytesMax: Int64) async throws {
         try await locked {
             let held = try await active(id)
-            let old = held.marks.first { $0.number == page.number }
+            let old = held.marks[page.number]
             // A pass has changed the page since the owner looked. The owner learns of that first.
             guard (old?.digest ?? 0) == seen else { throw RepairRefusal.unavailable }
             let growth = page.entries.count - (old?.count ?? 0)
@@ -79,7 +83,10 @@ final class HeldTokens: Sendable {
                 throw RepairRefusal.overQuota
             }
             refused.withLock { if $0[id] == page.number || growth > 0 { $0[id] = nil } }
-            guard old != nil || held.marks.count < Limits.repairPagesMax else { throw RepairRefusal.noSpace }
+            let isReportable = held.marks.count < Limits.repairMarksMax || sectioned.withLock { $0.contains(id) }
+            guard old != nil || isReportable && held.marks.hasRoom(for: page.number) else {
+                throw RepairRefusal.noSpace
+            }
             try await keep(page, hasNews: page.mark.hasNews, in: held)
         }
     }
@@ -114,7 +121,7 @@ final class HeldTokens: Sendable {
         try await locked {
             guard var held = try await held(id) else { return }
             try await removePages(of: held)
-            (held.end, held.marks, held.silences, held.head) = (reason, [], [:], [])
+            (held.end, held.marks, held.silences, held.head) = (reason, PageMarks(), [:], [])
             try await save(held)
         }
     }
@@ -134,39 +141,74 @@ final class HeldTokens: Sendable {
     private func keep(_ page: RepairPage, hasNews: Bool, in old: HeldToken) async throws {
         var (held, mark) = (old, page.mark)
         mark.hasNews = hasNews
-        held.marks.removeAll { $0.number == page.number }
+        held.marks[page.number] = page.entries.isEmpty ? nil : mark
         let name = Self.name(page.number, held.token.id)
         guard !page.entries.isEmpty else {
             try await save(held)
             return try await records.remove(name)
         }
-        held.marks.insert(mark, at: held.marks.firstIndex { $0.number > page.number } ?? held.marks.count)
+
         for node in Set(page.entries.flatMap(\.places)).subtracting(held.silences.keys) {
             held.silences.updateValue(nil, forKey: node)
         }
         guard held.silences.count <= 2 * Roster.membersMax else { throw RepairRefusal.noSpace }
-        try await records.write(name, page.write)
+        try await records.write(name) { writer in
+            page.write(to: &writer)
+            page.writeRecipes(to: &writer)
+        }
         try await save(held)
     }
 
     private func remove(_ held: HeldToken) async throws {
         try await removePages(of: held)
+        for section in held.savedSections { try await records.remove(Self.name(section: section, held.token.id)) }
         try await records.remove(Self.name(held.token.id))
+        sectioned.withLock { _ = $0.remove(held.token.id) }
         cached.withLock { $0?[held.token.id] = nil }
         try await writeIndex(all().map(\.token.id))
     }
 
     private func removePages(of held: HeldToken) async throws {
-        for mark in held.marks { try await records.remove(Self.name(mark.number, held.token.id)) }
+        for mark in held.marks.all { try await records.remove(Self.name(mark.number, held.token.id)) }
     }
 
     private func read(_ number: UInt64, of id: RepairTokenID) async throws -> RepairPage? {
-        try await records.read(Self.name(number, id), RepairPage.init(from:))
+        try await records.read(Self.name(number, id)) { reader in
+            var page = try RepairPage(from: &reader)
+            if reader.remaining > 0 { try page.readRecipes(from: &reader) }
+            return page
+        }
     }
 
-    private func save(_ held: HeldToken) async throws {
-        try await records.write(Self.name(held.token.id), held.write)
-        cached.withLock { $0?[held.token.id] = held }
+    /// Writes only the sections that have changed.
+    private func save(_ changed: HeldToken) async throws {
+        let id = changed.token.id
+        let before = try await held(id)
+        let saved = Set(before?.savedSections ?? [])
+        var held = changed
+        held.savedSections = held.marks.sections.keys.sorted()
+        for section in held.savedSections {
+            let marks = held.marks.sections[section, default: []]
+            guard !saved.contains(section) || marks != before?.marks.sections[section] else { continue }
+            try await records.write(Self.name(section: section, id)) { $0.put(counted: marks) { $1.write(to: &$0) } }
+        }
+        try await records.write(Self.name(id), held.write)
+        cached.withLock { [held] in $0?[id] = held }
+        for section in saved.subtracting(held.savedSections) {
+            try await records.remove(Self.name(section: section, id))
+        }
+    }
+
+    /// The owner sends the pages of a section again if its record is gone.
+    private func load(_ id: RepairTokenID) async throws -> HeldToken? {
+        guard var held = try await records.read(Self.name(id), HeldToken.init(from:)) else { return nil }
+        for section in held.savedSections {
+            let marks = try await records.read(Self.name(section: section, id)) {
+                try $0.counted(RepairPage.Mark.init(from:))
+            }
+            held.marks.replace(section: section, with: marks ?? [])
+        }
+        return held
     }
 
     private func writeIndex(_ ids: [RepairTokenID]) async throws {
@@ -177,7 +219,7 @@ final class HeldTokens: Sendable {
         if let known = cached.withLock({ $0 }) { return known }
         var read: [RepairTokenID: HeldToken] = [:]
         let ids = try await records.read(Self.index) { try $0.counted { try $0.id(RepairTokenID.self) } }
-        for id in ids ?? [] { read[id] = try await records.read(Self.name(id), HeldToken.init(from:)) }
+        for id in ids ?? [] { read[id] = try await load(id) }
         return cached.withLock { cached in
             cached = cached ?? read
             return cached ?? read
@@ -192,4 +234,6 @@ final class HeldTokens: Sendable {
 
     private static func name(_ id: RepairTokenID) -> String { "held-\(id)" }
     private static func name(_ number: UInt64, _ id: RepairTokenID) -> String { "held-\(id)-\(number)" }
+
+    private static func name(section: UInt64, _ id: RepairTokenID) -> String { "held-\(id)-marks-\(section)" }
 }

@@ -49,7 +49,11 @@ extension RepairExtension {
         case .fetch(let permit): return try await desk.fetch(permit)
         case .store(let permit, let offset, let bytes, let head):
             return try await desk.store(permit, part: bytes, at: offset, head: head, among: incoming)
-        case .offer(let head): return .marks(try await tokens().accept(token, head: head, now: context.time.now))
+        case .offer(let head):
+            return .marks(try await tokens().accept(token, head: head, bySection: false, now: context.time.now).all)
+        case .offerBySection(let head):
+            return .marks(try await tokens().accept(token, head: head, bySection: true, now: context.time.now).summary)
+        case .readSection(let number): return .marks(try await tokens().held(token.id)?.marks.sections[number] ?? [])
         case .readPage(let number):
             return .page(try await tokens().page(number, of: token.id) ?? RepairPage(number, []))
         case .writePage(let page, let seen):

@@ -42,6 +42,7 @@ extension RepairExtension {
         if let roster = friends.roster { report.hasLeft = roster.names[member] == nil }
         if report.state == .active, !report.hasLeft {
             report.problem = await given.problems[token.id]
+            report.rebuildsPieces = try await given.rebuildsPieces(token.id)
             if let listing = try await given.listing(of: token.id) {
                 (report.listedAt, report.chunks, report.pieces) = (
                     listing.at.milliseconds, listing.chunks, listing.pieces

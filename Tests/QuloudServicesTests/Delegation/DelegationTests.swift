@@ -22,30 +22,40 @@ private final class Circle {
     private(set) var holders: [(context: HolderContext, blobs: InMemoryBlobStore, repair: RepairExtension)] = []
     private var running: [Task<Void, Never>] = []
 
-    /// - Parameter isFirstOld: the first holder ignores repair requests, as older releases do.
-    init(isFirstOld: Bool = false, bytes: Int = 2000, delegateQuota: Int64 = 1 << 20) async throws {
+    /// - Parameters:
+    ///   - isFirstOld: the first holder ignores repair requests, as older releases do.
+    ///   - rebuilds: if set, the backup is cut into "2 of 3", with a fourth holder, and this is the owner's choice.
+    init(
+        isFirstOld: Bool = false, bytes: Int = 2000, delegateQuota: Int64 = 1 << 20, rebuilds: Bool? = nil,
+        keepsSource: Bool = true
+    ) async throws {
         fabric = SimulatedFabric(time: time)
         repair = RepairExtension(try TokenBench.keys(9), store: InMemoryRepairStore(), canBeDelegate: false)
-        owner = try Self.service(9, fabric, time, tree)
+        owner = try Self.service(9, fabric, time, tree, isCut: rebuilds != nil)
         delegate = try Self.service(3, fabric, time, InMemoryTree())
         try await join(1, isOld: isFirstOld)
         try await join(2)
+        if rebuilds != nil { try await join(0) }
         tree.write("/home/letter", SeededEntropy(seed: 1).bytes(bytes))
         _ = try await owner.backup(BackupTask([InMemoryTree.path("/home")])) { _ in }
         try await join(3)
+        holders.swapAt(2, holders.count - 1)
+        if !keepsSource { tree.remove("/home/letter") }
         // The entry for the token is uploaded too, and must not land on the delegate.
         try holders[2].context.grants.set(Grant(bytes: delegateQuota), for: TokenBench.keys(9).id)
-        _ = try await repair.given.give(to: holders[2].context.keys.id, for: TokenBench.day * 300, by: owner)
+        _ = try await repair.given.give(
+            to: holders[2].context.keys.id, for: TokenBench.day * 300, rebuildsPieces: rebuilds == true, by: owner)
     }
 
     deinit { for task in running { task.cancel() } }
 
     private static func service(
-        _ number: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ tree: InMemoryTree
+        _ number: UInt8, _ fabric: SimulatedFabric, _ time: TestTime, _ tree: InMemoryTree, isCut: Bool = false
     ) throws -> OwnerService {
         var settings = OwnerSettings()
         (settings.quorum, settings.grace, settings.coverWithin) = (2, .seconds(3600), .seconds(3600))
         settings.chunkSizes = ChunkSizes(least: 1024, average: 2048, most: 4096, bundled: 512)
+        if isCut { (settings.pieces, settings.cutFrom) = (PieceCounts("2 of 3"), 1024) }
         let node = try TokenBench.keys(number).id
         let context = OwnerContext(
             keys: try OwnerKeys(root: SecretBytes(copying: TokenBench.bytes(number))), catalog: InMemoryOwnerCatalog(),
@@ -109,6 +119,41 @@ private final class Circle {
         try await circle.repair.given.tend(for: circle.owner)
         #expect(try await circle.state(of: damaged.chunk, at: 2) == (isIntact ? .valid : nil))
         #expect(try await circle.state(of: damaged.chunk, at: 0)?.counts == true, "the delegate's word is no evidence")
+    }
+
+    @Test(arguments: [(true, true), (true, false), (false, true)])
+    func piecesAreRebuiltOnlyIfTheOwnerChoosesIt(rebuilds: Bool, keepsSource: Bool) async throws {
+        let circle = try await Circle(bytes: 250_000, rebuilds: rebuilds, keepsSource: keepsSource)
+        let held = try await circle.holdings(at: 0)
+        let chunks = try await circle.owner.context.catalog.chunks(held.map(\.chunk))
+        let pieces = held.map(\.chunk).filter { chunks[$0]?.piece != nil }
+        try #require(pieces.count * 3 > RepairPage.entriesWithRecipesMax)
+        let given = try await circle.repair.report(on: circle.holders[2].context.keys.id, of: circle.owner)
+        #expect(given.rebuildsPieces == rebuilds && given.pieces == (rebuilds ? 0 : pieces.count * 3))
+
+        for holding in held { circle.holders[0].blobs.failToRead(holding.key) }
+        let report = try await circle.pass(.zero, hours)
+        let restored = Set(try await circle.holdings(at: 2).map(\.chunk))
+        #expect(report.unrepaired == (rebuilds ? 0 : pieces.count))
+        #expect(
+            restored.intersection(pieces).count == (rebuilds ? pieces.count : 0),
+            "at the holder that has no other piece")
+
+        try await circle.repair.given.tend(for: circle.owner)
+        for piece in pieces {
+            let state = try await circle.state(of: piece, at: 2)
+            #expect(state == (rebuilds ? .valid : nil))
+        }
+    }
+
+    @Test func aNewTokenTakesItsRecipesFromTheOldOne() async throws {
+        let circle = try await Circle(bytes: 30_000, rebuilds: true)
+        circle.tree.remove("/home/letter")
+        let delegate = circle.holders[2].context.keys.id
+        _ = try await circle.repair.given.give(
+            to: delegate, for: TokenBench.day, rebuildsPieces: true, by: circle.owner)
+        #expect(circle.holders.allSatisfy { $0.context.counters.values.retrieved == 0 })
+        #expect(try await circle.repair.report(on: delegate, of: circle.owner).pieces == 0)
     }
 
     @Test func aDelegateThatHasNoRoomForTheListIsAFindingOnBothSides() async throws {

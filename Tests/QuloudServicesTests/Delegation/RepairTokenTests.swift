@@ -65,7 +65,8 @@ import Testing
             .check([foreign], reads: false), .fetch(foreign), .store(foreign, offset: 0, bytes: sealed, head: []),
             .fetch(piece), .store(piece, offset: 0, bytes: sealed, head: []),
             .store(own, offset: 0, bytes: sealed.map { $0 + 1 }, head: []),
-            .store(own, offset: 0, bytes: sealed, head: [1]), .offer(head: []), .readPage(0), .other(8, []),
+            .store(own, offset: 0, bytes: sealed, head: [1]), .offer(head: []), .readPage(0), .offerBySection(head: []),
+            .readSection(0), .other(99, []),
         ]
         for action in actions { #expect(try await bench.ask(action) == .refused(.beyondRights)) }
         #expect(try await bench.ask(.fetch(own), as: .numbered(9)) == .refused(.beyondRights))

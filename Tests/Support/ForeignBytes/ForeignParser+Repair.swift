@@ -21,6 +21,16 @@ extension ForeignParser {
         return RepairPage(256, [RepairPage.Entry(permit, holders: [keys.node.id], added: [keys.node.id])])
     }
 
+    private static func samplePageWithRecipes() throws -> RepairPage {
+        var page = try sampleRepairPage()
+        page.entries.append(page.entries[0])
+        page.entries[1].recipe = PieceCounts(needed: 2, total: 3).map {
+            PieceRecipe(
+                of: PieceCutter($0, contentKey: Bytes32(), size: 184), number: 2, tags: [UInt8](repeating: 7, count: 8))
+        }
+        return page
+    }
+
     private static func sampleRepairRequests() throws -> [[UInt8]] {
         let (keys, page) = (try ForeignKeys.all(), try sampleRepairPage())
         let permit = page.entries[0].permit
@@ -28,7 +38,8 @@ extension ForeignParser {
         let actions: [RepairRequest.Action] = [
             .probe, .check([permit, permit], reads: true), .fetch(permit),
             .store(permit, offset: 0, bytes: [1, 2, 3], head: head), .offer(head: head), .readPage(256),
-            .writePage(page, seen: 7), .revoke(secret: ForeignKeys.requestHash),
+            .writePage(page, seen: 7), .revoke(secret: ForeignKeys.requestHash), .offerBySection(head: head),
+            .readSection(1), .writePage(try samplePageWithRecipes(), seen: 7),
         ]
         return try actions.map(encodedRequest)
     }
@@ -44,6 +55,11 @@ extension ForeignParser {
             if permit.keys(under: request.token.id) != nil, permit != (try sampleRepairPage().entries[0].permit) {
                 return .broken("a changed permit is valid")
             }
+        }
+        if case .writePage(let page, _) = request.action {
+            let recipes = page.entries.prefix(4).compactMap(\.recipe)
+            let known = recipes.dropFirst().map { ($0, [UInt8](repeating: 1, count: 100)) }
+            _ = PieceRecipe.rebuild(Array(recipes.prefix(1)), from: known)
         }
         return .canonical(request.encoded, bytes)
     }
@@ -73,7 +89,7 @@ extension ForeignParser {
         let (node, page) = (try ForeignKeys.all().node, try sampleRepairPage())
         let responses: [RepairResponse] = [
             .done, .refused(.revoked), .space(1 << 30, label: "shed"), .copies([.stored, .lost]), .marks([page.mark]),
-            .page(page),
+            .page(page), .page(try samplePageWithRecipes()),
         ]
         return responses.map {
             Array($0.signed(by: node.identity, at: ForeignKeys.now, request: ForeignKeys.requestHash).dropLast(64))

@@ -138,7 +138,7 @@ function coverage({ state, hasLeft, isCurrent, pieces, olderHolders, unconfirmed
   if (hasLeft) return "Nothing: no longer a member";
   return [
     isCurrent ? "All backups" : "Not the newest backup",
-    pieces > 0 && "erasure-coded pieces cannot be repaired",
+    pieces > 0 && `${pieces} erasure-coded pieces cannot be repaired`,
     olderHolders.length > 0 && `older releases take no part: ${olderHolders.join(", ")}`,
   ].filter(Boolean).join("; ");
 }

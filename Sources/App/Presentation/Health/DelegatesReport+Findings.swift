@@ -37,7 +37,10 @@ extension GivenTokenReport {
         }
         let shown = SafeText.line(name)
         let argument = Wording.argument(shown)
-        let renewal = "run `quloud delegate add \(argument)` to replace it, or `quloud delegate revoke \(argument)`"
+        let addition =
+            rebuildsPieces ? "`quloud delegate add \(argument) --rebuild-pieces`" : "`quloud delegate add \(argument)`"
+        let renewal =
+            "run \(addition) to replace it, or `quloud delegate revoke \(argument)`"
         var findings: [Finding] = []
         if expiresAt - time.now < min(14 * Self.day, (expiresAt - issuedAt) / 4) {
             let text =
@@ -87,7 +90,8 @@ extension HeldTokenReport {
         return Finding(
             unrepaired > 0 ? .attention : .note, .delegateStuck, of: node,
             "repair for \(SafeText.line(name)) is incomplete: " + problems.joined(separator: "; "),
-            hint: "check the holders, add one, or raise the owner's quota; only the owner can repair erasure-coded "
-                + "pieces")
+            hint:
+                "check the holders, add one, or raise the owner's quota; erasure-coded pieces need a token with --rebuild-pieces"
+        )
     }
 }

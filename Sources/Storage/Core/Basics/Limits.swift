@@ -37,8 +37,10 @@ package enum Limits {
     /// The longest lease that a holder grants.
     package static let leaseMax: Duration = .seconds(400 * 86_400)
     package static let repairTokenLifeMax: Duration = .seconds(400 * 86_400)
-    /// Pages in the list of one repair token. Their marks fit into one message.
-    package static let repairPagesMax = 24_576
+    /// Marks in one message, and so the pages that a delegate or an owner of release 0.3 can have in a list.
+    package static let repairMarksMax = 24_576
+    /// Pages in the list of one repair token: enough for 80 TB with "4 of 8".
+    package static let repairPagesMax = 1 << 22
     /// Parts of one manifest: enough for some hundred terabytes.
     package static let manifestPartsMax = 1 << 21
 

@@ -27,7 +27,7 @@ package enum TokenRule {
         case .probe, .check: isAllowed = isDelegate
         case .fetch(let permit), .store(let permit, _, _, _): isAllowed = isDelegate && permit.copies > 0
         // An owner that returns late still has to learn what its delegate did.
-        case .offer, .readPage, .writePage: (isAllowed, isExpired) = (isOwner, false)
+        case .offer, .offerBySection, .readSection, .readPage, .writePage: (isAllowed, isExpired) = (isOwner, false)
         case .other: isAllowed = false
         }
         if facts.isRevoked { return .revoked }

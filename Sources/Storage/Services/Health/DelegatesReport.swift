@@ -31,9 +31,11 @@ package struct GivenTokenReport: Codable, Sendable, Equatable {
     package var listedAt: Int64?
     /// The delegate's list includes the newest backup.
     package var isCurrent = false
-    /// Chunks on the list that the delegate can repair.
+    /// The owner allows the delegate to rebuild erasure-coded pieces.
+    package var rebuildsPieces = false
+    /// Chunks and pieces on the list that the delegate can repair.
     package var chunks = 0
-    /// Erasure-coded pieces on the list. The delegate audits and renews them, but cannot repair them.
+    /// Erasure-coded pieces on the list that the delegate audits and renews, but cannot repair.
     package var pieces = 0
     /// Why the last update of the list failed; nil if it did not.
     package var problem: String?

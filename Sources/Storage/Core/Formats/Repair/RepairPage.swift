@@ -8,6 +8,8 @@ package struct RepairPage: Sendable, Equatable {
         package var holders: [NodeID]
         /// Holders that got the chunk from the delegate, and have not proved it to the owner.
         package var added: [NodeID]
+        /// Of a piece that the delegate may rebuild.
+        package var recipe: PieceRecipe?
 
         package init(_ permit: RepairPermit, holders: [NodeID], added: [NodeID] = []) {
             (self.permit, self.holders, self.added) = (permit, holders, added)
@@ -30,6 +32,8 @@ package struct RepairPage: Sendable, Equatable {
     }
 
     package static let entriesMax = 512
+    /// Of a page with recipes, so that it fits into a message too.
+    package static let entriesWithRecipesMax = 256
     /// For each of an entry's two lists. A full page then still fits into a message.
     package static let holdersMax = 12
 
@@ -52,7 +56,34 @@ package struct RepairPage: Sendable, Equatable {
             writer.put(row.copies, as: UInt8.self)
             writer.put(counted: row.places) { $0.put($1) }
         }
-        return SHA256.hash(writer.bytes).bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+        return digest(of: writer.bytes)
+    }
+
+    static func digest(of bytes: [UInt8]) -> UInt64 {
+        SHA256.hash(bytes).bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    }
+
+    package var hasRecipes: Bool { entries.contains { $0.recipe != nil } }
+
+    /// They follow the page, whose own layout release 0.3 has fixed. Writes nothing if there are none.
+    package func writeRecipes(to writer: inout WireWriter) {
+        guard hasRecipes else { return }
+        for entry in entries {
+            writer.put(UInt8(entry.recipe == nil ? 0 : 1))
+            entry.recipe?.write(to: &writer)
+        }
+    }
+
+    package init(from reader: inout WireReader, withRecipes: Bool) throws {
+        try self.init(from: &reader)
+        if withRecipes { try readRecipes(from: &reader) }
+    }
+
+    package mutating func readRecipes(from reader: inout WireReader) throws {
+        for index in entries.indices where try reader.zeroOrOne() {
+            entries[index].recipe = try PieceRecipe(from: &reader, size: entries[index].permit.size)
+        }
+        guard hasRecipes, entries.count <= Self.entriesWithRecipesMax else { throw MessageError.malformed }
     }
 
     package func write(to writer: inout WireWriter) {

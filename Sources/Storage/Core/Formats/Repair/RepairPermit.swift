@@ -6,7 +6,7 @@ package struct RepairPermit: Sendable, Equatable {
 
     package let chunk: ChunkID
     package let size: Int
-    /// The replication factor. Zero for a piece, which may be audited and renewed, but not copied.
+    /// The replication factor. Zero for what may be audited and renewed, but not fetched or stored.
     package let copies: Int
     private let retrievalKey: Bytes32
     private let ownershipKey: Bytes32

@@ -14,6 +14,9 @@ package struct RepairRequest: Sendable, Equatable {
         // From the owner to the delegate.
         /// Hands over the token, and shows that the owner is online. An empty `head` leaves the last one in place.
         case offer(head: [UInt8])
+        /// The same, answered with the marks of sections instead of pages.
+        case offerBySection(head: [UInt8])
+        case readSection(UInt64)
         case readPage(UInt64)
         /// An empty page is removed. `seen` is the digest of the page that it replaces.
         case writePage(RepairPage, seen: UInt64)
@@ -56,9 +59,16 @@ package struct RepairRequest: Sendable, Equatable {
             writer.put(UInt8(5))
             writer.put(number)
         case .writePage(let page, let seen):
-            writer.put(UInt8(6))
+            writer.put(UInt8(page.hasRecipes ? 10 : 6))
             page.write(to: &writer)
+            page.writeRecipes(to: &writer)
             writer.put(seen)
+        case .offerBySection(let head):
+            writer.put(UInt8(8))
+            writer.put(long: head)
+        case .readSection(let number):
+            writer.put(UInt8(9))
+            writer.put(number)
         case .revoke(let secret): writer.put(raw: [7] + secret.bytes)
         case .other(let code, let bytes): writer.put(raw: [code] + bytes)
         }
@@ -91,6 +101,9 @@ package struct RepairRequest: Sendable, Equatable {
         case 5: return .readPage(try reader.integer())
         case 6: return try .writePage(RepairPage(from: &reader), seen: reader.integer())
         case 7: return .revoke(secret: try reader.bytes32())
+        case 8: return .offerBySection(head: try reader.long(limit: HeadPermit.sizeMax))
+        case 9: return .readSection(try reader.integer())
+        case 10: return try .writePage(RepairPage(from: &reader, withRecipes: true), seen: reader.integer())
         case let code: return .other(code, try reader.raw(reader.remaining))
         }
     }

@@ -46,8 +46,9 @@ package enum RepairResponse: Sendable, Equatable {
             writer.put(UInt8(4))
             writer.put(counted: marks) { $1.write(to: &$0) }
         case .page(let page):
-            writer.put(UInt8(5))
+            writer.put(UInt8(page.hasRecipes ? 6 : 5))
             page.write(to: &writer)
+            page.writeRecipes(to: &writer)
         }
         return SignedAnswer.signed(writer.bytes, domain: Self.domain, request: request, by: identity)
     }
@@ -72,8 +73,9 @@ package enum RepairResponse: Sendable, Equatable {
         case 1: .refused(try reader.enumerated())
         case 2: try .space(Int64(clamping: reader.integer(UInt64.self)), label: reader.text())
         case 3: .copies(try reader.counted(atMost: RepairPage.entriesMax) { try $0.enumerated() })
-        case 4: .marks(try reader.counted(atMost: Limits.repairPagesMax, RepairPage.Mark.init(from:)))
+        case 4: .marks(try reader.counted(atMost: Limits.repairMarksMax, RepairPage.Mark.init(from:)))
         case 5: .page(try RepairPage(from: &reader))
+        case 6: .page(try RepairPage(from: &reader, withRecipes: true))
         default: throw MessageError.malformed
         }
     }

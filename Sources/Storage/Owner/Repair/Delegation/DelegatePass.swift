@@ -46,14 +46,22 @@ package actor DelegatePass {
             return (node, try await self.audit(permits, at: node, reads: reads))
         }
         let states = Dictionary(uniqueKeysWithValues: audits)
-        return try await withThrowingTaskGroup(of: (Int, RepairPage.Entry).self) { group in
+        return try await withThrowingTaskGroup(of: [(Int, RepairPage.Entry)].self) { group in
             var result = page
-            for (index, entry) in page.entries.enumerated() {
-                if index >= Self.copiesAtOnce, let done = try await group.next() { result.entries[done.0] = done.1 }
-                let own = states.compactMapValues { $0[entry.permit.chunk] }
-                group.addTask { (index, try await self.repair(entry, own)) }
+            for (turn, indices) in DelegateRule.families(on: page).enumerated() {
+                if turn >= Self.copiesAtOnce, let done = try await group.next() {
+                    for (index, entry) in done { result.entries[index] = entry }
+                }
+                let family = indices.map { index in
+                    AuditedEntry(
+                        page.entries[index], states.compactMapValues { $0[page.entries[index].permit.chunk] },
+                        lost: lost)
+                }
+                group.addTask { Array(zip(indices, try await self.repair(family))) }
             }
-            for try await done in group { result.entries[done.0] = done.1 }
+            for try await done in group {
+                for (index, entry) in done { result.entries[index] = entry }
+            }
             return result
         }
     }
@@ -81,48 +89,66 @@ package actor DelegatePass {
         return states
     }
 
-    private func repair(
-        _ listed: RepairPage.Entry, _ states: [NodeID: RepairResponse.CopyState]
-    ) async throws -> RepairPage.Entry {
-        var entry = listed
-        var failed = Set(states.filter { $0.value == .lost || $0.value == .released }.keys)
-        entry.remove(failed)
-        totals.unchecked += entry.places.count { !self.lost.contains($0) && states[$0]?.isStored != true }
-        // An unreadable copy is replaced, but stays listed, so that its lease is renewed in case it comes back.
-        let lost = self.lost.union(states.filter { $0.value == .unreadable }.keys)
-        let sources = entry.places.filter { states[$0]?.isStored == true }
+    /// - Parameter listed: a chunk, or the pieces of one.
+    private func repair(_ listed: [AuditedEntry]) async throws -> [RepairPage.Entry] {
+        totals.unchecked += listed.reduce(0) { $0 + $1.unchecked }
         // The owner has pruned the chunk since it sent the list.
-        if sources.isEmpty, states.values.contains(.released) { return listed }
-        let own = line.token.terms.delegate
+        if listed.allSatisfy(\.sources.isEmpty), listed.contains(where: \.isReleased) { return listed.map(\.listed) }
+        var family = listed
+        if family[0].entry.recipe == nil { try await copy(&family[0]) } else { try await rebuild(&family) }
+        totals.short += family.count { $0.isShort }
+        return family.map(\.entry)
+    }
+
+    private func copy(_ audited: inout AuditedEntry) async throws {
+        guard !audited.sources.isEmpty, try await target(for: audited) != nil, let sealed = try await fetch(&audited)
+        else { return }
+        try await place(sealed, of: &audited)
+    }
+
+    private func rebuild(_ family: inout [AuditedEntry]) async throws {
+        guard let needed = family[0].entry.recipe?.counts.needed,
+            family.count(where: { !$0.sources.isEmpty }) >= needed,
+            let first = family.first(where: \.isShort), try await target(for: first, siblings: family.places) != nil
+        else { return }
+        var known: [(recipe: PieceRecipe, bytes: [UInt8])] = []
+        for index in family.indices where known.count < needed {
+            guard let recipe = family[index].entry.recipe, let bytes = try await fetch(&family[index]) else { continue }
+            known.append((recipe, bytes))
+        }
+        let fetched = known.map(\.recipe)
+        let missing = family.indices.filter { index in
+            family[index].isShort && !fetched.contains { $0 == family[index].entry.recipe }
+        }
+        let pieces = PieceRecipe.rebuild(missing.compactMap { family[$0].entry.recipe }, from: known) ?? []
+        for (index, piece) in zip(missing, pieces) where SealedChunk.id(of: piece) == family[index].entry.permit.chunk {
+            let siblings = family.places
+            try await place(piece, of: &family[index], siblings: siblings)
+        }
+    }
+
+    /// From the first holder that has it after all.
+    private func fetch(_ audited: inout AuditedEntry) async throws -> [UInt8]? {
+        let (sources, own) = (audited.sources, line.token.terms.delegate)
         // A node has no link to itself, so its own copy would cross the broker.
         for source in sources.filter({ $0 != own }) + sources.filter({ $0 == own }) {
-            guard try await target(for: entry, failed, lost: lost) != nil else { break }
-            let response = try await fetch(entry.permit, from: source)
-            if case .chunk(let sealed)? = response {
-                entry = try await place(sealed, of: entry, failed, lost: lost)
-                break
-            }
-            if response == .copies([.lost]) {
-                failed.insert(source)
-                entry.remove(failed)
-            }
+            let response = try await fetch(audited.entry.permit, from: source)
+            if case .chunk(let sealed)? = response { return sealed }
+            if response == .copies([.lost]) { audited.noteLoss(at: source) }
         }
-        if DelegateRule.missingCopies(of: entry, lost: lost) > 0 || lost.isSuperset(of: entry.places) {
-            totals.short += 1
-        }
-        return entry
+        return nil
     }
 
     /// nil once the chunk has enough copies, or if no holder can take one.
     private func target(
-        for entry: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>, besides asked: Set<NodeID> = []
+        for audited: AuditedEntry, siblings: Set<NodeID> = [], besides asked: Set<NodeID> = []
     ) async throws -> NodeID? {
-        guard DelegateRule.missingCopies(of: entry, lost: lost) > 0, entry.added.count < RepairPage.holdersMax else {
-            return nil
-        }
+        guard audited.missingCopies > 0, audited.entry.added.count < RepairPage.holdersMax else { return nil }
         func best() -> DelegateRule.Target? {
-            DelegateRule.targets(for: entry, among: holders, failed: failed, token: line.token)
-                .first { !asked.contains($0.node) }
+            DelegateRule.targets(
+                for: audited.entry, among: holders, failed: audited.failed, siblings: siblings, token: line.token
+            )
+            .first { !asked.contains($0.node) }
         }
         if let usual = best(), usual.isIdeal { return usual.node }
         try await findSpareHolders()
@@ -140,25 +166,21 @@ package actor DelegatePass {
         totals.refusals.merge(spare.refusals) { $1 }
     }
 
-    private func place(
-        _ sealed: [UInt8], of listed: RepairPage.Entry, _ failed: Set<NodeID>, lost: Set<NodeID>
-    ) async throws -> RepairPage.Entry {
-        var entry = listed
+    private func place(_ sealed: [UInt8], of audited: inout AuditedEntry, siblings: Set<NodeID> = []) async throws {
         var asked: Set<NodeID> = []
-        while let target = try await target(for: entry, failed, lost: lost, besides: asked) {
+        while let target = try await target(for: audited, siblings: siblings, besides: asked) {
             asked.insert(target)
             var response: RepairResponse? = .done
             for offset in stride(from: 0, to: sealed.count, by: RepairRequest.partSizeMax) where response == .done {
                 let part = Array(sealed[offset...].prefix(RepairRequest.partSizeMax))
                 if line.context.links?.isLocal(target) != true { try await line.context.limits.up.pass(part.count) }
-                response = try await ask(target, .store(entry.permit, offset: offset, bytes: part, head: head))
+                response = try await ask(target, .store(audited.entry.permit, offset: offset, bytes: part, head: head))
             }
             guard response == .copies([.stored]) else { continue }
-            entry.added.append(target)
+            audited.entry.added.append(target)
             holders[target]?.space -= Int64(sealed.count)
             totals.restored += 1
         }
-        return entry
     }
 
     private func fetch(_ permit: RepairPermit, from node: NodeID) async throws -> RepairResponse? {
@@ -177,16 +199,5 @@ package actor DelegatePass {
             if reason == .overQuota || reason == .noSpace { holders[node]?.space = 0 } else { holders[node] = nil }
         }
         return response
-    }
-}
-
-extension RepairResponse.CopyState {
-    fileprivate var isStored: Bool { self == .stored || self == .renewed }
-}
-
-extension RepairPage.Entry {
-    fileprivate mutating func remove(_ nodes: Set<NodeID>) {
-        holders.removeAll(where: nodes.contains)
-        added.removeAll(where: nodes.contains)
     }
 }

@@ -50,16 +50,31 @@ package enum DelegateRule {
         max(0, entry.permit.copies - Set(entry.places).subtracting(lost).count)
     }
 
+    /// The positions of the entries that are repaired together: a chunk by itself, or the pieces of one that may be rebuilt.
+    static func families(on page: RepairPage) -> [[Int]] {
+        var families: [[Int]] = []
+        for (index, entry) in page.entries.enumerated() {
+            let continues =
+                index > 0 && entry.recipe != nil && entry.recipe?.group == page.entries[index - 1].recipe?.group
+            if continues { families[families.count - 1].append(index) } else { families.append([index]) }
+        }
+        return families
+    }
+
     /// Candidates for a new copy, the best first. Ties are broken by a hash, so that two delegates, or one that was
     /// interrupted, choose the same holder instead of making two copies.
     ///
     /// The owner will keep in touch with every holder that gets a copy. Spare holders therefore come last among
     /// equals, and in the same order for all of its chunks.
-    /// - Parameter failed: holders that have just lost this chunk.
+    /// - Parameters:
+    ///   - failed: holders that have just lost this chunk.
+    ///   - siblings: holders of the other pieces of the same chunk.
     package static func targets(
-        for entry: RepairPage.Entry, among holders: [NodeID: Holder], failed: Set<NodeID>, token: RepairToken
+        for entry: RepairPage.Entry, among holders: [NodeID: Holder], failed: Set<NodeID>, siblings: Set<NodeID> = [],
+        token: RepairToken
     ) -> [Target] {
-        let used = Set(entry.places.compactMap { holders[$0]?.label })
+        let taken = siblings.union(entry.places)
+        let used = Set(taken.compactMap { holders[$0]?.label })
         func rank(_ node: NodeID, _ holder: Holder) -> (drawback: Int, Int, Bytes32) {
             let label = holder.label
             let site = label.isEmpty ? 0 : label == token.terms.site ? 2 : used.contains(label) ? 1 : 0
@@ -70,7 +85,7 @@ package enum DelegateRule {
             )
         }
         let able = holders.filter { node, holder in
-            node != token.owner && !entry.places.contains(node) && holder.space >= Int64(entry.permit.size)
+            node != token.owner && !taken.contains(node) && holder.space >= Int64(entry.permit.size)
         }
         return able.map { (node: $0.key, rank: rank($0.key, $0.value)) }.sorted { $0.rank < $1.rank }
             .map { Target(node: $0.node, isIdeal: $0.rank.drawback == 0) }

@@ -19,9 +19,48 @@ package struct DelegateSync: Sendable {
     package init(_ line: RepairLine) { self.line = line }
 
     /// Hands over the token, or reports that the owner is online. Returns the marks of the delegate's pages.
-    package func offer(_ head: HeadRecord? = nil) async throws -> [RepairPage.Mark] {
-        let permit = head.map { HeadPermit.signed($0.bytes, for: line.token.id, by: context.keys.head) }
-        guard case .marks(let marks) = try await ask(.offer(head: permit ?? [])) else { throw failure(nil) }
+    /// - Parameter known: an earlier result, so that only the sections that have changed since are read.
+    package func offer(_ head: HeadRecord? = nil, known: [RepairPage.Mark] = []) async throws -> [RepairPage.Mark] {
+        let permit = head.map { HeadPermit.signed($0.bytes, for: line.token.id, by: context.keys.head) } ?? []
+        guard try await hasSections() == true else { return try await marks(.offer(head: permit)) }
+        let before = PageMarks(known)
+        let unchanged = Dictionary(uniqueKeysWithValues: before.summary.map { ($0.number, $0) })
+        var all: [RepairPage.Mark] = []
+        for section in try await marks(.offerBySection(head: permit)) {
+            let kept = unchanged[section.number] == section ? before.sections[section.number] : nil
+            if let kept { all += kept } else { all += try await marks(.readSection(section.number)) }
+            guard all.count <= Limits.repairPagesMax else { throw failure(.noSpace) }
+        }
+        return all
+    }
+
+    /// Throws if the list is too long for this delegate, before any of it is sent.
+    package func requireRoom(rebuildsPieces: Bool) async throws {
+        guard let hasSections = try await hasSections() else { throw failure(nil) }
+        let summary = try await context.catalog.summary()
+        guard hasSections || !rebuildsPieces else {
+            throw Failure(
+                .failed, "the delegate runs an older release, which cannot rebuild pieces",
+                hint: "upgrade it, or choose another member")
+        }
+        let pieces = summary.chunksInPieces * (context.settings.pieces?.total ?? 2)
+        let perPage = rebuildsPieces ? RepairPage.entriesWithRecipesMax : RepairPage.entriesMax
+        guard (summary.chunks + pieces) / perPage >= (hasSections ? Limits.repairPagesMax : Limits.repairMarksMax)
+        else { return }
+        throw Failure(
+            .failed, "\(Wording.count(summary.chunks, "chunk")) are more than this delegate's list can hold",
+            hint: hasSections ? "split the data between two owners" : "upgrade the delegate, or choose another member")
+    }
+
+    /// Nil if the delegate has never told its version.
+    private func hasSections() async throws -> Bool? {
+        let delegate = line.token.terms.delegate
+        if let known = try await context.profiles()[delegate] { return known.has(.packs) }
+        return await Greeting(context).ask([delegate])[delegate]?.has(.packs)
+    }
+
+    private func marks(_ action: RepairRequest.Action) async throws -> [RepairPage.Mark] {
+        guard case .marks(let marks) = try await ask(action) else { throw failure(nil) }
         return marks
     }
 
@@ -49,7 +88,7 @@ package struct DelegateSync: Sendable {
             guard let chunk = chunks.removeValue(forKey: entry.permit.chunk) else { continue }
             let counting = replicas[chunk.id, default: []].filter(\.state.counts)
             doubted += counting.filter { !entry.holders.contains($0.node) }
-            guard chunk.piece == nil, chunk.pieces == nil else { continue }
+            guard chunk.pieces == nil else { continue }
             for node in Set(entry.added).subtracting(counting.map(\.node)) { reported[node, default: []].append(chunk) }
         }
         try await context.catalog.apply(doubted.map { ReplicaChange($0, .hasten(to: context.time.now)) })
@@ -66,25 +105,32 @@ package struct DelegateSync: Sendable {
         }
     }
 
-    /// Sends the pages that differ, and removes the others. Returns what the list has.
-    package func send(over marks: [RepairPage.Mark], _ news: News) async throws -> (chunks: Int, pieces: Int) {
+    /// Sends the pages that differ, and removes the others.
+    /// - Parameter recipes: set if the delegate may rebuild pieces.
+    /// - Returns: the chunks and pieces on the list that the delegate can repair, and the pieces that it cannot.
+    package func send(
+        over marks: [RepairPage.Mark], _ news: News, recipes: RecipeMaker? = nil
+    ) async throws -> (chunks: Int, pieces: Int) {
         var left = Dictionary(marks.map { ($0.number, $0) }, uniquingKeysWith: { $1 })
         var (chunks, pieces) = (0, 0)
-        var list = RepairList(context)
+        var list = RepairList(context, rebuildsPieces: recipes != nil)
         while let pages = try await list.next() {
             try Task.checkCancellation()
-            for (number, rows) in pages {
-                chunks += rows.count { $0.copies > 0 }
-                pieces += rows.count { $0.chunk.piece != nil }
+            for (number, wanted) in pages {
                 let mark = left.removeValue(forKey: number)
-                let digest = RepairPage.digest(rows.map { ($0.chunk.id, $0.copies, $0.holders) })
-                guard mark?.digest != digest || mark?.hasNews == true, !news.unread.contains(number) else { continue }
-                var page = RepairPage(number, try await list.entries(of: rows, for: line.token.id))
-                for (index, row) in rows.enumerated() {
-                    page.entries[index].added = Array(
-                        news.open[row.chunk.id, default: []].prefix(RepairPage.holdersMax))
+                let digest = RepairPage.digest(wanted.map { ($0.chunk.id, $0.copies, $0.holders) })
+                var rows = wanted
+                if mark?.digest != digest || mark?.hasNews == true, !news.unread.contains(number) {
+                    rows = try await recipes?.complete(rows, onPage: number, isListed: mark != nil) ?? rows
+                    var page = RepairPage(number, try await list.entries(of: rows, for: line.token.id))
+                    for (index, row) in rows.enumerated() {
+                        page.entries[index].added = Array(
+                            news.open[row.chunk.id, default: []].prefix(RepairPage.holdersMax))
+                    }
+                    if page.mark != mark { try await write(page, over: mark) }
                 }
-                if page.mark != mark { try await write(page, over: mark) }
+                chunks += rows.count { $0.copies > 0 }
+                pieces += rows.count { $0.chunk.piece != nil && $0.copies == 0 }
             }
         }
         for number in left.keys.sorted() where !news.unread.contains(number) {

@@ -31,8 +31,8 @@ package struct RepairLine: Sendable {
     private static func timeout(of action: RepairRequest.Action) -> Duration {
         switch action {
         case .probe, .revoke, .other: .seconds(10)
-        case .offer: .seconds(20)
-        case .readPage, .writePage: .seconds(60)
+        case .offer, .offerBySection: .seconds(20)
+        case .readSection, .readPage, .writePage: .seconds(60)
         case .check, .fetch, .store: ProofQuestion.longPatience
         }
     }

@@ -5,14 +5,18 @@ struct RepairList: Sendable {
     struct Row: Sendable {
         let chunk: CatalogChunk
         let holders: [NodeID]
-        let copies: Int
+        var copies: Int
+        var recipe: PieceRecipe?
     }
 
     private let context: OwnerContext
+    private let rebuildsPieces: Bool
     private var position = 0
     private static let span = RepairPage.entriesMax
 
-    init(_ context: OwnerContext) { self.context = context }
+    init(_ context: OwnerContext, rebuildsPieces: Bool) {
+        (self.context, self.rebuildsPieces) = (context, rebuildsPieces)
+    }
 
     /// The pages of the next range of chunk numbers; several if its chunks have pieces. nil at the end.
     mutating func next() async throws -> [(number: UInt64, rows: [Row])]? {
@@ -22,9 +26,22 @@ struct RepairList: Sendable {
         guard let range = (older + newest).map({ $0.number / Self.span }).min() else { return nil }
         position = (range + 1) * Self.span - 1
         let rows = try await rows(of: Set((older + newest).filter { $0.number <= position }.map(\.id)).sorted())
-        return stride(from: 0, to: rows.count, by: Self.span).map { start in
-            (UInt64(range) << 8 + UInt64(start / Self.span), Array(rows[start...].prefix(Self.span)))
+        return pages(of: rows).enumerated().map { (UInt64(range) << 8 + UInt64($0), $1) }
+    }
+
+    /// A delegate that rebuilds pieces needs all of a chunk on one page.
+    private func pages(of rows: [Row]) -> [[Row]] {
+        let most = rebuildsPieces ? RepairPage.entriesWithRecipesMax : RepairPage.entriesMax
+        var (pages, rest): ([[Row]], _) = ([], rows[...])
+        while !rest.isEmpty {
+            var page = rest.prefix(most)
+            if rebuildsPieces, let cut = rest.dropFirst(most).first?.chunk.piece?.chunk {
+                page = page.prefix { $0.chunk.piece?.chunk != cut }
+            }
+            pages.append(Array(page))
+            rest = rest.dropFirst(page.count)
         }
+        return pages
     }
 
     private func rows(of ids: [ChunkID]) async throws -> [Row] {
@@ -35,9 +52,10 @@ struct RepairList: Sendable {
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
         return chunks.compactMap { chunk in
             let holders = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
-            guard !holders.isEmpty else { return nil }
+            let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []
+            guard !holders.isEmpty || siblings.contains(where: \.isThere) else { return nil }
             // Ending a share relies on the owner knowing every copy of the share's own chunks.
-            let mayCopy = chunk.piece == nil && !shares.contains(chunk.epoch)
+            let mayCopy = (chunk.piece == nil || rebuildsPieces) && !shares.contains(chunk.epoch)
             let limit = RepairPage.holdersMax
             return Row(
                 chunk: chunk, holders: Array(holders.prefix(limit)), copies: mayCopy ? min(chunk.quorum, limit) : 0)
@@ -54,7 +72,9 @@ struct RepairList: Sendable {
             let permit = try RepairPermit(
                 id, size: row.chunk.sealedSize, copies: row.copies, retrievalKey: reading.keys(of: id).publicPoint,
                 ownership: owning.keys(of: id), token: token, entropy: context.entropy)
-            return RepairPage.Entry(permit, holders: row.holders)
+            var entry = RepairPage.Entry(permit, holders: row.holders)
+            entry.recipe = row.recipe
+            return entry
         }
     }
 }
