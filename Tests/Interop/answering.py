@@ -82,6 +82,8 @@ class Answers:
 
     def locate(self, message, question):
         """An envelope without receipts is an answer, too: whoever asks need not wait for us any longer."""
+        if message[3:4] == u8(wire.NEIGHBOURS):
+            return self.neighbours(message, question)
         request = OwnershipRequest(message, wire.LOCATE, Reader.b32)
         found = [held for held in self._claimed(request, question, "fetching") if held and not held.broken]
         return wire.envelope([self.receipt(held, request.terms) for held in found], self.node.identity, request.terms)
@@ -89,12 +91,30 @@ class Answers:
     # Renewing, releasing, committing (section 12)
 
     def renew(self, message, question):
+        if message[3:4] == u8(wire.NEIGHBOURS):
+            return self.neighbours(message, question)
         request = OwnershipRequest(message, wire.RENEW, lambda reader: (reader.u32(), reader.u32()))
 
         def change(held):
             held.deleted = 0
             held.extend(*request.terms)
         return self._change(message, self._claimed(request, question, "owning"), change)
+
+    def neighbours(self, message, question):
+        """This holder has no pack files, so all chunks of a run count as one pack."""
+        request = OwnershipRequest(message, wire.NEIGHBOURS, wire.read_neighbours)
+        renewal, chunks = request.terms
+        if not question.subject.endswith("renew" if renewal else "locate"):
+            raise Refused("on another subject")
+        runs = {held.mailbox for held in self._claimed(request, question, "owning") if held}
+        found = [next((held for held in self.shelf.of(chunk) if held.mailbox in runs and not held.is_over()), None)
+                 for chunk in chunks]
+
+        def change(held):
+            if renewal:
+                held.deleted = 0
+                held.extend(*renewal)
+        return self._change(message, found, change)
 
     def release(self, message, question):
         at_once = message[3:4] == u8(wire.DISCARD)

@@ -239,6 +239,14 @@ def packs(v):
     v.true("an instalment has two equal requests", len(requests) == 2 and requests[0] == requests[1])
     parts, _ = read_root(v["manifest_root"], lambda _: v["manifest_node"])
     v.true("the node has two parts", [len(part) for part in parts] == [1, 2])
+    request = wire.OwnershipRequest(v["neighbour_request"], wire.NEIGHBOURS, wire.read_neighbours)
+    v.true("two chunks are renewed", request.terms == ((5000, 4000), [numbered(1), numbered(2)]))
+    v.true("with the proof of the first", request.holds(0, times(keys.owning(numbered(1)))))
+    # Each recipe takes 60 bytes: a flag, the group, three counts, the key and one tag.
+    recipes = [v["page_with_recipes"][-60 * (3 - number):][:60] for number in range(3)]
+    for number, part in enumerate((bytes(range(50)), bytes(range(50, 100)))):
+        v.true("a recipe has its counts", recipes[number][17:20] == bytes([2, 3, number]))
+        v.equal(f"piece_{number}", mask(recipes[number][20:52], part) + recipes[number][52:])
 
 
 FILES = {"packs": packs,

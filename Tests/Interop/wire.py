@@ -13,7 +13,7 @@ STORE_REQUEST, STORE_ACKS, STORE_COMMIT, RETRIEVE, LOCATE, RENEW, RELEASE, PROVE
     JOIN_HELLO, JOIN_SHARE, JOIN_CARD, JOIN_WELCOME, JOIN_REFUSAL, ROSTER, \
     FAREWELL, ASK_SUMS, SUMS = range(1, 28)
 ASK_WITNESS, WITNESSED, DISCARD = 30, 31, 32
-HELLO_REQUEST, HELLO, INSTALMENT = 38, 39, 49
+HELLO_REQUEST, HELLO, INSTALMENT, NEIGHBOURS = 38, 39, 49, 50
 
 ANYBODY = NOTHING = bytes(32)
 LARGEST_CHUNK, LARGEST_PLAINTEXT, LARGEST_MESSAGE = 983_040, 917_504, 524_288
@@ -172,10 +172,18 @@ class OwnershipRequest:
         return proved(public, b"quloud/v1/ownership", self.chunks[index] + self.body, self.proofs[index])
 
 
-def read_chunks(reader):
+def read_neighbours(reader):
+    """The lease and deletion lock, or None to locate; and the chunks."""
+    action = reader.u8()
+    if action > 1:
+        raise Refused("an unknown action")
+    return (reader.u32(), reader.u32()) if action else None, read_chunks(reader, 8192)
+
+
+def read_chunks(reader, most=1024):
     count = reader.u16()
     chunks = [reader.b32() for _ in range(count)]
-    if not 1 <= count <= 1024 or len(set(chunks)) != count:
+    if not 1 <= count <= most or len(set(chunks)) != count:
         raise Refused("no chunks, too many, or one twice")
     return chunks
 

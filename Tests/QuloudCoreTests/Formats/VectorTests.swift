@@ -335,6 +335,34 @@ import Testing
         file.put("manifest_node", ManifestNode([[ref], [ref, ref]]).encoded)
         file.note("the entries of a pack's table at the node 20 … 3f, before they are sealed")
         file.put("pack_table", PackTable([holding]).encoded)
+        file.note(
+            "a renewal of two chunks with the proof of the first; the pieces of 00 … 63 with \"2 of 3\", and their page"
+        )
+        let (keys, ids) = (try Fixture.owner(), [ChunkID.numbered(1), .numbered(2)])
+        let wanted = Neighbours(.renew(lease: .seconds(5000), guardFor: .seconds(4000)), chunks: ids)
+        let context = RequestContext(
+            node: node.id, returnAddress: ReturnAddress("inbox"), nonce: [UInt8](repeating: 0, count: 16),
+            issued: Fixture.now,
+            expires: Fixture.now.advanced(by: .seconds(300)))
+        let renewal = OwnershipRequest(.neighbours(wanted), context: context, chunks: [ids[0]])
+        file.put("neighbour_request", try renewal.signed(with: keys.ownership.keys, entropy: SeededEntropy(seed: 1)))
+        let cutter = PieceCutter(try #require(PieceCounts("2 of 3")), contentKey: ref.contentKey, size: 100)
+        let pieces = cutter.cut(Array(0..<100), into: [0, 1, 2], proofs: keys.ownership.proofs)
+        var page = RepairPage(256, [])
+        for piece in pieces {
+            let claim = try keys.ownership.keys(of: piece.id)
+            let permit = try RepairPermit(
+                piece.id, size: piece.bytes.count, copies: 1, retrievalKey: claim.publicPoint, ownership: claim,
+                token: RepairTokenID(Bytes32()), entropy: SeededEntropy(seed: 1))
+            var entry = RepairPage.Entry(permit, holders: [node.id])
+            entry.recipe = PieceRecipe(of: cutter, number: piece.number, tags: Array(piece.bytes.suffix(8)))
+            page.entries.append(entry)
+            file.put("piece_\(piece.number)", piece.bytes)
+        }
+        var writer = WireWriter()
+        page.write(to: &writer)
+        page.writeRecipes(to: &writer)
+        file.put("page_with_recipes", writer.bytes)
         try file.check("packs.txt")
     }
 

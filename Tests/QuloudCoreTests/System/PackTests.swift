@@ -14,7 +14,7 @@ extension SystemTests {
 
         private func owner(in world: World, edit: (inout OwnerSettings) -> Void = { _ in }) throws -> TestOwner {
             try world.owner {
-                $0.quorum = 1
+                ($0.quorum, $0.neighboursFrom) = (1, 4)
                 $0.chunkSizes = ChunkSizes(least: 4096, average: 8192, most: 16_384, bundled: 1024)
                 edit(&$0)
             }

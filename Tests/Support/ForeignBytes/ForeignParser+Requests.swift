@@ -5,7 +5,10 @@ extension ForeignParser {
     /// What a holder hears.
     static let requests =
         [storeRequest, proofRequest, stockRequest, witnessRequest]
-        + [.retrieveRequest, .locateRequest, .renewRequest, .releaseRequest, .discardRequest, .storeCommit, .headPut]
+        + [
+            .retrieveRequest, .locateRequest, .renewRequest, .releaseRequest, .discardRequest, .storeCommit, .headPut,
+            .neighbourRequest,
+        ]
         .map(ownershipRequest)
         + [.announceRequest, .headGet, .presenceRequest].map(openRequest)
 
@@ -46,6 +49,8 @@ extension ForeignParser {
                 case .headPut: .keepHead(ForeignKeys.headPut(keys, context, chunks))
                 case .locateRequest: .locate(answerTo: MailboxID(keys.mailbox.publicKey))
                 case .renewRequest: .renew(lease: .seconds(5000), guardFor: .seconds(3000))
+                case .neighbourRequest:
+                    .neighbours(Neighbours(.renew(lease: .seconds(5000), guardFor: .zero), chunks: chunks))
                 case .releaseRequest: .release
                 case .discardRequest: .discard
                 case .storeCommit:

@@ -44,6 +44,8 @@ package struct AnswerQuestions: Sendable {
         case .prove:
             let isOfStock = (try? WireReader(question.request, expecting: .stockRequest)) != nil
             return try await isOfStock ? TakeStock(context).answer(question) : ProveStorage(context).answer(question)
+        case .renew where isOfNeighbours(question), .locate where isOfNeighbours(question):
+            return try await neighbours(question)
         case .renew: return try await change(question, .renewRequest)
         case .release:
             let isDiscard = (try? WireReader(question.request, expecting: .discardRequest)) != nil
@@ -69,7 +71,7 @@ package struct AnswerQuestions: Sendable {
 
     // MARK: Requests that prove a claim
 
-    private func parse(
+    func parse(
         _ question: Question, _ kind: MessageKind
     ) throws(MessageError) -> (request: OwnershipRequest, proofs: OwnershipRequest.OwnershipProofs) {
         let (request, proofs) = try OwnershipRequest.parse(question.request, as: kind)
@@ -77,7 +79,7 @@ package struct AnswerQuestions: Sendable {
         return (request, proofs)
     }
 
-    private func claims(
+    func claims(
         _ request: OwnershipRequest, _ proofs: OwnershipRequest.OwnershipProofs, by key: (HoldingTerms) -> Point
     ) async throws -> [ProvedClaim<Point>?] {
         try await context.claims(on: request.chunks, in: request.context) { index, chunk, terms -> Point? in
@@ -139,7 +141,7 @@ package struct AnswerQuestions: Sendable {
         // An owner never repeats a release that was refused.
         if mayLackRows, kind != .renewRequest, proved.contains(nil) { return nil }
         let answers = try await context.changes.changing(Set(proved.compactMap(\.?.key))) {
-            try await change(proved, of: request, by: question.sender.map(context.keys.memberTag))
+            try await change(proved, by: request.terms, for: question.sender.map(context.keys.memberTag))
         }
         if kind == .renewRequest { context.members.leasesChanged() }
         // An unlocked member waits for this space.
@@ -153,8 +155,8 @@ package struct AnswerQuestions: Sendable {
     /// - Parameters:
     ///   - proved: for each chunk of the request, the holding whose proof holds.
     ///   - member: who asks. What it renews is kept for it from then on: its owner may have come back on another machine.
-    private func change(
-        _ proved: [Holding?], of request: OwnershipRequest, by member: [UInt8]?
+    func change(
+        _ proved: [Holding?], by terms: OwnershipRequest.Terms, for member: [UInt8]?
     ) async throws -> [StandingAnswer] {
         let holdings = try await context.current(proved.compactMap(\.self))
         // One moment for all, so that they stand alike and share a row.
@@ -167,9 +169,9 @@ package struct AnswerQuestions: Sendable {
                 answers.append(.refused)
                 continue
             }
-            switch apply(request.terms, to: current, askedBack, now) {
+            switch apply(terms, to: current, askedBack, now) {
             case .becomes(var wanted):
-                if case .renew = request.terms, let member { wanted.memberTag = member }
+                if case .renew = terms, let member { wanted.memberTag = member }
                 if wanted != current { changed.append(wanted) }
                 if current.state == .stored, wanted.state != .stored { askedBack.note(gone: current) }
                 answers.append(.done(Standing(of: wanted)))
@@ -215,7 +217,7 @@ package struct AnswerQuestions: Sendable {
                 return holding.state.isWhole ? .becomes(holding) : .isDamaged
             }
             return letGo(holding, isSurplus: true, askedBack, now)
-        case .retrieve, .locate, .keepHead: return .isDamaged
+        case .retrieve, .locate, .keepHead, .neighbours: return .isDamaged
         }
     }
 

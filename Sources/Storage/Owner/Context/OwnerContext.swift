@@ -227,6 +227,8 @@ package struct OwnerSettings: Sendable {
     package var auditBatchBytes = 64 << 20
     /// Copies at a node from which on an audit of everything saves its place, and also looks for strays there.
     package var largeFrom = Limits.batchMax
+    /// From so many chunks on, they are located and renewed by their packs.
+    package var neighboursFrom = 128
     /// When routine work is done; nil for any time.
     package var dailyHour: DailyHour?
     /// How long the broker may be away, or unable to work, before an operation is given up.
@@ -292,7 +294,7 @@ package struct PlacementPolicy: Sendable {
     /// How long a holder may take to say which head it keeps: disks sleep, and links are slow.
     package var headPatience: Duration = .seconds(10)
     /// Bytes that each holder is asked to take at once, on a line that carries them within seconds.
-    package var instalmentBytes = 8 << 20
+    package var instalmentBytes = 12 << 20
     /// How long an instalment waits to be filled.
     package var instalmentWait: Duration = .seconds(2)
     /// So many bytes or chunks in a row go to the same holders.

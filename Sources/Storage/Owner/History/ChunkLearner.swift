@@ -11,7 +11,8 @@ actor ChunkLearner {
     private var replicas = 0
     private let holders: Set<NodeID>
 
-    private static let batch = 256
+    private let neighbours: NeighbourSearch
+    private static let batch = 4096
 
     /// Leaves alone what the catalog has.
     private let isForNews: Bool
@@ -20,6 +21,7 @@ actor ChunkLearner {
     init(_ context: OwnerContext, holders: Set<NodeID>, isForNews: Bool = false) {
         self.context = context
         self.holders = holders
+        neighbours = NeighbourSearch(context)
         self.isForNews = isForNews
     }
 
@@ -36,13 +38,14 @@ actor ChunkLearner {
             fresh.removeAll { there[$0.id]?.isThere == true }
         }
         let lists = Dictionary(pieces.map { ($0.chunk, $0) }, uniquingKeysWith: { $1 })
-        var batch: [LearntChunk] = []
+        var (batch, held): ([LearntChunk], Int) = ([], 0)
         for chunk in fresh.map({ LearntChunk($0, purpose, lists[$0.id]) }) {
-            if batch.reduce(chunk.held.count, { $0 + $1.held.count }) > Self.batch, !batch.isEmpty {
+            if held + chunk.held.count > Self.batch {
                 try await learn(batch)
-                batch = []
+                (batch, held) = ([], 0)
             }
             batch.append(chunk)
+            held += chunk.held.count
         }
         if !batch.isEmpty { try await learn(batch) }
         known.formUnion(ChunkSet(try await context.catalog.numbers(of: Array(seen)).values))
@@ -91,17 +94,47 @@ actor ChunkLearner {
     }
 
     private func learn(_ batch: [LearntChunk]) async throws {
-        let found = try await find(batch.flatMap(\.held))
+        let reception = Reception(context)
+        let (found, beside) = try await locate(batch, reception)
         let now = context.clock.now
         try await context.catalog.prepare(batch.map { $0.prepared(context.settings, at: now) })
         let held = found.sorted { $0.key < $1.key }.flatMap(\.value)
-        let reception = Reception(context)
         var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, reception) }
+        accepted += batch.flatMap(\.held).flatMap { beside[$0.id, default: []] }
         accepted += try await taken(outOfTrash: held.filter(\.receipt.isOfTrash))
-        for chunk in batch where chunk.liesInPieces { chunk.keepOneEach(&accepted) }
+        var copies = Dictionary(grouping: accepted, by: \.replica.chunk)
+        accepted = batch.flatMap { chunk in
+            var own = chunk.held.flatMap { copies.removeValue(forKey: $0.id) ?? [] }
+            if chunk.liesInPieces { chunk.keepOneEach(&own) }
+            return own
+        }
         if !accepted.isEmpty { try await context.catalog.record(accepted) }
         replicas += accepted.count
-        missing += batch.count { chunk in chunk.held.count { found[$0.id] != nil } < chunk.needed }
+        missing += batch.count { chunk in
+            chunk.held.count { found[$0.id] != nil || beside[$0.id] != nil } < chunk.needed
+        }
+    }
+
+    /// Each chunk or piece is in one of the two at most.
+    private func locate(
+        _ batch: [LearntChunk], _ reception: Reception
+    ) async throws -> (receipts: [ChunkID: [SignedReceipt]], neighbours: [ChunkID: [AcceptedReplica]]) {
+        let all = batch.flatMap(\.held)
+        guard !context.isReader, all.count >= context.settings.neighboursFrom else { return (try await find(all), [:]) }
+        let anchors = Neighbours.anchors(among: batch.count).flatMap { batch[$0].held }
+        let receipts = try await find(anchors)
+        let beside = try await neighbours.copies(of: batch, beside: receipts, reception)
+        let asked = Set(anchors.map(\.id))
+        let rest = try await find(all.filter { beside[$0.id] == nil && !asked.contains($0.id) })
+        return (receipts.merging(rest) { $1 }, beside)
+    }
+
+    private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
+        var found: [ChunkID: [SignedReceipt]] = [:]
+        for start in stride(from: 0, to: chunks.count, by: ReceiptEnvelope.receiptsMax) {
+            found.merge(try await find(some: Array(chunks[start...].prefix(ReceiptEnvelope.receiptsMax)))) { $1 }
+        }
+        return found
     }
 
     /// What lies in the trash counts for nothing. It is wanted, so its nodes are asked to go on keeping it.
@@ -111,8 +144,13 @@ actor ChunkLearner {
         var taken: [AcceptedReplica] = []
         for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
             do {
+                var answers: [StandingAnswer] = []
                 let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
-                let answers = try await NodeRequests(context).renew(chunks, at: node).answers
+                for start in stride(from: 0, to: chunks.count, by: Limits.batchMax) {
+                    answers += try await NodeRequests(context).renew(
+                        Array(chunks[start...].prefix(Limits.batchMax)), at: node
+                    ).answers
+                }
                 taken += zip(mine, answers).compactMap { signed, answer in
                     answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
                 }
@@ -123,7 +161,7 @@ actor ChunkLearner {
         return taken
     }
 
-    private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
+    private func find(some chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
         let patience = Locator(context).patience(for: chunks.count)
         var found = try await ask(chunks, answers: max(holders.count, 1), within: patience)
         let heard = Set(found.receipts.values.joined().map(\.receipt.node))

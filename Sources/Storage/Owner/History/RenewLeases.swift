@@ -3,8 +3,7 @@ import QuloudCore
 /// Extends leases before they end. A lease that ended by the owner's books is no loss: its holder is asked all the same, and has
 /// the chunk in its trash at least.
 package struct RenewLeases: Sendable {
-    private let context: OwnerContext
-    private static let batch = Limits.batchMax
+    let context: OwnerContext
 
     private let isRoutine: Bool
 
@@ -53,38 +52,32 @@ package struct RenewLeases: Sendable {
         let renewedAfter = guardFor > .zero ? guardFor / 2 : lease / 2
         let canWait = isRoutine && renewedAfter >= DailyHour.overdue * 2
         let soon = (canWait ? context.routineDeadline(now) : now).advanced(by: lease - renewedAfter)
-        var sum = Renewal()
+
         // A node that grants less than it was asked for must not be asked again and again.
         var asked = ChunkSet()
+        var holder = try await HolderRenewal(context, at: node)
         for (start, end) in [(now, soon), (Timestamp(milliseconds: .min), now)] {
             var position: (end: Timestamp, chunk: ChunkID)?
             while true {
                 try Task.checkCancellation()
                 let page = try await context.catalog.replicasExpiring(
-                    from: start, before: end, on: node, after: position, limit: Self.batch)
+                    from: start, before: end, on: node, after: position, limit: Neighbours.chunksMax)
                 guard let last = page.last else { break }
                 let numbers = try await context.catalog.numbers(of: page.map(\.chunk))
-                // In order of id, which tells the holder nothing of files.
-                let open = page.filter { numbers[$0.chunk].map(asked.contains) == false }.sorted { $0.chunk < $1.chunk }
+                let open = page.filter { numbers[$0.chunk].map(asked.contains) == false }
                 asked.formUnion(ChunkSet(numbers.values))
-                if !open.isEmpty {
-                    guard let count = try await renew(open, at: node) else { return sum }
-                    sum = sum + Renewal(renewed: count, refused: open.count - count)
-                }
+                guard try await holder.renew(open) else { return holder.sum }
                 position = (last.leaseUntil, last.chunk)
             }
         }
-        return sum
+        return holder.sum
     }
 
     /// How many of these the node renewed, each for as long as it granted; `nil` when it does not answer. What it refuses is
     /// challenged at once: only what it says then counts.
     func renew(_ replicas: [Replica], at node: NodeID) async throws -> Int? {
-        // What left the catalog meanwhile, or was let go there, needs no lease.
-        let rows = try await context.catalog.replicas(of: replicas.map(\.chunk))
-        let replicas = replicas.filter { one in
-            rows[one.chunk, default: []].contains { $0.node == node && $0.state.counts }
-        }
+
+        let replicas = try await context.counting(replicas)
         let known = try await context.handles(of: replicas.map(\.chunk))
         guard !known.isEmpty, known.count == replicas.count else { return 0 }
         let answers: [StandingAnswer]

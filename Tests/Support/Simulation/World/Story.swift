@@ -87,6 +87,7 @@ final class Story: Sendable {
         if profile.actions % 3 == 0 { settings.checkpointInterval = .milliseconds(20) }
         settings.auditBatchBytes = profile.auditBatchBytes
         settings.largeFrom = profile.largeFrom
+        if profile.actions % 2 == 0 { settings.neighboursFrom = 3 }
         settings.chunkSizes =
             profile.areChunksLarge
             ? ChunkSizes(least: 256 << 10, average: 704 << 10, most: SealedChunk.plainSizeMax, bundled: 1024)

@@ -52,6 +52,7 @@ package enum ChunkCatalogConformance: String, ConformanceRule {
         for _ in 0..<2 { try await catalog.prepare([PreparedChunk(chunk: whole, source: [], pieces: pieces)]) }
         try require(try await catalog.pieces(of: [whole.id, .numbered(2)]), is: [whole.id: pieces], "pieces")
         try require(try await catalog.chunks([whole.id])[whole.id], is: whole, "their chunk")
+        try require(try await catalog.numbers(of: pieces.map(\.id)).count, is: 3, "the numbers of pieces")
         try await OwnerCatalogReading.place([(2, [5, 6, 7])], in: catalog)
         func there(_ live: Int, below: Int, gone: Int, pending: Int) async throws {
             let summary = try await catalog.summary()

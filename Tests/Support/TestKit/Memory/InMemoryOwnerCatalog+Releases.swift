@@ -5,7 +5,7 @@ extension InMemoryOwnerCatalog: ReleaseCatalog {
     package func numbers(of chunks: [ChunkID]) async throws(CatalogError) -> [ChunkID: Int] {
         state.withLock { state in
             var found: [ChunkID: Int] = [:]
-            for chunk in chunks { found[chunk] = state.numbers[chunk] }
+            for chunk in chunks where state.chunks[chunk] != nil { found[chunk] = state.places[chunk] }
             return found
         }
     }

@@ -49,6 +49,7 @@ package enum MessageKind: UInt8, Sendable {
     case repairRequest = 47
     case repairResponse = 48
     case instalment = 49
+    case neighbourRequest = 50
     case clusterRequest = 56
     case clusterPlan = 57
     case hostOffer = 58

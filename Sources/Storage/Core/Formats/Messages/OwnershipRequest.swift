@@ -19,6 +19,7 @@ package struct OwnershipRequest: Sendable, Equatable {
         case commit(winners: [NodeID], of: MailboxID)
         /// One of the chunks is enough: who has a chunk at a node may leave a head there.
         case keepHead(HeadPut)
+        case neighbours(Neighbours)
     }
 
     package static let domain = "quloud/v1/ownership"
@@ -42,6 +43,7 @@ package struct OwnershipRequest: Sendable, Equatable {
         case .discard: .discardRequest
         case .commit: .storeCommit
         case .keepHead: .headPut
+        case .neighbours: .neighbourRequest
         }
     }
 
@@ -59,6 +61,7 @@ package struct OwnershipRequest: Sendable, Equatable {
             writer.put(winners.count, as: UInt8.self)
             for node in winners.prefix(Limits.excludedMax) { writer.put(node) }
         case .keepHead(let put): put.write(to: &writer)
+        case .neighbours(let neighbours): neighbours.write(to: &writer)
         }
         writer.put(chunks.count, as: UInt16.self)
         for chunk in chunks { writer.put(chunk) }
@@ -122,6 +125,7 @@ package struct OwnershipRequest: Sendable, Equatable {
             var winners: [NodeID] = []
             for _ in 0..<count { winners.append(try reader.id()) }
             return .commit(winners: winners, of: run)
+        case .neighbourRequest: return .neighbours(try Neighbours(from: &reader))
         case .headPut: return .keepHead(try HeadPut(from: &reader))
         default: throw .unknownFormat
         }

@@ -53,6 +53,21 @@ package struct NodeRequests: Sendable {
             node, .renew, .renew(lease: context.settings.lease, guardFor: context.settings.guardFor), chunks)
     }
 
+    /// What a node with the feature `packs` says of those chunks that lie beside one of the `anchors`. It may well have the others too.
+    package func neighbours(
+        _ action: Neighbours.Action, _ chunks: [ChunkID], beside anchors: [ChunkHandle], at node: NodeID
+    ) async throws -> [ChunkID: Standing] {
+        // In order of id, which tells the holder nothing of files.
+        let wanted = Neighbours(action, chunks: chunks.sorted())
+        let right = try await context.vaults.claims(to: anchors)
+        let response = try await ask(
+            node, action.question, .neighbours(wanted), anchors.map(\.id).sorted(), right.keys, timeout: .seconds(30)
+        ) { answer, request in
+            try? StandingResponse.verified(Array(answer), from: node, request: request, count: chunks.count)
+        }
+        return zip(wanted.chunks, response.answers).reduce(into: [:]) { $0[$1.0] = $1.1.standing }
+    }
+
     /// Asks a node to let go of chunks. Returns what it says of each, in their order.
     package func release(_ chunks: [ChunkHandle], at node: NodeID) async throws -> [StandingAnswer] {
         let shares = try await context.vaults.all().shares
@@ -86,7 +101,7 @@ package struct NodeRequests: Sendable {
         _ keys: @escaping @Sendable (ChunkID) throws(CryptoError) -> ClaimKeys, timeout: Duration,
         accept: @Sendable (_ answer: UnsafeRawBufferPointer, _ request: Bytes32) -> Answer?
     ) async throws -> Answer {
-        let peers = kind == .retrieve ? context.peers(readingFrom: node) : context.peers
+        let peers = kind == .retrieve || kind == .locate ? context.peers(readingFrom: node) : context.peers
         let request: PeerClient.Request = {
             try OwnershipRequest(terms, context: $0, chunks: chunks).signed(with: keys, entropy: context.entropy)
         }

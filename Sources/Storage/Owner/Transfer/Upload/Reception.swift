@@ -18,12 +18,17 @@ extension AcceptedReplica {
     /// The replica that a genuine receipt attests.
     /// - Parameter lease: as it was granted since.
     init(_ signed: SignedReceipt, lease: Timestamp? = nil, _ reception: Reception) {
-        let (receipt, since) = (signed.receipt, reception.since)
-        self.init(
-            replica: Replica(
-                chunk: receipt.chunk, node: receipt.node, state: .unproved, since: since, provenAt: since,
-                nextAudit: reception.firstAudit, leaseUntil: lease ?? receipt.leaseUntil),
-            node: KnownNode(id: receipt.node, agreementKey: receipt.agreementKey, label: receipt.label, lastSeen: since)
-        )
+        let receipt = signed.receipt
+        let node = KnownNode(
+            id: receipt.node, agreementKey: receipt.agreementKey, label: receipt.label, lastSeen: reception.since)
+        self.init(receipt.chunk, at: node, until: lease ?? receipt.leaseUntil, reception)
+    }
+
+    /// A replica for which there is only its holder's word.
+    init(_ chunk: ChunkID, at node: KnownNode, until lease: Timestamp, _ reception: Reception) {
+        let replica = Replica(
+            chunk: chunk, node: node.id, state: .unproved, since: reception.since, provenAt: reception.since,
+            nextAudit: reception.firstAudit, leaseUntil: lease)
+        self.init(replica: replica, node: node)
     }
 }
