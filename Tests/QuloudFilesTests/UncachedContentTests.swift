@@ -16,7 +16,7 @@ import Testing
     @Test(arguments: sizes.filter { $0 >= 65_536 }) func everyByteIsThere(size: Int) throws {
         guard try hasDirectIO() else { try Test.cancel("the temporary folder's file system has no direct I/O") }
         let (file, bytes) = (try create("file"), pattern(size))
-        try file.writeUncached(bytes)
+        try file.writeUncached(bytes[...])
         #expect(try !isFirstPageCached(file), "after writing")
         #expect(try file.readUncached(count: size) == bytes)
         #expect(try !isFirstPageCached(file), "after reading")
@@ -35,10 +35,18 @@ import Testing
 
     @Test(arguments: sizes) func aWriteAtAnOffsetFillsNoMoreThanItsLastBlock(size: Int) throws {
         let (file, bytes) = (try create("file"), pattern(size))
-        try file.writeUncached(bytes, at: 8_192)
+        try file.writeUncached(bytes[...], at: 8_192)
         #expect(try file.readUncached(at: 8_192, count: size) == bytes)
         let rest = try file.read(at: Int64(8_192 + size), count: 8_192)
         #expect(rest.count < 4_096 && rest.allSatisfy { $0 == 0 })
+    }
+
+    @Test(arguments: sizes) func bytesAtAnAlignedAddressAreWrittenAlike(size: Int) throws {
+        let (file, memory) = (try create("file"), pattern(size + 4_096))
+        let start = memory.withUnsafeBytes { -Int(bitPattern: $0.baseAddress) & 4_095 }
+        try file.writeUncached(memory[start..<start + size], at: 8_192)
+        #expect(try file.read(at: 8_192, count: size) == Array(memory[start..<start + size]))
+        #expect(try file.read(at: Int64(8_192 + size), count: 8_192).allSatisfy { $0 == 0 })
     }
 
     private func pattern(_ size: Int) -> [UInt8] { (0..<size).map { UInt8($0 % 251) } }

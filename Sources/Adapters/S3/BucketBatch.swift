@@ -12,7 +12,7 @@ package final class BucketBatch: BlobBatch {
 
     package init(isNew: Bool, _ put: @escaping Put) { (self.isNew, self.put) = (isNew, put) }
 
-    package func write(_ bytes: [UInt8], at offset: Int64) throws(BlobStoreError) {
+    package func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) throws(BlobStoreError) {
         guard isNew else { throw BlobStoreError(.failed, "cannot append to an object in a bucket") }
         try object.withLock { (object) throws(BlobStoreError) in
             guard var content = object.take() else { throw .committedBefore }

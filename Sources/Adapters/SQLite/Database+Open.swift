@@ -18,7 +18,7 @@ extension Database {
         /// For small transactions: the log keeps its room on the disk, which a holder has promised to others.
         package static var withShortLog: Options {
             var options = Options()
-            (options.checkpointPages, options.logBytesKept) = (128, 1 << 20)
+            (options.checkpointPages, options.logBytesKept) = (250, 1 << 20)
             return options
         }
     }

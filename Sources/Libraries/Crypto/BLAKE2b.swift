@@ -3,15 +3,18 @@ import CSodium
 /// A purpose of at most 16 ASCII bytes that keeps derived keys and hashes of different uses apart (BLAKE2b's
 /// "personal" parameter, padded with zeros).
 package struct Purpose: ExpressibleByStringLiteral, Hashable, Sendable {
-    /// 16 bytes.
-    let personal: [UInt8]
+    /// 16 bytes. Not an array, since every hash would allocate one.
+    fileprivate var personal = SIMD16<UInt8>.zero
 
     /// Only from a literal: a purpose is part of the program, so a wrong one is found by the first test.
     package init(stringLiteral: StaticString) {
-        let bytes = Array("\(stringLiteral)".utf8)
-        precondition(
-            (1...16).contains(bytes.count) && bytes.allSatisfy { (33...126).contains($0) }, "malformed purpose")
-        personal = bytes + [UInt8](repeating: 0, count: 16 - bytes.count)
+        personal = stringLiteral.withUTF8Buffer { bytes in
+            precondition(
+                (1...16).contains(bytes.count) && bytes.allSatisfy { (33...126).contains($0) }, "malformed purpose")
+            var padded = SIMD16<UInt8>.zero
+            for (index, byte) in bytes.enumerated() { padded[index] = byte }
+            return padded
+        }
     }
 }
 
@@ -65,9 +68,11 @@ struct BLAKE2bHasher: ~Copyable {
         memory = .allocate(byteCount: crypto_generichash_blake2b_statebytes(), alignment: 64)
         self.count = count
         let state = self.state
-        let personal = personal?.personal ?? [UInt8](repeating: 0, count: 16)
+        let personal = personal?.personal ?? .zero
         let start = { (key: UnsafeRawBufferPointer) -> Int32 in
-            crypto_generichash_blake2b_init_salt_personal(state, key.bytes, key.count, count, nil, personal)
+            withUnsafeBytes(of: personal) {
+                crypto_generichash_blake2b_init_salt_personal(state, key.bytes, key.count, count, nil, $0.bytes)
+            }
         }
         let result = key.map { $0.withUnsafeBytes(start) } ?? start(UnsafeRawBufferPointer(start: nil, count: 0))
         precondition(result == 0, "blake2b: libsodium failed")

@@ -16,7 +16,8 @@ package struct Bytes32: Hashable, Sendable {
     /// Takes exactly 32 bytes; nil for any other number.
     package init?(_ bytes: some Collection<UInt8>) {
         guard bytes.count == Self.count else { return nil }
-        self.init { $0.copyBytes(from: bytes) }
+        let inPlace = bytes.withContiguousStorageIfAvailable { Bytes32(unsafe: UnsafeRawBufferPointer($0)) } ?? nil
+        self = inPlace ?? Bytes32 { $0.copyBytes(from: bytes) }
     }
 
     /// Takes the bytes of a buffer; nil unless there are exactly 32.

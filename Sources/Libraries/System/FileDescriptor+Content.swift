@@ -38,6 +38,11 @@ extension FileDescriptor {
 
     /// Writes `count` bytes of `bytes` from index `start`, all of them, at `offset`.
     package func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) throws(Errno) {
+        try write(bytes[...], from: start, count: count, at: offset)
+    }
+
+    /// - Parameter start: counted from the slice's first byte.
+    package func write(_ bytes: ArraySlice<UInt8>, from start: Int, count: Int, at offset: Int64) throws(Errno) {
         guard start >= 0, count >= 0, count <= bytes.count, start <= bytes.count - count, offset >= 0 else {
             throw Errno(EINVAL, "write")
         }

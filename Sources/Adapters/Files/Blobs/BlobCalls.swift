@@ -2,7 +2,7 @@ import QuloudSystem
 
 /// The calls of the blob store on which durability rests; tests replace them to play a failing disk.
 package struct BlobCalls: Sendable {
-    package var write: @Sendable (FileDescriptor, [UInt8], _ offset: Int64) throws(Errno) -> Void
+    package var write: @Sendable (FileDescriptor, ArraySlice<UInt8>, _ offset: Int64) throws(Errno) -> Void
     package var syncFile: @Sendable (FileDescriptor) throws(Errno) -> Void
     package var syncDirectory: @Sendable (FileDescriptor) throws(Errno) -> Void
 

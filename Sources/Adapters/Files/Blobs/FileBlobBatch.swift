@@ -21,7 +21,7 @@ final class FileBlobBatch: BlobBatch {
         (self.store, path, self.isNew) = (store, PackPath(pack), isNew)
     }
 
-    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError) {
+    func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError) {
         guard !state.withLock(\.isCommitted) else { throw .committedBefore }
         try store.refuseIfDegraded()
         try await store.staging.run { () throws(BlobStoreError) in

@@ -18,6 +18,7 @@ struct PackRows {
 
     let database: Database
     let keys: NodeKeys?
+    let derived: DerivedKeys
 
     /// The numbers that the entries and standings of a pack may have.
     static func numbers(in pack: Int64) -> ClosedRange<Int64> {
@@ -101,7 +102,7 @@ struct PackRows {
 
     /// Nil where the terms do not give it.
     func derivedKey(of chunk: ChunkID, own terms: [UInt8]) -> HoldingKey? {
-        keys.flatMap { RowTerms.key(of: chunk, own: terms, by: $0) }
+        keys.flatMap { derived.key(of: chunk, own: terms, by: $0) }
     }
 
     private func holding(_ row: Row, in pack: PackID, _ standing: Standing) throws(DatabaseError) -> Holding {

@@ -3,7 +3,9 @@ package import QuloudCore
 extension SQLiteChunkIndex: ChunkIndex {
     package nonisolated func use(_ keys: NodeKeys) { self.keys.set(keys) }
 
-    func packRows(_ database: Database) -> PackRows { PackRows(database: database, keys: keys.value) }
+    func packRows(_ database: Database) -> PackRows {
+        PackRows(database: database, keys: keys.value, derived: derivedKeys)
+    }
 
     package func commit(_ holdings: [Holding], _ changes: [PackChange]) throws(ChunkIndexError) {
         try write { (database) throws(DatabaseError) in

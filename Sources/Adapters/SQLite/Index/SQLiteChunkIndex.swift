@@ -11,6 +11,7 @@ package actor SQLiteChunkIndex: DatabaseActor {
     private nonisolated let executor: any SerialExecutor
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
     nonisolated let keys = Latest<NodeKeys?>(nil)
+    let derivedKeys = DerivedKeys()
     private var database: Database?
     /// Something that was read cannot be what was written.
     private var damage: ChunkIndexError?

@@ -104,7 +104,11 @@ package struct WireReader {
     }
 
     package mutating func bytes32() throws(WireError) -> Bytes32 {
-        guard remaining >= 32, let value = Bytes32(bytes[position..<position + 32]) else { throw .truncated }
+        guard remaining >= 32 else { throw .truncated }
+        let value = bytes.withUnsafeBytes {
+            Bytes32(unsafe: UnsafeRawBufferPointer(rebasing: $0[position..<position + 32]))
+        }
+        guard let value else { throw .truncated }
         position += 32
         return value
     }

@@ -37,7 +37,7 @@ package struct DiskRoom: Sendable, Equatable {
 package protocol BlobBatch: Sendable {
     /// Several may run at the same time. Each has whole blocks to itself, and may leave anything in the rest of its last.
     /// - Parameter offset: a multiple of `BlobPlace.alignment`.
-    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError)
+    func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError)
 
     /// After the last write; throws when it is called again. Also makes durable what an earlier process wrote.
     func commit() async throws(BlobStoreError)

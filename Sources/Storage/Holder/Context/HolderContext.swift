@@ -125,7 +125,7 @@ package struct HolderSettings: Sendable {
     /// Tickets worked on at once.
     package var batch = 16
     /// A pack takes no further batch once it is so long, and never more than so many blobs.
-    package var packBytes: Int64 = 32 << 20
+    package var packBytes: Int64 = 64 << 20
     package var packBlobs = 256
     /// Owners that are served side by side. More than one only where chunks come over links; see `TicketDesks`.
     package var desks = 1

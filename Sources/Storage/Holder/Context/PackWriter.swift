@@ -31,7 +31,7 @@ package actor PackWriter {
 
     /// Writes a blob at once, so that memory does not hold it. Several may be added at the same time.
     /// - Parameter member: whose open pack it joins; nil for a new pack.
-    func add(_ blob: [UInt8], for member: NodeID?) async throws(BlobStoreError) -> BlobPlace {
+    func add(_ blob: ArraySlice<UInt8>, for member: NodeID?) async throws(BlobStoreError) -> BlobPlace {
         let (target, offset) = try await reserve(blob.count, for: member)
         do throws(BlobStoreError) {
             try await target.batch.write(blob, at: offset)
@@ -73,7 +73,7 @@ package actor PackWriter {
         let earlier = try await context.index.holdings(in: [pack.id]).filter { !keys.contains($0.key) }
         let table = try PackTable(earlier + holdings).sealed(for: pack.id, by: context.keys)
         let offset = pack.reserve(table.count)
-        try await target.batch.write(table, at: offset)
+        try await target.batch.write(table[...], at: offset)
         try await target.batch.commit()
         let length = offset + Int64(table.count)
         pack.committedLength = length

@@ -3,25 +3,40 @@ import Synchronization
 
 /// The blobs that audits have read lately, until a pack is complete and the scrub can skip it.
 final class ProofReads: Sendable {
+    private struct State {
+        var offsets: [PackID: Set<Int64>] = [:]
+        /// Not in the index yet. If they are lost, the scrub reads those packs once more.
+        var complete: [PackChange] = []
+    }
+
     /// Owners audit in the order in which they stored, so few packs are incomplete at a time.
     private static let packsMax = 1024
+    /// A write to the index takes the disk's head away from the pack that is being read.
+    private static let recordedTogether = 64
 
-    private let offsets = Mutex<[PackID: Set<Int64>]>([:])
+    private let state = Mutex(State())
 
-    /// Notes the reads, and records in the index the packs that they complete.
     func note(_ places: [BlobPlace], in index: any ChunkIndex, at now: Timestamp) async throws {
-        offsets.withLock { offsets in
-            if offsets.count > Self.packsMax { offsets = [:] }
-            for place in places { offsets[place.pack, default: []].insert(place.offset) }
+        state.withLock { state in
+            if state.offsets.count > Self.packsMax { state.offsets = [:] }
+            for place in places { state.offsets[place.pack, default: []].insert(place.offset) }
         }
         let packs = Set(places.map(\.pack)).sorted()
-        let holdings = try await index.holdings(in: packs).filter { $0.state != .trashed }
-        let complete = offsets.withLock { offsets in
-            let unread = Set(holdings.map(\.place).filter { offsets[$0.pack]?.contains($0.offset) != true }.map(\.pack))
-            let complete = packs.filter { !unread.contains($0) }
-            for pack in complete { offsets[pack] = nil }
-            return complete
+        let held = try await index.holdings(in: packs).filter { $0.state != .trashed }.map(\.place)
+        let waiting = state.withLock { state in
+            let unread = Set(held.filter { state.offsets[$0.pack]?.contains($0.offset) != true }.map(\.pack))
+            for pack in packs where !unread.contains(pack) {
+                state.offsets[pack] = nil
+                state.complete.append(.read(pack, at: now))
+            }
+            return state.complete.count
         }
-        if !complete.isEmpty { try await index.commit([], complete.map { .read($0, at: now) }) }
+        if waiting >= Self.recordedTogether { try await record(in: index) }
+    }
+
+    /// Writes to the index which packs were read completely.
+    func record(in index: any ChunkIndex) async throws {
+        let complete = state.withLock { exchange(&$0.complete, with: []) }
+        if !complete.isEmpty { try await index.commit([], complete) }
     }
 }

@@ -3,7 +3,7 @@ import QuloudCrypto
 
 /// A chunk in the form in which it is stored, before it has a place.
 package struct WrappedChunk: Sendable {
-    let blob: [UInt8]
+    let blob: ArraySlice<UInt8>
     /// Its place is still to be set.
     private let holding: Holding
 
@@ -12,10 +12,11 @@ package struct WrappedChunk: Sendable {
         _ sealed: some ByteView, chunk: ChunkID, terms: HoldingTerms, leaseUntil: Timestamp? = nil,
         storedAt: Timestamp? = nil, guardedUntil: Timestamp?, by keys: NodeKeys
     ) throws {
-        blob = try StoredBlob.wrap(sealed, chunk: chunk, terms: terms, keys: keys)
+        blob = try StoredBlob.wrapAligned(sealed, chunk: chunk, terms: terms, keys: keys)
         holding = Holding(
             key: keys.holdingKey(chunk: chunk, ownershipKey: terms.ownershipKey), chunk: chunk, size: terms.size,
-            storedSize: blob.count, sealedTerms: RowTerms.seal(terms, of: chunk, by: keys),
+            storedSize: blob.count,
+            sealedTerms: RowTerms.seal(terms, of: chunk, by: keys),
             groupTag: keys.groupTag(terms.group), leaseUntil: leaseUntil ?? terms.leaseUntil,
             storedAt: storedAt ?? terms.storedAt, guardedUntil: guardedUntil, memberTag: keys.memberTag(terms.member))
     }

@@ -59,7 +59,7 @@ package struct FreeSpace: Sendable {
         guard try await context.blobs.punch(Self.gaps(between: live, upTo: end), in: pack) else { return false }
         let table = try PackTable(live).sealed(for: pack, by: context.keys)
         let batch = context.blobs.batch(into: pack, isNew: false)
-        try await batch.write(table, at: end)
+        try await batch.write(table[...], at: end)
         try await batch.commit()
         try await context.index.commit([], [freed, .length(pack, end + Int64(table.count))])
         return true
@@ -87,7 +87,7 @@ package struct FreeSpace: Sendable {
                     guard let blob = try await context.blobs.read(size, at: holding.place), blob.count == size else {
                         return
                     }
-                    holding.place = try await writer.add(blob, for: nil)
+                    holding.place = try await writer.add(blob[...], for: nil)
                     moved.append(holding)
                 }
                 try await writer.commit(moved)

@@ -37,6 +37,8 @@ package actor Scrub {
         gap = nil
         due = min(count, due + count * elapsed.inSeconds / max(period.inSeconds, 1))
         guard due + Self.rounding >= 1, mayRead(usage) else { return 0 }
+        // A full index must not stop the scrub, which then merely reads more.
+        try? await context.proofReads.record(in: context.index)
         // A pack has dozens of blobs, and listing more of them than are due does no harm.
         var damaged = try await adoptOrphans(among: Int(due + Self.rounding) / 16 + 1)
         // In time for the next call to be within the period, too.

@@ -132,10 +132,10 @@ private final class ObservedBatch: BlobBatch {
         self.onlooker = onlooker
     }
 
-    func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError) {
-        onlooker.oracle.sees([bytes], in: "a stored blob")
+    func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError) {
+        onlooker.oracle.sees([Array(bytes)], in: "a stored blob")
         try await inner.write(bytes, at: offset)
-        if let key = try? StoredBlob.header(of: bytes).key { added.withLock { $0.append(key) } }
+        if let key = try? StoredBlob.header(of: Array(bytes)).key { added.withLock { $0.append(key) } }
     }
 
     func commit() async throws(BlobStoreError) {

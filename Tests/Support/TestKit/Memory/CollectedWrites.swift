@@ -19,9 +19,9 @@ package final class CollectedWrites: BlobBatch {
         self.put = put
     }
 
-    package func write(_ bytes: [UInt8], at offset: Int64) async throws(BlobStoreError) {
+    package func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError) {
         try admit()
-        guard writes.withLock({ $0?.append((offset, bytes)) }) != nil else { throw .committedBefore }
+        guard writes.withLock({ $0?.append((offset, Array(bytes))) }) != nil else { throw .committedBefore }
     }
 
     package func commit() async throws(BlobStoreError) {

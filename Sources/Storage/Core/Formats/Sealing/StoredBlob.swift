@@ -14,6 +14,7 @@ package enum BlobError: Error, Sendable, Equatable {
 package enum StoredBlob {
     private static let magic: [UInt8] = Array("QLBL".utf8)
     private static let version: UInt8 = 2
+
     private static let fixedCount = 4 + 4 + 32 + 32 + 2
 
     package static let sizeMax = size(forSealed: Limits.sealedChunkSizeMax)
@@ -26,17 +27,31 @@ package enum StoredBlob {
     package static func wrap(
         _ sealed: some ByteView, chunk: ChunkID, terms: HoldingTerms, keys: NodeKeys
     ) throws(CryptoError) -> [UInt8] {
+        Array(try wrapAligned(sealed, chunk: chunk, terms: terms, keys: keys))
+    }
+
+    /// The same, beginning at a block boundary in memory, so that a disk can take it without another copy.
+    package static func wrapAligned(
+        _ sealed: some ByteView, chunk: ChunkID, terms: HoldingTerms, keys: NodeKeys
+    ) throws(CryptoError) -> ArraySlice<UInt8> {
         let key = keys.holdingKey(chunk: chunk, ownershipKey: terms.ownershipKey)
         let sealedTerms = try terms.sealed(by: keys, key: key)
-        var writer = WireWriter(capacity: size(forSealed: sealed.withRawBytes { $0.count }))
-        writer.put(raw: magic + [version, 0, 0, 0])
-        writer.put(chunk)
-        writer.put(key)
-        writer.put(sealedTerms.count, as: UInt16.self)
-        writer.put(raw: sealedTerms)
-        var bytes = writer.take()
+        var header = WireWriter(capacity: fixedCount + sealedTerms.count)
+        header.put(raw: magic + [version, 0, 0, 0])
+        header.put(chunk)
+        header.put(key)
+        header.put(sealedTerms.count, as: UInt16.self)
+        header.put(raw: sealedTerms)
+
+        let block = BlobPlace.alignment
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(block + size(forSealed: sealed.withRawBytes { $0.count }))
+        let start = bytes.withUnsafeBufferPointer { -Int(bitPattern: $0.baseAddress) & (block - 1) }
+        bytes += repeatElement(0, count: start)
+        bytes += header.bytes
         try keys.seal(sealed, appendingTo: &bytes, associatedData: chunk.value.bytes + terms.ownershipKey.encoded.bytes)
-        return bytes
+
+        return bytes[start...]
     }
 
     package struct Header: Sendable {

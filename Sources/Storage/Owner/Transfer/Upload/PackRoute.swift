@@ -25,8 +25,5 @@ struct PackRoute: Sendable {
         chunks += 1
     }
 
-    /// Never between the pieces of one chunk.
-    func ends(before chunk: CatalogChunk, _ policy: PlacementPolicy) -> Bool {
-        chunk.piece?.number ?? 0 == 0 && (bytes >= policy.packBytes || chunks >= policy.packChunks)
-    }
+    func isFull(_ policy: PlacementPolicy) -> Bool { bytes >= policy.packBytes || chunks >= policy.packChunks }
 }

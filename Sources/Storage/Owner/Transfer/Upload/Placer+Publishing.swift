@@ -5,7 +5,8 @@ import QuloudCrypto
 extension Placer {
     /// What a holder is asked to take at once: less on a slow line, so that receipts keep coming.
     var instalmentBytes: Int {
-        let most = context.settings.placement.instalmentBytes
+        // A short run would otherwise end with a long wait for its last instalment.
+        let most = min(context.settings.placement.instalmentBytes, max(2 << 20, packedBytes / 4))
         return context.paces.taking.width(at: lastAsked, within: min(512 << 10, most)...most)
     }
 
@@ -16,7 +17,9 @@ extension Placer {
     }
 
     func closeInstalment() {
-        if let orders = packer.close() { publishing.put(orders) }
+        guard let orders = packer.close() else { return }
+        packedBytes += orders.reduce(0) { $0 + $1.sealed.count }
+        journal.put(orders)
     }
 
     func publishAll() async throws {
@@ -46,10 +49,13 @@ extension Placer {
         let candidates = await search.found
         guard !isOutOfSpace else { return await settle(orders.map(\.chunk.id)) }
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
+        var isAtStart = true
         for order in orders {
             guard let flight = flights[order.chunk.id] else { continue }
-            if route.ends(before: order.chunk, context.settings.placement) {
-                route = PackRoute(outstanding: outstanding())
+            // Only before an instalment's first chunk, and never between the pieces of one.
+            if isAtStart, order.chunk.piece?.number ?? 0 == 0 {
+                isAtStart = false
+                if route.isFull(context.settings.placement) { route = PackRoute(outstanding: outstanding()) }
             }
             route.add(order.chunk)
             let holders = usable(candidates, for: order, outstanding: route.outstanding)

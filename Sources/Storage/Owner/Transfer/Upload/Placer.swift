@@ -45,10 +45,13 @@ package actor Placer {
     let gate: ByteGate
     private let memoryMax: Int
     let search: CandidateSearch
-    private let journal = WorkQueue<Order>()
+    private let arrivals = WorkQueue<Order>()
     var packer: Packer<Order>
-    /// Instalments.
+    /// Instalments, before and after their chunks are journalled.
+    let journal = WorkQueue<[Order]>()
     let publishing = WorkQueue<[Order]>()
+    /// Bytes of all closed instalments.
+    var packedBytes = 0
     var route = PackRoute()
     var reception: Reception
     /// The holders of the last instalment.
@@ -104,7 +107,7 @@ package actor Placer {
         search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
         gate = ByteGate(capacity: memoryMax)
         reception = Reception(context)
-        packer = Packer(memoryMax: memoryMax / 4)
+        packer = Packer(memoryMax: memoryMax / 3)
         disruptions = context.disruptions
     }
 
@@ -132,7 +135,7 @@ package actor Placer {
     private func take(_ order: Order) async throws {
         try await gate.enter(charge(order))
         queued += 1
-        journal.put(order)
+        arrivals.put(order)
     }
 
     /// Small chunks pay for more than their bytes: each flight has a key, a place in the quorum's count and tickets under way.
@@ -172,7 +175,7 @@ package actor Placer {
     /// No more orders: `run` returns when the last is settled.
     package func close() {
         closed = true
-        journal.close()
+        arrivals.close()
     }
 
     /// Works until closed and done. Throws when the catalog or the broker fails for good, or nobody takes chunks.
@@ -199,6 +202,7 @@ package actor Placer {
     private func placeAll() async throws -> PlacementSummary {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.search.run() }
+            group.addTask { try await self.pack() }
             group.addTask { try await self.keepJournal() }
             for _ in 0..<2 { group.addTask { try await self.publishAll() } }
             group.addTask { try await self.collect() }
@@ -210,19 +214,17 @@ package actor Placer {
         return summary
     }
 
-    /// One journal transaction for whatever has gathered.
-    private func keepJournal() async throws {
+    private func pack() async throws {
         try await search.waitForQuorum()
         quiet.end(now: context.time.uptime)
         while true {
-            let orders = await journal.take(Self.batch)
+            let orders = await arrivals.take(Self.batch)
             guard !orders.isEmpty else { break }
             // Whoever answered first may be just those that are not to take it, or too few for the snapshot list.
             let needsMore = orders.contains { !$0.excluded.isEmpty || $0.wanted > context.settings.places }
             let candidates =
                 needsMore ? try await search.all(for: orders.map { ($0.wanted, $0.excluded) }) : await search.found
-            let fresh = orders.compactMap(\.news)
-            if !fresh.isEmpty { try await context.catalog.prepare(fresh) }
+
             for order in orders {
                 try await takeOff(order, candidates)
                 let spread = order.chunk.piece.flatMap { families[$0.chunk]?.pieces.count } ?? 1
@@ -230,10 +232,20 @@ package actor Placer {
                     order, bytes: order.sealed.count, memory: charge(order), spread: spread, now: context.time.uptime)
                 closeInstalmentIfDue()
             }
-            try await gather(after: orders.count)
         }
         try Task.checkCancellation()
         closeInstalment()
+        journal.close()
+    }
+
+    /// One transaction for each instalment. It numbers the chunks in order of id, which is how holders write them.
+    private func keepJournal() async throws {
+        while let orders = await journal.take().first {
+            let fresh = orders.compactMap(\.news).sorted { $0.chunk.id < $1.chunk.id }
+            if !fresh.isEmpty { try await context.catalog.prepare(fresh) }
+            publishing.put(orders)
+        }
+        try Task.checkCancellation()
         publishing.close()
     }
 

@@ -22,8 +22,7 @@ package final class SealingStage: Sendable {
     private let progress: ProgressMeter<BackupProgress>
     private let gate: ByteGate
     private let jobs = WorkQueue<Job>()
-    /// Chunks of this run that are being sealed or waiting for the journal, by fingerprint.
-    private let sealing = Mutex<[Fingerprint: ChunkSlot]>([:])
+    private let recent = Mutex(RecentChunks())
 
     package init(
         _ context: OwnerContext, vault: VaultKeys, placer: Placer, progress: ProgressMeter<BackupProgress>
@@ -53,6 +52,8 @@ package final class SealingStage: Sendable {
     func flush() async throws {
         let whole = Self.share(of: context.settings.memoryMax)
         try await gate.enter(whole)
+        // Other work may run before the next chunk comes, so only the catalog knows what is stored then.
+        recent.withLock { $0 = RecentChunks() }
         gate.leave(whole)
     }
 
@@ -84,18 +85,16 @@ package final class SealingStage: Sendable {
     private func process(_ job: Job, with sealer: ChunkSealer) async throws {
         let digest = job.plaintext.withUnsafeBytes { SHA256.tree($0) }
         let fingerprint = job.vault.fingerprint(of: digest)
-        let first = sealing.withLock { sealing -> ChunkSlot? in
-            if let slot = sealing[fingerprint] { return slot }
-            sealing[fingerprint] = job.slot
-            return nil
-        }
+        let first = recent.withLock { $0.claim(fingerprint, for: job.slot) }
         if let first {
             let place = try await first.value()
+            progress.update { $0.knownChunks += 1 }
             if await !placer.joins(place.ref.id, bytes: job.content) { secure(job) }
             job.slot.fulfil(.success(place))
             return
         }
-        defer { sealing.withLock { _ = $0.removeValue(forKey: fingerprint) } }
+        var isSealed = false
+        defer { recent.withLock { $0.finish(fingerprint, isSealed: isSealed) } }
         var known = try await context.catalog.chunks(with: [fingerprint])[fingerprint]
         if known?.plainSize != job.plaintext.count { known = nil }
         if let known, await isStored(known, for: job) {
@@ -104,6 +103,7 @@ package final class SealingStage: Sendable {
             return
         }
         let sealed = try await seal(job, fingerprint: fingerprint, lost: known, with: sealer)
+        isSealed = true
         job.slot.fulfil(.success(SealedPlace(ref: sealed.ref, digest: digest, pieces: sealed.pieces)))
     }
 
