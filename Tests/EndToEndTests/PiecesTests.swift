@@ -69,6 +69,8 @@ import Testing
             #expect(try await fleet.owner.run("convert", "--yes").exit == .code(0))
             #expect(0.9...1.1 ~= Double(stored() - before) / Double(cost.newBytes))
             #expect(cost.newBytes < cost.oldBytes && cost.uploadBytes > cost.downloadBytes)
+            let again = try await fleet.owner.run("convert", "--json").object(ConversionReport.self)
+            #expect(again.chunks == 0, "nothing is converted twice")
 
             #expect(try await fleet.owner.run("prune").exit == .code(0))
             await holders[0].stop(SIGKILL)

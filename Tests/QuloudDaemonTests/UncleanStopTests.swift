@@ -73,6 +73,17 @@ import Testing
         }
     }
 
+    /// As when a copy of the index from before a backup is put back after a clean stop.
+    @Test(.timeLimit(.minutes(10))) func anIndexThatChangedAfterTheStopIsComparedWithTheBlobs() async throws {
+        try await audited { directory in
+            // File times advance in ticks of some milliseconds.
+            usleep(50_000)
+            let database = try Database.open(at: directory.index, schema: .chunkIndex)
+            for sql in Self.forgetting { try database.run(sql) }
+            try database.close()
+        }
+    }
+
     private static let forgetting = ["entries", "standings", "packs"].map { "DELETE FROM \($0)" }
 
     /// Makes a database so large that it is checked while its role runs, and takes its mark away.

@@ -174,6 +174,9 @@ import Testing
             try await interrupt(home, after: 200)
             let before = try await home.snapshots()
             #expect(before.count == 2)
+            let named = try await SnapshotChoice.making("partial@films", of: home.node().owner())
+            let caveats = try await SnapshotCaveats(of: named.snapshot, in: [], home.node().owner())
+            #expect(caveats.shortfall?.message.contains("partial snapshot") == true)
             for rule in Self.rules {
                 home.sets[1].keep = rule
                 home.restart()

@@ -1,3 +1,4 @@
+import Glibc
 import QuloudCore
 import QuloudFiles
 import QuloudPresentation
@@ -7,6 +8,18 @@ import QuloudSystem
 /// it is missing, and so it is when the disk has no room for it.
 struct ClosedMark: Sendable {
     let path: String
+
+    /// Whether a file has changed since the mark was put, as when an older copy has taken its place.
+    func predates(_ file: String) -> Bool {
+        guard let marked = Self.lastChange(of: path), let changed = Self.lastChange(of: file) else { return false }
+        return marked < changed
+    }
+
+    /// Unlike the modification time, this cannot be copied from another file.
+    private static func lastChange(of path: String) -> (Int, Int)? {
+        var status = stat()
+        return stat(path, &status) == 0 ? (status.st_ctim.tv_sec, status.st_ctim.tv_nsec) : nil
+    }
 
     /// Removes the mark, durably; false when there was none.
     func take() throws -> Bool {

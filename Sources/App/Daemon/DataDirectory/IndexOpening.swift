@@ -38,7 +38,8 @@ package struct IndexOpening: Sendable {
 
     /// - Parameter lateCheck: for a holder that can serve while a large index is checked.
     package func open(with lateCheck: LateCheck? = nil) async throws -> Opened {
-        let wasClosed = try directory.indexClosed.take()
+        let wasReplaced = directory.indexClosed.predates(directory.index)
+        let wasClosed = try directory.indexClosed.take() && !wasReplaced
         guard directory.hasIndex else {
             try startAnew()
             return Opened(index: try await openIndex(directory.index), mayLackRows: true)

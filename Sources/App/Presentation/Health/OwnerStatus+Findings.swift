@@ -145,7 +145,7 @@ extension OwnerStatus {
                     .attention, .noSnapshot,
                     "no backup has finished; \(HumanText.count(partial.files, "file")) can be restored from a partial snapshot",
                     hint:
-                        "run the backup again to continue it, or `quloud restore \(shortID(partial.id))` if the files are lost"
+                        "run the backup again to continue it, or `quloud restore \(shortID(partial.id)) --to FOLDER` if the files are lost"
                 ))
         } else if chunks > chunksUnplaced, snapshots == 0, !storesOnlyLogs {
             findings.append(

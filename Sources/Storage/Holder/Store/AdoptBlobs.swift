@@ -56,10 +56,11 @@ struct AdoptBlobs: Sendable {
         let isKnown = try await context.index.record(of: pack) != nil
         switch survey.content {
         case .newerFormat: return skip(pack, because: "a newer version of quloud wrote it")
-        case .blank where !isKnown:
+        // A crash leaves such a file. With the index lost too, it may just as well be a pack that the disk has wiped.
+        case .blank where !isKnown && (!trustsTables || survey.size == 0):
             try await context.blobs.remove([pack])
             return Adoption()
-        case .foreign where !isKnown: return try await quarantine(pack)
+        case .foreign where !isKnown, .blank where !isKnown: return try await quarantine(pack)
         case .listed, .scanned, .blank, .foreign:
             let found = survey.holdings(
                 in: pack, by: context.keys, leaseMax: context.settings.leaseMax, now: context.time.now)

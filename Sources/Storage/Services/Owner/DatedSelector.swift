@@ -15,7 +15,9 @@ struct DatedSelector: Sendable, Equatable {
 
     /// Reads the name of a set as its latest snapshot.
     static func completing(_ text: String, among all: [Snapshot]) throws(Failure) -> String {
-        guard !text.isEmpty, all.contains(where: { $0.notes.set == text }) else { return text }
+        guard !text.isEmpty, all.contains(where: { $0.notes.set == text || $0.notes.storedSet == text }) else {
+            return text
+        }
         if let other = all.first(where: { $0.id.description.hasPrefix(text.lowercased()) }) {
             throw Failure(
                 .usage, "\(text) could mean the backup set or snapshot \(other.id.short)",

@@ -16,6 +16,9 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
 
     private static let namedMax = 100
 
+    /// Set for a partial snapshot that lacks some of what was asked for.
+    package var isPartial: Bool?
+
     package init() {}
 
     package var isEmpty: Bool { self == SnapshotCaveats() }
@@ -47,6 +50,7 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
         let meant = recorded.filter { problem in
             paths.isEmpty || paths.contains { $0.contains(problem.path) || problem.path.contains($0) }
         }
+        if snapshot.notes.isPartial, !meant.isEmpty { isPartial = true }
         unsaved = meant.prefix(Self.namedMax).map {
             Unsaved(path: RawText(bytes: snapshot.base.appending($0.path)), reason: $0.reason)
         }
@@ -58,6 +62,7 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
         shrunk += other.shrunk
         unsaved += other.unsaved
         unnamed += other.unnamed
+        isPartial = isPartial ?? other.isPartial
     }
 }
 

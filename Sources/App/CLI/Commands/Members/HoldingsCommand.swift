@@ -64,6 +64,7 @@ enum ScrubCommand {
               quloud scrub
             """
     ) { _ throws(UsageError) in
-        OperationCommand(ScrubRequest(), outcome: { $0.text }, shortfall: { $0.damaged > 0 ? Failure(.loss, []) : nil })
+        OperationCommand(
+            ScrubRequest(), outcome: { $0.text }, shortfall: { $0.totalDamaged > 0 ? Failure(.loss, []) : nil })
     }
 }

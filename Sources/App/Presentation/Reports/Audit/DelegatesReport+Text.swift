@@ -29,7 +29,7 @@ extension GivenTokenReport {
         if state == .active, hasLeft { return "no longer a member" }
         var parts = [state.text(expiring: expiresAt, time)]
         if state == .active {
-            parts.append(isCurrent ? "covers \(HumanText.count(chunks, "chunk"))" : "its list is not up to date")
+            parts.append(isCurrent ? "covers \(covered)" : "its list is not up to date")
             if rebuildsPieces { parts.append("may rebuild pieces") }
             if pieces > 0 { parts.append("cannot repair \(HumanText.count(pieces, "piece"))") }
         }
@@ -37,13 +37,17 @@ extension GivenTokenReport {
         return parts.joined(separator: ", ")
     }
 
+    private var covered: String { HumanText.count(chunks, "chunk") + (rebuildsPieces ? " and pieces" : "") }
+
     /// What the delegate cannot do for this owner.
     var limits: [String] {
         let ofPieces =
             "\(HumanText.count(pieces, "erasure-coded piece")) can be audited and renewed by a delegate, but not repaired"
             + (rebuildsPieces
                 ? " until this node can read their chunks, from your files or their holders"
-                : " without `quloud delegate add \(Wording.argument(SafeText.line(name))) --rebuild-pieces`")
+                : olderHolders.contains(name)
+                    ? " by one that runs an older release"
+                    : " without `quloud delegate add \(Wording.argument(SafeText.line(name))) --rebuild-pieces`")
         let ofHolders =
             "a delegate cannot audit, renew or copy at holders that run an older release: \(Self.list(olderHolders))"
         return (pieces > 0 ? [ofPieces] : []) + (olderHolders.isEmpty ? [] : [ofHolders])
@@ -53,7 +57,7 @@ extension GivenTokenReport {
         var lines = [
             "\(SafeText.line(name)) may repair your backups while this machine is off, until \(time.date(expiresAt))"
         ]
-        if listedAt != nil { lines.append("the token covers \(HumanText.count(chunks, "chunk")), and later backups") }
+        if listedAt != nil { lines.append("the token covers \(covered), and later backups") }
         if rebuildsPieces {
             lines.append(
                 "it may rebuild erasure-coded pieces; with the help of enough holders, it could also make lost pieces pass your audits"

@@ -38,6 +38,11 @@ extension SnapshotCaveats {
     /// For a command that has handed out the files concerned.
     package var shortfall: Failure? {
         if let loss = shrunk.shortfall { return loss }
+        guard isPartial != true else {
+            return Failure(
+                .partly, "this is a partial snapshot: it lacks everything that its backup had not reached",
+                hint: "run `quloud snapshots` to look for a complete one")
+        }
         guard !isEmpty else { return nil }
         return Failure(
             .partly,

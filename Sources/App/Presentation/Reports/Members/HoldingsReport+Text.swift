@@ -50,7 +50,9 @@ extension HoldingsReport.Kept {
 
 extension ScrubReport {
     package var text: String {
-        let found = damaged == 0 ? "no damage found" : "\(HumanText.count(damaged, "chunk")) damaged or missing"
+        var found =
+            totalDamaged == 0 ? "no damage found" : "\(HumanText.count(totalDamaged, "chunk")) damaged or missing"
+        if totalDamaged > damaged { found += ", \(totalDamaged - damaged) of them known before" }
         let took = HumanText.duration(Duration(reported: seconds))
         return "checked \(HumanText.count(chunks, "chunk")) in \(took): \(found)"
     }

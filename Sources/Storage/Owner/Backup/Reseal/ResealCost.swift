@@ -11,8 +11,12 @@ package struct ResealCost: Sendable, Equatable {
     package var oldBytes: Int64 = 0
     /// The most that one holder can take, since it gets one copy or piece of each chunk.
     package var shareBytes: Int64 = 0
+    /// Some chunk lies otherwise than the settings want, or an earlier move is unfinished.
+    package var isNeeded = false
     /// The most holders that one chunk needs.
     package var holders = 0
+
+    package init() {}
 
     /// - Parameter settings: how the chunks of a snapshot are to lie, as for `Reseal`.
     package init(of vault: String, in context: OwnerContext, settings: (Snapshot) -> OwnerSettings) async throws {
@@ -23,6 +27,7 @@ package struct ResealCost: Sendable, Equatable {
         // An interrupted move goes on in its epoch.
         let epochs = ring.epochs(of: vault).subtracting(newest.takesEarlier ? [newest.id] : [])
         let groups = try await Self.groups(in: context, settings)
+        isNeeded = newest.takesEarlier
         var position = 0
         while true {
             try Task.checkCancellation()
@@ -59,6 +64,7 @@ package struct ResealCost: Sendable, Equatable {
         let places = pieces?.total ?? settings.copies
         let stored = size * Int64(places) / Int64(pieces?.needed ?? 1)
         chunks += 1
+        isNeeded = isNeeded || chunk.pieces != pieces || chunk.liveReplicas > places
         bytes += size
         uploadBytes += pieces == nil ? size : stored
         newBytes += stored

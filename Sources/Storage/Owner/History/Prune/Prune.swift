@@ -129,7 +129,7 @@ extension PruneError: ExplainedError {
                 .partly,
                 "cannot prune: the newest catalog head is on only \(copies) of "
                     + "\(Wording.count(wanted, "holder")); nothing was deleted",
-                hint: "start more holders and prune again")
+                hint: "start more holders, or free some space on one whose disk is full, and prune again")
         }
     }
 }

@@ -155,6 +155,12 @@ package struct DelegateSync: Sendable {
                 .fabricUnreachable, "the delegate does not respond",
                 hint: "check that its daemon is running with the holder role; older releases cannot be delegates")
         }
+        guard refusal != .overQuota else {
+            return Failure(
+                .failed,
+                "the delegate refuses: the list is larger than your quota or its [holder] capacity (over_quota)",
+                hint: "ask its operator to raise that, or choose another member")
+        }
         return Failure(
             .failed, "the delegate refuses: \(refusal.text)", hint: "ask its operator, or choose another member")
     }

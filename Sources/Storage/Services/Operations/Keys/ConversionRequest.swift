@@ -13,7 +13,8 @@ package struct ConversionRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ConversionReport {
         let owner = try node.owner()
         let context = owner.context.forNewWork()
-        let cost = try await ResealCost(of: vault, in: context) { owner.settings(of: $0) }
+        let whole = try await ResealCost(of: vault, in: context) { owner.settings(of: $0) }
+        let cost = whole.isNeeded ? whole : ResealCost()
         let online = try await Discovery(context).holders()
         let room = online.map { min(max($0.freeBytes, 0), 1 << 50) }
         let usable = room.reduce(0) { $0 + min($1, cost.shareBytes) }
@@ -51,7 +52,9 @@ package struct ConversionReport: Codable, Sendable, Equatable {
         }
         guard lackingBytes > 0 else { return nil }
         return Failure(
-            .failed, "the holders lack \(Wording.bytes(lackingBytes)) of space; nothing was converted",
+            .failed,
+            "the holders lack \(Wording.bytes(lackingBytes)) of space, since each chunk needs room at \(holdersNeeded) of them; "
+                + "nothing was converted",
             hint: "ask for a larger quota, add a holder, or forget and prune old snapshots first")
     }
 

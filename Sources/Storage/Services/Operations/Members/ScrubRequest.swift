@@ -14,8 +14,10 @@ package struct ScrubRequest: Operation {
         let chunks = try await holder.context.index.usage().chunks
         let start = holder.context.time.uptime
         let damaged = try await holder.scrubAll()
+        let usage = try await holder.context.index.usage()
         return ScrubReport(
-            chunks: chunks, damaged: damaged, seconds: (holder.context.time.uptime - start).inSeconds)
+            chunks: chunks, damaged: damaged, totalDamaged: max(damaged, usage.damagedChunks + usage.missingChunks),
+            seconds: (holder.context.time.uptime - start).inSeconds)
     }
 }
 
