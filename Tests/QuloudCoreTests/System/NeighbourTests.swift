@@ -115,7 +115,7 @@ extension SystemTests {
                     .signed(with: right.keys, entropy: owner.context.entropy)
                     answered.append(
                         await holder.honest.answer(
-                            Question(kind: .renew, request: request, returnAddress: address, sender: nil))
+                            Question(kind: .renew, request: request, returnAddress: address, sender: .numbered(1)))
                             != nil)
                 }
                 #expect(answered == [true, false])

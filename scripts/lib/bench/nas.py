@@ -137,7 +137,8 @@ def projected(name: str, small: dict[str, float], large: dict[str, float]) -> fl
 
 
 def awake_hours(nodes: NASNetwork, minutes: int) -> float:
-    """Of the busier disk, in a day like these minutes."""
+    """Of the busier disk, in a day with one daily hour and otherwise like these minutes."""
+    nodes.environment["QULOUD_NODE_DAILY_HOUR"] = time.strftime("%H:%M", time.gmtime(time.time() + 12 * 3600))
     for name in OWNER, HOLDER:
         nodes.switch_off(name)
     nodes.environment.pop("QULOUD_AUDIT_AUTOMATIC")
@@ -153,7 +154,8 @@ def awake_hours(nodes: NASNetwork, minutes: int) -> float:
             if disk.work() != last[name][0]:
                 last[name] = disk.work(), second
             awake[name] += second - last[name][1] < SLEEPS_AFTER
-    return 24 * max(awake.values()) / (minutes * 60)
+    routine = 1 + SLEEPS_AFTER / 3600
+    return routine + (24 - routine) * max(awake.values()) / (minutes * 60)
 
 
 def on_the_line(options: argparse.Namespace) -> dict[str, float]:
@@ -166,6 +168,8 @@ def on_the_line(options: argparse.Namespace) -> dict[str, float]:
         time.sleep(30)
         result = {"wait of another set, s": nodes.owner("backup", nodes.phrase).seconds}
         long.stop()
+        # Its schedule would run during the idle minutes.
+        nodes.call(OWNER, "sets", "remove", "films")
         if options.idle_minutes:
             result["disks awake on an idle day, hours (projected)"] = awake_hours(nodes, options.idle_minutes)
         return result
