@@ -52,6 +52,11 @@ extension SystemTests {
 
         @Test(arguments: Layout.allCases) func everyLeaseIsRenewedWithFewProofs(layout: Layout) async throws {
             try await withBackup(layout) { _, holders, owner, _ in
+                // Runs that are too short to have an anchor each.
+                for night in 1...4 {
+                    owner.tree.write("/home/note", testBytes(100, seed: UInt64(night)))
+                    try await owner.backup()
+                }
                 let counts = holders.map(countProofs)
                 owner.live(Self.day * 16)
                 let renewed = try await RenewLeases(owner.context).run()

@@ -132,7 +132,7 @@ extension SystemTests {
         @Test func aWipedPackIsReportedWhenTheIndexIsLost() async throws {
             try await afterBackup { holder, _, _, _ in
                 let batch = holder.blobs.batch(into: .numbered(9), isNew: true)
-                try await batch.write([UInt8](repeating: 0, count: 8192), at: 0)
+                try await batch.write(ArraySlice(repeating: 0, count: 8192), at: 0)
                 try await batch.commit()
                 let found = try await RebuildIndex(holder.context, trustsTables: true).run()
                 #expect(found.quarantined == 1 && holder.blobs.quarantined == [.numbered(9)])

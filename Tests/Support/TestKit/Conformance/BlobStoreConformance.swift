@@ -73,7 +73,9 @@ package enum BlobStoreConformance: String, ConformanceRule {
             return try await requireNames([], in: store)
         }
         try await withThrowingTaskGroup(of: Void.self) { tasks in
-            for (offset, bytes) in Self.writes.reversed() { tasks.addTask { try await batch.write(bytes, at: offset) } }
+            for (offset, bytes) in Self.writes.reversed() {
+                tasks.addTask { try await batch.write(bytes[...], at: offset) }
+            }
             try await tasks.waitForAll()
         }
         try await batch.commit()

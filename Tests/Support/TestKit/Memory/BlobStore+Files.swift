@@ -15,7 +15,7 @@ extension BlobStore {
 
     package func put(_ writes: [CollectedWrites.Write], into pack: PackID, isNew: Bool) async throws(BlobStoreError) {
         let batch = batch(into: pack, isNew: isNew)
-        for write in writes { try await batch.write(write.bytes, at: write.offset) }
+        for write in writes { try await batch.write(write.bytes[...], at: write.offset) }
         try await batch.commit()
     }
 
