@@ -20,8 +20,8 @@ GB = 1e9
 OWNED, HELD, FILE_BYTES, UPLINK, SLEEPS_AFTER = 4000 * GB, 8000 * GB, 2_000_000, "20 Mbit/s", 600
 SIZES = 0.6 * GB, 6 * GB
 MANY_FILES, CHANGES = 1_000_000, 10
-# A cost that grows less than this from one size to the other is taken for a fixed one.
-GROWTH_MIN = 1.5
+# These are meant to be fixed costs, and count as such if they grow less than this from one size to the other.
+FIXED, GROWTH_MIN = ("memory", "status", "power_cut"), 1.5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -129,10 +129,10 @@ def at_size(options: argparse.Namespace, size: float, pieces: bool) -> dict[str,
 
 def projected(name: str, small: dict[str, float], large: dict[str, float]) -> float:
     reference = ROWS[name].reference
-    if reference is None or large[name] < GROWTH_MIN * small[name]:
+    if reference is None or (name in FIXED and large[name] < GROWTH_MIN * small[name]):
         return large[name]
     size = "held" if reference == HELD else "owned"
-    slope = (large[name] - small[name]) / (large[size] - small[size])
+    slope = max(large[name] - small[name], 0) / (large[size] - small[size])
     return large[name] + slope * (reference - large[size])
 
 
