@@ -416,7 +416,7 @@ class Tour:
         expect(self.garden.path("~/words").read_text().split() == self.words, "two parts bring the words back")
 
     def keys_are_rotated(self):
-        self.sudo("quloud convert").says("add --yes to convert")
+        self.sudo("quloud convert").says("has no data to convert")
         self.sudo("quloud key rotate --reseal")
         expect({vault["name"]: vault["epochs"] for vault in self.json("quloud key list")}["default"] == 2,
                "the vault has new keys")

@@ -137,8 +137,11 @@ package final class OperationTable: Sendable {
 
     @discardableResult
     package func resume(_ id: Int) throws(Failure) -> RunningOperation {
+        // Found first, because it may finish as soon as it is resumed.
+        var operation = try find(id)
+        operation.isPaused = false
         change(id) { $0.operation.isPaused = false }
-        return try find(id)
+        return operation
     }
 
     /// Returns once the operation has ended.
