@@ -52,6 +52,19 @@ extension SystemTests {
             }
         }
 
+        @Test func aShortRunIsSpreadOverAllHolders() async throws {
+            try await World.with(holders: 4) { world, _ in
+                let owner = try owner(in: world) {
+                    $0.quorum = 3
+                    $0.chunkSizes = ChunkSizes(least: 65_536, average: 131_072, most: 262_144, bundled: 1024)
+                }
+                owner.tree.write("/home/file", testBytes(12_000_000))
+                try await owner.backup()
+                let copies = Dictionary(grouping: try await owner.replicaMap().values.joined(), by: \.self)
+                #expect(copies.values.count { $0.count > 8 } == 4)
+            }
+        }
+
         /// One pack has the chunks of a file that stays and of one that is pruned.
         private func withPrunedNeighbours(
             in store: Store,

@@ -11,12 +11,17 @@ package struct ResealCost: Sendable, Equatable {
     package var oldBytes: Int64 = 0
     /// The most that one holder can take, since it gets one copy or piece of each chunk.
     package var shareBytes: Int64 = 0
-    /// Some chunk lies otherwise than the settings want, or an earlier move is unfinished.
-    package var isNeeded = false
+    /// Some chunk is cut otherwise than the settings want, or an earlier move is unfinished.
+    private var hasOtherForm = false
+    /// Chunks with more copies than the settings want.
+    private var overSupplied = 0
     /// The most holders that one chunk needs.
     package var holders = 0
 
     package init() {}
+
+    /// Repairs leave a spare copy here and there, which is no reason to upload everything again.
+    package var isNeeded: Bool { hasOtherForm || overSupplied > chunks / 10 }
 
     /// - Parameter settings: how the chunks of a snapshot are to lie, as for `Reseal`.
     package init(of vault: String, in context: OwnerContext, settings: (Snapshot) -> OwnerSettings) async throws {
@@ -27,7 +32,7 @@ package struct ResealCost: Sendable, Equatable {
         // An interrupted move goes on in its epoch.
         let epochs = ring.epochs(of: vault).subtracting(newest.takesEarlier ? [newest.id] : [])
         let groups = try await Self.groups(in: context, settings)
-        isNeeded = newest.takesEarlier
+        hasOtherForm = newest.takesEarlier
         var position = 0
         while true {
             try Task.checkCancellation()
@@ -64,7 +69,8 @@ package struct ResealCost: Sendable, Equatable {
         let places = pieces?.total ?? settings.copies
         let stored = size * Int64(places) / Int64(pieces?.needed ?? 1)
         chunks += 1
-        isNeeded = isNeeded || chunk.pieces != pieces || chunk.liveReplicas > places
+        hasOtherForm = hasOtherForm || chunk.pieces != pieces
+        if chunk.liveReplicas > places { overSupplied += 1 }
         bytes += size
         uploadBytes += pieces == nil ? size : stored
         newBytes += stored

@@ -8,6 +8,8 @@ struct PackRoute: Sendable {
     private var draws: [NodeID: Double] = [:]
     private var bytes = 0
     private var chunks = 0
+    /// Bytes that the run sent by earlier routes.
+    private var earlier = 0
 
     init(outstanding: [NodeID: Int] = [:]) { self.outstanding = outstanding }
 
@@ -25,5 +27,16 @@ struct PackRoute: Sendable {
         chunks += 1
     }
 
-    func isFull(_ policy: PlacementPolicy) -> Bool { bytes >= policy.packBytes || chunks >= policy.packChunks }
+    /// Routes grow with the run. On a single route, a short run would wait for the uplinks of the few holders that pass
+    /// its chunks on, while the others idle.
+    func isFull(_ policy: PlacementPolicy) -> Bool {
+        let most = min(policy.packBytes, max(1 << 20, earlier / 4))
+        return bytes >= most || chunks >= policy.packChunks
+    }
+
+    func next(outstanding: [NodeID: Int]) -> PackRoute {
+        var next = PackRoute(outstanding: outstanding)
+        next.earlier = earlier + bytes
+        return next
+    }
 }

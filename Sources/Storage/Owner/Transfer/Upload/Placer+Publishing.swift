@@ -55,7 +55,7 @@ extension Placer {
             // Only before an instalment's first chunk, and never between the pieces of one.
             if isAtStart, order.chunk.piece?.number ?? 0 == 0 {
                 isAtStart = false
-                if route.isFull(context.settings.placement) { route = PackRoute(outstanding: outstanding()) }
+                if route.isFull(context.settings.placement) { route = route.next(outstanding: outstanding()) }
             }
             route.add(order.chunk)
             let holders = usable(candidates, for: order, outstanding: route.outstanding)
