@@ -14,7 +14,7 @@ from bucket_guide import (
     provide_bucket,
     reports,
 )
-from s3_servers import BUCKET, KEY_ID
+from s3_servers import BUCKET, KEY_ID, REGION
 from story import eventually, expect
 
 BACKUP = f"quloud backup {readme.DOCUMENTS} {readme.PICTURES}"
@@ -83,7 +83,24 @@ def story(internet):
                     given=" ".join(readme.words_in(garden.printed)))
         inviting.ends()
         expect(readme.restores(garden, "latest"), "the newest snapshot comes back")
+
+    def one_command_makes_it_an_own_store_without_an_upload():
+        def packs():
+            return sum(file.stat().st_size for file in (server.folder / "data").rglob("*") if file.is_file())
+        garden.sudo("quloud stores convert cloud", 11).says("is running")
         bucket.stop()
+        before = packs()
+        readme.start(garden)
+        garden.sudo("quloud stores convert cloud")
+        eventually("it is complete", lambda: garden.json("quloud stores")[0]["isCurrent"])
+        hub.sudo("quloud friends remove bucket --force")
+        expect(packs() - before < 500_000, "the data was not uploaded again")
+        expect(garden.json("quloud audit --node cloud")[-1]["provenBytes"] > 2_000_000, "it is proved")
+        garden.kill()
+        garden.namespaces.shell("rm -r /var/lib/quloud*/* /etc/quloud/*")
+        garden.sudo(f"quloud recover --from s3://{BUCKET}/quloud --endpoint {server.endpoint} --region {REGION} "
+                    "--credentials credentials --words-file -", given=" ".join(readme.words_in(garden.printed)))
+        expect(readme.restores(garden, "latest"), "the phrase and the bucket are enough now")
 
     yield the_bucket_gets_a_second_copy
     yield the_bucket_node_does_not_store_on_disk
@@ -91,3 +108,4 @@ def story(internet):
     yield a_refused_write_gets_no_receipt
     yield reads_are_counted_across_restarts_and_capped
     yield the_bucket_alone_brings_back_a_lost_machine
+    yield one_command_makes_it_an_own_store_without_an_upload

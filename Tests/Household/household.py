@@ -20,7 +20,7 @@ import traceback
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser")]
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
 import clusters
 import delegate
 import disasters
@@ -31,6 +31,8 @@ import jobs
 import links
 import mounts
 import outages
+import own_buckets
+import own_stores
 import programs
 import questions
 import rooms
@@ -47,6 +49,7 @@ from story import PATIENCE, Skipped, transcript
 # The longest come first, so that the others run while those wait.
 STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
+    **own_stores.STORIES, **own_buckets.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
@@ -60,7 +63,7 @@ STORIES = {
 SHORT_FORM = [
     "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
-    "delegate-pieces",
+    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

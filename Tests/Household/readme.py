@@ -12,6 +12,7 @@ from story import eventually, expect
 TEXT = (ROOT / "README.md").read_text()
 CODE = r"\d+-[a-z]+-[a-z]+"
 DOCUMENTS, PICTURES = "/home/ada/Documents", "/home/ada/Pictures"
+ONE_MACHINE = "Back up to a disk"
 ALERTS = "/var/lib/quloud/alerts"
 
 
@@ -34,7 +35,7 @@ def commands(heading):
 def remaining_commands():
     """All that neither install or build, nor are typed by the functions below or by the disaster stories."""
     covered = r"scripts/|sudo (apt-get|systemctl start|quloud (init|invite|join|sets add)) "
-    recovery = commands("When a machine is lost")
+    recovery = commands("When a machine is lost") + commands(ONE_MACHINE)
     return [line for line in lines_in_blocks(TEXT) if not re.match(covered, line) and line not in recovery]
 
 

@@ -264,6 +264,18 @@ class Tour:
         self.sudo("quloud operations")
         self.sudo("quloud operations pause 999", 10).says("no running operation")
 
+    def an_own_store_gets_a_copy_beside_the_peers(self):
+        self.garden.path("/mnt/usb").mkdir()
+        self.sudo("quloud stores add usb /mnt/usb").says("on the same disk")
+        try:
+            self.sudo("quloud stores edit usb --away-max 30d")
+            self.sudo("quloud stores eject usb").says("usb is up to date")
+            self.sudo("quloud stores").says("ejected")
+            self.sudo("quloud stores convert cloud", None).says("bucket.toml")
+            self.sudo("quloud holdings export nobody /mnt/usb", 10)
+        finally:
+            self.sudo("quloud stores remove usb --force")
+
     def the_rest_of_the_readme_works(self):
         for line in readme.remaining_commands():
             if "quloud status" in line:

@@ -15,7 +15,8 @@ package enum AtomicFile {
         let file = try directory.open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
         do {
             try file.write(bytes)
-            try file.setPermissions(permissions)
+            // exFAT refuses every change of mode.
+            if permissions != 0o600 { try file.setPermissions(permissions) }
             try file.sync()
             try file.close()
             if replacing {

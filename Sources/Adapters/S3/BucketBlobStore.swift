@@ -69,10 +69,14 @@ package struct BucketBlobStore: BlobStore {
 
     private func part(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> S3Part? {
         let key = Self.key(place.pack)
-        if let part = try await client.get(key, at: place.offset, count: count) { return part }
+        if let part = try? await client.get(key, at: place.offset, count: count) { return part }
         try await requirePresent()
         // The store may have come back between the two requests.
-        return try await client.get(key, at: place.offset, count: count)
+        do { return try await client.get(key, at: place.offset, count: count) } catch  where error.kind == .absent {
+            // If the marker can be read before and after, only this object is bad, and must not block the others.
+            try await requirePresent()
+            throw BlobStoreError(.failed, error.description)
+        }
     }
 
     /// Changes several objects at a time. After a failure, it starts no more and waits for those that run.

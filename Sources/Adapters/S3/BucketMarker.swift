@@ -57,16 +57,17 @@ package struct BucketMarker: Sendable {
         try await client.put("format", Self.format(id))
     }
 
-    private static func format(_ id: StoreID) -> [UInt8] { Array("\(heading)\(id)\n".utf8) }
+    static func format(_ id: StoreID) -> [UInt8] { Array("\(heading)\(id)\n".utf8) }
 
-    private func store() async throws(BlobStoreError) -> StoreID? {
+    func store() async throws(BlobStoreError) -> StoreID? {
         do throws(BlobStoreError) {
             guard let bytes = try await client.get("format") else { return nil }
             if let id = Self.store(in: bytes) { return id }
         } catch {
             guard error.kind == .tooLarge else { throw error }
         }
-        throw refusal("has a \"format\" object that is damaged or from another version; check [holder] store")
+        throw refusal(
+            "has a \"format\" object that is damaged or from another version; check \(client.settings.terms.bucket)")
     }
 
     private static func howToRestore(_ id: StoreID) -> String {
@@ -77,7 +78,9 @@ package struct BucketMarker: Sendable {
     private static func claim(_ node: NodeID) -> [UInt8] { Array("\(node)\n".utf8) }
 
     private func foreign(_ found: StoreID, _ expected: StoreID) -> BlobStoreError {
-        refusal("contains store \(found.short), but this node's is \(expected.short); check [holder] store")
+        refusal(
+            "contains store \(found.short), but this node's is \(expected.short); check \(client.settings.terms.bucket)"
+        )
     }
 
     private func refusal(_ text: String) -> BlobStoreError {

@@ -16,19 +16,25 @@ package final class S3Client: Sendable {
     private let idle = Mutex<[S3Connection]>([])
     private let credentials = Mutex<S3Credentials?>(nil)
     private let closed = Flag()
-    private let time: any TimeSource
+    private let versioned = Flag()
+    /// For a view of the past: the version of each key, and the keys in order.
+    let pinned = Mutex<(versions: [String: String], keys: [String])?>(nil)
+    let time: any TimeSource
 
     package init(_ settings: S3Settings, time: any TimeSource) { (self.settings, self.time) = (settings, time) }
 
     /// Sets the key for all further requests. None is sent without one.
     package func use(_ new: S3Credentials) { credentials.withLock { $0 = new } }
 
+    /// Whether a response has shown that the bucket keeps old versions.
+    package var hasSeenVersions: Bool { versioned.isRaised }
+
     /// Fails running requests within a second, and all later ones.
     package func close() { closed.raise() }
 
     /// Nil only if the service says `NoSuchKey`: a missing bucket and a confused proxy also answer 404.
     package func get(_ key: String) async throws(BlobStoreError) -> [UInt8]? {
-        let request = S3Request(method: "GET", key: key, responseMax: Self.objectMax)
+        guard let request = reading(key, responseMax: Self.objectMax) else { return nil }
         return try await send(request, to: "read") { response -> [UInt8]?? in
             if Self.isNoSuchKey(response) { return .some(nil) }
             return response.status == 200 && response.hasETag && response.isDelimited ? .some(response.body) : .none
@@ -37,7 +43,7 @@ package final class S3Client: Sendable {
 
     /// Up to `count` bytes of an object. Nil as for the whole.
     package func get(_ key: String, at offset: Int64, count: Int) async throws(BlobStoreError) -> S3Part? {
-        var request = S3Request(method: "GET", key: key, responseMax: max(count, Self.objectMax))
+        guard var request = reading(key, responseMax: max(count, Self.objectMax)) else { return nil }
         request.headers["range"] = "bytes=\(offset)-\(offset + Int64(max(count, 1)) - 1)"
         return try await send(request, to: "read") { response -> S3Part?? in
             if Self.isNoSuchKey(response) { return .some(nil) }
@@ -47,7 +53,9 @@ package final class S3Client: Sendable {
 
     /// Returns only once the service has confirmed the whole object.
     package func put(_ key: String, _ bytes: [UInt8]) async throws(BlobStoreError) {
-        try await confirm(S3Request(method: "PUT", key: key, body: bytes), to: "write") {
+        var request = S3Request(method: "PUT", key: key, body: bytes)
+        if settings.lockFor > .zero { request.lock(until: time.now.advanced(by: settings.lockFor * 2)) }
+        try await confirm(request, to: "write") {
             $0.status == 200 && $0.hasETag && S3Document($0.body)?["Error"].first == nil
         }
     }
@@ -71,6 +79,12 @@ package final class S3Client: Sendable {
     package func list<Item>(
         _ folder: String = "", after start: String? = nil, limit: Int, _ parse: (String) -> Item?
     ) async throws(BlobStoreError) -> [Item] {
+        if let keys = pinned.withLock({ $0?.keys }) {
+            let later = keys.lazy.filter { $0.hasPrefix(folder) && $0 > start ?? "" }
+            var items: [Item] = []
+            for key in later where items.count < limit { items += parse(key).map { [$0] } ?? [] }
+            return items
+        }
         let prefix = settings.address.prefix
         var query = ["list-type": "2", "max-keys": String(min(limit, 1000))]
         if !(prefix + folder).isEmpty { query["prefix"] = prefix + folder }
@@ -95,6 +109,14 @@ package final class S3Client: Sendable {
         return Array(items.prefix(max(0, limit)))
     }
 
+    /// Nil if a view of the past has no such key.
+    private func reading(_ key: String, responseMax: Int) -> S3Request? {
+        var request = S3Request(method: "GET", key: key, responseMax: responseMax)
+        guard let version = pinned.withLock({ $0.map { $0.versions[key] } }) else { return request }
+        request.query["versionId"] = version
+        return version == nil ? nil : request
+    }
+
     private static func isNoSuchKey(_ response: S3Response) -> Bool {
         response.status == 404 && S3Document(response.body)?["Error/Code"] == ["NoSuchKey"]
     }
@@ -106,7 +128,7 @@ package final class S3Client: Sendable {
     }
 
     /// - Parameter accept: nil for a response that is not a success.
-    private func send<Value>(
+    func send<Value>(
         _ request: S3Request, to verb: String, accept: (S3Response) -> Value?
     ) async throws(BlobStoreError) -> Value {
         let failed = "cannot \(verb) \(settings.address)\(request.key.map { "/" + $0 } ?? "")"
@@ -119,16 +141,21 @@ package final class S3Client: Sendable {
             attempt += 1
             let fault: S3Fault
             var retryAfter: Duration?
+            var message: String?
+
             switch await exchange(request, credentials) {
             case .success(let response):
+                if response.version != nil { versioned.raise() }
                 if let value = accept(response) { return value }
+                message = S3Fault.message(of: response, hiding: credentials)
                 (fault, retryAfter) = (S3Fault(response, hiding: credentials), response.retryAfter)
             case .failure(let error): fault = error
             }
             let pause = settings.pause(
                 afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))
             guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
-                throw BlobStoreError(fault == .tooLarge ? .tooLarge : .absent, "\(failed): \(fault.explanation)")
+                let explanation = fault.explanation(in: settings.terms, quoting: message)
+                throw BlobStoreError(fault == .tooLarge ? .tooLarge : .absent, "\(failed): \(explanation)")
             }
         }
     }
@@ -138,8 +165,12 @@ package final class S3Client: Sendable {
         return await withTaskCancellationHandler {
             await (request.method == "GET" ? reading : writing).run { [self] in
                 let connection = idle.withLock { $0.popLast() } ?? S3Connection()
-                defer { idle.withLock { $0.append(connection) } }
-                return connection.send(request, settings, credentials) { cancelled.isRaised || self.closed.isRaised }
+                let result = connection.send(request, settings, credentials) {
+                    cancelled.isRaised || self.closed.isRaised
+                }
+                // Behind a load balancer, a new connection may reach a server that works.
+                if (try? result.get())?.status ?? 0 < 500 { idle.withLock { $0.append(connection) } }
+                return result
             }
         } onCancel: {
             cancelled.raise()

@@ -27,20 +27,21 @@ final class S3Connection: Sendable {
             quloud_curl_pointer(handle, CURLOPT_HTTPHEADER, headers)
             quloud_curl_text(handle, CURLOPT_URL, "\(settings.endpoint)\(request.target(in: settings.address))")
             quloud_curl_text(handle, CURLOPT_CUSTOMREQUEST, request.method)
-            Self.configure(handle, settings)
+            Self.configure(handle, settings, bodySize: request.body.count)
             return Self.perform(request, on: handle, Transfer(handle, request.responseMax, isCancelled))
         }
     }
 
-    private static func configure(_ handle: UnsafeMutableRawPointer, _ settings: S3Settings) {
+    private static func configure(_ handle: UnsafeMutableRawPointer, _ settings: S3Settings, bodySize: Int) {
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
         quloud_curl_text(handle, CURLOPT_PROXY, "")
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         let numbers: [(CURLoption, Int)] = [
             (CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0), (CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
-            (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds), (CURLOPT_LOW_SPEED_TIME, settings.stallSeconds),
-            (CURLOPT_LOW_SPEED_LIMIT, 100), (CURLOPT_TIMEOUT, 900),
+            (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds),
+            (CURLOPT_LOW_SPEED_TIME, settings.stallSeconds(sending: bodySize)),
+            (CURLOPT_LOW_SPEED_LIMIT, 100), (CURLOPT_TIMEOUT, 900 + bodySize / S3Settings.leastRate),
             (CURLOPT_BUFFERSIZE, 256 << 10), (CURLOPT_UPLOAD_BUFFERSIZE, 256 << 10),
         ]
         for (option, number) in numbers { quloud_curl_number(handle, option, number) }
@@ -73,7 +74,8 @@ final class S3Connection: Sendable {
                     status: status, body: transfer.body, hasETag: hasETag,
                     isDelimited: transfer.header("Content-Length") ?? transfer.header("Transfer-Encoding") != nil,
                     retryAfter: transfer.header("Retry-After").flatMap { UInt16($0) }.map { .seconds($0) },
-                    contentRange: transfer.header("Content-Range")))
+                    contentRange: transfer.header("Content-Range"),
+                    version: transfer.header("x-amz-version-id").flatMap { $0 == "null" ? nil : $0 }))
         case CURLE_WRITE_ERROR: return .failure(status == 200 && hasETag ? .tooLarge : .unconfirmed)
         case CURLE_ABORTED_BY_CALLBACK: return .failure(.cancelled)
         default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))

@@ -3,6 +3,8 @@ import CExpat
 /// An XML response, reduced to the texts of its elements by path, such as `Error/Code`.
 package struct S3Document: Sendable {
     private let texts: [String: [String]]
+    /// In the order in which they end.
+    private let elements: [(path: String, text: String)]
 
     /// Nil unless the bytes are one complete document. S3 sends no DTD, so entities cannot be declared.
     package init?(_ bytes: [UInt8]) {
@@ -23,15 +25,30 @@ package struct S3Document: Sendable {
         let status = bytes.withUnsafeBytes { raw in
             raw.withMemoryRebound(to: CChar.self) { XML_Parse(parser, $0.baseAddress, count, 1) }
         }
-        texts = collector.texts
+        elements = collector.elements
+        texts = Dictionary(grouping: elements, by: \.path).mapValues { $0.map(\.text) }
         guard status == XML_STATUS_OK else { return nil }
     }
 
     subscript(path: String) -> [String] { texts[path] ?? [] }
+
+    /// Each element at `path`, as the texts below it by their relative paths.
+    func records(at path: String) -> [[String: String]] {
+        var (records, current) = ([[String: String]](), [String: String]())
+        for element in elements {
+            if element.path.hasPrefix(path + "/") {
+                current[String(element.path.dropFirst(path.count + 1))] = element.text
+            } else if element.path == path {
+                records.append(current)
+                current = [:]
+            }
+        }
+        return records
+    }
 }
 
 private final class Collector {
-    var texts: [String: [String]] = [:]
+    var elements: [(path: String, text: String)] = []
     var text: [UInt8] = []
     private var path: [String] = []
     private let parser: XML_Parser
@@ -51,7 +68,7 @@ private final class Collector {
     }
 
     func close() {
-        texts[path.joined(separator: "/"), default: []].append(String(decoding: text, as: UTF8.self))
+        elements.append((path.joined(separator: "/"), String(decoding: text, as: UTF8.self)))
         _ = path.popLast()
         text = []
     }

@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// Why one request failed.
 enum S3Fault: Error, Sendable, Equatable {
     /// No complete response arrived.
@@ -27,34 +29,54 @@ enum S3Fault: Error, Sendable, Equatable {
         case .transport, .unconfirmed: true
         case .refused(let status, let code):
             [408, 429, 500, 502, 503, 504].contains(status) || Self.transientCodes.contains(code)
+                || Self.isThrottling(code)
         case .tooLarge, .cancelled: false
         }
     }
 
+    /// Some services throttle with a status of 400, under codes of their own.
+    private static func isThrottling(_ code: String?) -> Bool {
+        ["Throttl", "RateLimit", "ConnectionLimit", "RequestLimit", "TooManyRequests", "TemporarilyUnavailable"]
+            .contains { code?.firstRange(of: $0) != nil }
+    }
+
+    /// The service's own words, unless they could repeat a part of the key or of the signature.
+    static func message(of response: S3Response, hiding credentials: S3Credentials) -> String? {
+        guard let text = S3Document(response.body)?["Error/Message"].first?.plain(sizeMax: 200), !text.isEmpty else {
+            return nil
+        }
+        let secrets = [credentials.keyID, credentials.secret, credentials.sessionToken].compactMap { $0?.prefix(6) }
+        let hasToken = text.split(whereSeparator: \.isWhitespace).contains { $0.count > 30 }
+        return hasToken || secrets.contains { text.firstRange(of: $0) != nil } ? nil : text
+    }
+
     /// The cause, and what to do about it.
-    var explanation: String {
+    func explanation(in terms: S3Terms = .holder, quoting message: String? = nil) -> String {
         switch self {
-        case .transport(let text): "\(text); check the network and [holder] s3_endpoint"
+        case .transport(let text): "\(text); check the network and \(terms.endpoint)"
         case .refused(let status, let code):
-            "HTTP \(status)\(code.map { " " + $0 } ?? ""); \(Self.remedy(status, code ?? ""))"
-        case .unconfirmed: "the response is incomplete or not from an S3 service; check [holder] s3_endpoint"
+            "HTTP \(status)\(code.map { " " + $0 } ?? "")\(message.map { " (\"\($0)\")" } ?? ""); "
+                + Self.remedy(status, code ?? "", terms)
+        case .unconfirmed: "the response is incomplete or not from an S3 service; check \(terms.endpoint)"
         case .tooLarge: "the response is too large"
         case .cancelled: "the request was cancelled"
         }
     }
 
-    private static func remedy(_ status: Int, _ code: String) -> String {
-        switch (status, code) {
-        case (_, "NoSuchBucket"): "check the name in [holder] store, or create the bucket"
+    private static func remedy(_ status: Int, _ code: String, _ terms: S3Terms) -> String {
+        if isThrottling(code) { return "the service is throttling requests" }
+        return switch (status, code) {
+        case (_, "NoSuchBucket"): "check \(terms.bucket), or create the bucket"
         case (_, "InvalidAccessKeyId"), (_, "SignatureDoesNotMatch"), (_, "ExpiredToken"), (_, "InvalidToken"):
-            "check the key in [holder] s3_credentials_file"
+            "check \(terms.key)"
         case (_, "RequestTimeTooSkewed"): "set this machine's clock"
         case (_, "InvalidObjectState"): "the object is archived; move it to a storage class with instant access"
-        case (_, "QuotaExceeded"), (507, _): "the bucket is full; raise its quota, or lower [holder] capacity"
-        case (_, "AuthorizationHeaderMalformed"), (300..<400, _): "check [holder] s3_region and s3_endpoint"
-        case (401, _), (403, _): "check the key in [holder] s3_credentials_file, its permissions and the bucket's quota"
+        case (_, "QuotaExceeded"), (507, _): "the bucket is full; raise its quota, or \(terms.whenFull)"
+        case (_, "AuthorizationHeaderMalformed"), (300..<400, _):
+            "check \(terms.region) and \(terms.endpoint.replacing("[holder] ", with: ""))"
+        case (401, _), (403, _): "check \(terms.key), its permissions and the bucket's quota"
         case (429, _), (500..., _): "the service is overloaded or down"
-        default: "check [holder] s3_endpoint and the bucket's settings"
+        default: "check \(terms.endpoint) and the bucket's settings"
         }
     }
 }

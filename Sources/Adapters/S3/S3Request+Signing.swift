@@ -1,4 +1,5 @@
 import Glibc
+import QuloudCore
 import QuloudCrypto
 
 /// AWS Signature Version 4. libcurl can sign too, but the one in Debian 13 gets some escaped queries wrong.
@@ -33,13 +34,27 @@ extension S3Request {
         return sorted.map { "\($0.key): \($0.value)" } + ["Authorization: \(Self.algorithm) \(proof)"]
     }
 
+    /// Has the object locked in compliance mode, which nobody can lift. Services demand a checksum for that.
+    mutating func lock(until end: Timestamp) {
+        headers["x-amz-object-lock-mode"] = "COMPLIANCE"
+        headers["x-amz-object-lock-retain-until-date"] = Self.text(of: end)
+        addChecksum()
+    }
+
+    mutating func addChecksum() { headers["content-md5"] = MD5.hash(body).map { Base64.encode($0) } }
+
+    /// Such as 2027-01-02T03:04:05Z.
+    static func text(of moment: Timestamp) -> String { text(of: time_t(moment.seconds), as: "%Y-%m-%dT%H:%M:%SZ") }
+
     /// Such as 20270102T030405Z.
-    private static func currentTime() -> String {
-        var seconds = time(nil)
+    private static func currentTime() -> String { text(of: time(nil), as: "%Y%m%dT%H%M%SZ") }
+
+    private static func text(of moment: time_t, as format: String) -> String {
+        var seconds = moment
         var parts = tm()
         gmtime_r(&seconds, &parts)
         var text = [UInt8](repeating: 0, count: 32)
-        let count = strftime(&text, text.count, "%Y%m%dT%H%M%SZ", &parts)
+        let count = strftime(&text, text.count, format, &parts)
         return String(decoding: text.prefix(count), as: UTF8.self)
     }
 }

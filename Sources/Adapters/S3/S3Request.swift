@@ -34,4 +34,6 @@ struct S3Response: Sendable {
     let isDelimited: Bool
     let retryAfter: Duration?
     var contentRange: String?
+    /// Only a versioned bucket sends one.
+    var version: String?
 }

@@ -9,6 +9,17 @@ package struct S3Settings: Sendable {
     /// No attempt begins later than this after the first.
     static let retryWithin: Duration = .seconds(30)
 
+    /// How long Object Lock protects every object at least; zero without it.
+    package var lockFor = Duration.zero
+    package var terms = S3Terms.holder
+    /// Bytes a second that one upload gets of a slow line, when all run at once.
+    static let leastRate = 8 << 10
+
+    /// The kernel takes megabytes at once, and nothing seems to move while it sends them.
+    package func stallSeconds(sending bytes: Int) -> Int {
+        stallSeconds + min(bytes, 4 << 20) / Self.leastRate * stallSeconds / 20
+    }
+
     package init(address: BucketAddress, endpoint: S3Endpoint, region: String) {
         (self.address, self.endpoint, self.region) = (address, endpoint, region)
     }
@@ -19,4 +30,21 @@ package struct S3Settings: Sendable {
         let pause = max(retryAfter ?? .zero, .milliseconds(25 << attempt) * (1 + draw))
         return attempt < attemptsMax && elapsed + pause <= Self.retryWithin ? pause : nil
     }
+}
+
+/// What hints call the settings of a bucket.
+package struct S3Terms: Sendable {
+    let bucket: String
+    let endpoint: String
+    let region: String
+    let key: String
+    /// Besides raising the quota.
+    let whenFull: String
+
+    package static let holder = S3Terms(
+        bucket: "the name in [holder] store", endpoint: "[holder] s3_endpoint", region: "[holder] s3_region",
+        key: "the key in [holder] s3_credentials_file", whenFull: "lower [holder] capacity")
+    package static let ownStore = S3Terms(
+        bucket: "the bucket's name", endpoint: "the endpoint", region: "the region", key: "the access key",
+        whenFull: "prune old snapshots")
 }

@@ -11,7 +11,7 @@ package enum BrowserKeys {
         [
             "node.label", "broker.public_host", "links.map_ports", "holder.capacity", "holder.reserve_free",
             "holder.grant", "owner.quorum", "owner.pieces", "limits.up", "limits.down", "page.listen", "page.hosts",
-            "page.own_certificate",
+            "page.own_certificate", "broker.listen",
         ])
     package static let set = keys(
         ConfigurationKey.backupKeys, \.name,
@@ -66,6 +66,8 @@ package enum BrowserKeys {
         switch name {
         case "keep.within": DurationText.ambiguity(of: text)
         case "broker.public_host": ConfigurationCheck.publicHost(text).map { "\"\(text.prefix(100))\" \($0)" }
+        case "broker.listen" where !text.hasPrefix("0.0.0.0:"):
+            "\"\(text.prefix(100))\" is not of the form 0.0.0.0:PORT"
         default: nil
         }
     }

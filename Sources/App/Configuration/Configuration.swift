@@ -28,6 +28,8 @@ package struct Configuration: Sendable, Equatable {
     package var backups: [Backup] = []
     /// Who is told when something is wrong, in the order of the file.
     package var notifies: [Notify] = []
+    /// The owner's own disks and buckets, in the order of the file.
+    package var stores: [Store] = []
     /// Retired keys that are still set.
     package var warnings: [ConfigurationProblem] = []
 
@@ -52,6 +54,7 @@ package struct Configuration: Sendable, Equatable {
     /// The one of each that is being read.
     package var backup = Backup()
     package var notify = Notify()
+    package var store = Store()
 
     /// The defaults, with paths as the example file shows them.
     package init() {}
@@ -59,6 +62,7 @@ package struct Configuration: Sendable, Equatable {
     /// The defaults, with the entry that the keys of its list read.
     package init(backup: Backup) { self.backup = backup }
     package init(notify: Notify) { self.notify = notify }
+    package init(store: Store) { self.store = store }
 
     /// Settings for the node as a whole.
     package struct Node: Sendable, Equatable {

@@ -11,7 +11,7 @@ extension ConfigurationKey {
         case "node.region": [.holder]
         case "fabric.patience": [.owner]
         case "fabric.broker", "broker.listen", "broker.public_host", "broker.tls_cert_file":
-            [.broker, .links, .linkPort, .hosting, .owner]
+            [.broker, .links, .linkPort, .hosting, .owner, .holder]
         case "broker.server", "broker.memory_max", "broker.store_max": [.broker, .coHost]
         case "links.enabled": [.links]
         case "links.map_ports": [.linkPort, .hosting]
@@ -20,6 +20,8 @@ extension ConfigurationKey {
         case "owner.enabled", "owner.read_only": [.owner, .sharing, .eventLogs, .delegation]
         case "limits.up", "limits.down": [.process, .broker, .coHost]
         case "log.level", "log.format": [.process]
+        // The first store and the last decide whether the node needs its broker.
+        case "store.id": [.owner, .broker, .holder]
         case "search.runtime", "search.threads": [.jobs]
         default: Self.components[section] ?? []
         }
@@ -30,7 +32,7 @@ extension ConfigurationKey {
         "fabric": [.broker], "broker": [.broker], "links": [.linkPort], "holder": [.holder], "owner": [.owner],
         "audit": [.owner], "heal": [.owner], "drill": [.owner], "limits": [.process], "page": [.page],
         "log": [.eventLogs], "worker": [.jobs], "attestation": [.jobs], "tables": [.rooms], "bfv": [.rooms],
-        backup: [.owner], notify: [.notifications],
+        backup: [.owner], notify: [.notifications], store: [.owner],
     ]
 
     /// It names a file that its component reads only when it starts, so new content counts as a new value.
@@ -44,6 +46,7 @@ extension Configuration {
             switch key.section {
             case ConfigurationKey.backup: all.backups.map { key.read(Configuration(backup: $0)) }
             case ConfigurationKey.notify: all.notifies.map { key.read(Configuration(notify: $0)) }
+            case ConfigurationKey.store: all.stores.map { key.read(Configuration(store: $0)) }
             default: [key.read(all)]
             }
         }

@@ -13,7 +13,7 @@ extension ConfigurationKey {
                 hint: "write one of: \(found.map(\.path).joined(separator: ", "))")
         }
         let nearest = Suggestion.nearest(to: name, among: keys.map(name.contains(".") ? \.path : \.name))
-        let command = ["backup": "sets", "notify": "notify"][String(name.prefix { $0 != "." })]
+        let command = ["backup": "sets", "notify": "notify", "store": "stores"][String(name.prefix { $0 != "." })]
         throw Failure(
             .usage, "unknown key \(typed)",
             hint: nearest.map { "did you mean \($0)?" } ?? command.map { "see `quloud help \($0)`" }

@@ -54,6 +54,14 @@ package struct ConfigurationList: Sendable {
             one of command, mail, webhook, ntfy, gotify or ping. Test them with `quloud notify test`.
             """
         ),
+        ConfigurationList(
+            ConfigurationKey.store, ConfigurationKey.storeKeys, all: \.stores, one: \.store,
+            new: Configuration.Store(), example: ConfigurationKey.storeExample,
+            """
+            An own disk or bucket, which gets a complete copy of the backups. `quloud stores add` creates the store \
+            and writes this section.
+            """
+        ),
     ]
 
     static func named(_ section: String) -> ConfigurationList? { all.first { $0.section == section } }

@@ -7,13 +7,26 @@ enum ConfigurationRules {
     static func complaints(about configuration: Configuration) -> [(key: String, message: String)] {
         fabric(configuration.fabric) + broker(configuration) + roles(configuration) + sets(configuration)
             + notifies(configuration.notifies) + page(configuration.page) + models(configuration)
-            + bucket(configuration.holder)
+            + bucket(configuration.holder) + stores(configuration)
     }
 
     private static func bucket(_ holder: Configuration.Holder) -> [(key: String, message: String)] {
         guard !holder.store.isEmpty else { return [] }
         return [("s3_endpoint", holder.s3Endpoint), ("s3_credentials_file", holder.s3CredentialsFile)]
             .filter(\.1.isEmpty).map { ("holder.store", "[holder] store: set \($0.0) first") }
+    }
+
+    private static func stores(_ configuration: Configuration) -> [(key: String, message: String)] {
+        configuration.stores.enumerated().flatMap { index, store in
+            let earlier = configuration.stores[..<index]
+            var messages = store.complaints
+            if store.name.isEmpty { messages.append("needs a name") }
+            if store.id.isEmpty { messages.append("has no id; remove this section, and run `quloud stores add`") }
+            if earlier.contains(where: { $0.name == store.name }) { messages.append("another store has this name") }
+            if earlier.contains(where: { $0.id == store.id }) { messages.append("another store has this id") }
+            if !configuration.owner.enabled { messages.append("requires [owner] enabled = true") }
+            return messages.map { ("store[\(index)]", "[[store]] \(quoted(store.name)): \($0)") }
+        }
     }
 
     private static func page(_ page: Configuration.Page) -> [(key: String, message: String)] {

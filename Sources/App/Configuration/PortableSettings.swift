@@ -35,9 +35,15 @@ package struct PortableSettings: Sendable {
     package var backups: [Configuration.Backup] { configuration.backups }
     package var notifies: [Configuration.Notify] { configuration.notifies }
 
+    package var stores: [Configuration.Store] { configuration.stores.filter { !$0.isReadOnly } }
+
+    static func tables(of stores: [Configuration.Store]) -> String {
+        tables(stores.map(Configuration.init(store:)), ConfigurationKey.storeKeys)
+    }
+
     package var stored: [UInt8] {
         let lines = values.map { "\($0.key.path) = \($0.key.text($0.value))\n" }
-        return Array((lines.joined() + backupTables + notifyTables).utf8)
+        return Array((lines.joined() + backupTables + notifyTables + Self.tables(of: stores)).utf8)
     }
 
     package var backupTables: String {

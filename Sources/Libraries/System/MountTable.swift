@@ -48,7 +48,7 @@ package enum MountTable {
         (try? FileDescriptor.open(Array(path.utf8), O_RDONLY).readToEnd(sizeMax: .max)) ?? []
     }
 
-    static func parse(_ text: [UInt8]) -> [Entry] {
+    package static func parse(_ text: [UInt8]) -> [Entry] {
         text.split(separator: UInt8(ascii: "\n")).compactMap { line in
             let fields = line.split(separator: UInt8(ascii: " "))
             guard fields.count >= 3 else { return nil }

@@ -22,7 +22,7 @@ extension FabricError {
     package static let notConnected = FabricError(.unsuitable, "not connected to a broker")
 }
 
-extension ConnectionSlot: OwnerFabric where Side == any OwnerFabric {
+extension ConnectionSlot: Asking, OwnerFabric where Side == any OwnerFabric {
     package func open(_ mailbox: MailboxID) async throws(FabricError) {
         try await side().open(mailbox)
         mailboxes.withLock { _ = $0.insert(mailbox) }

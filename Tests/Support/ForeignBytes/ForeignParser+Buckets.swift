@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudS3
 
 extension ForeignParser {
@@ -7,6 +8,23 @@ extension ForeignParser {
             "<ListBucketResult><IsTruncated>true</IsTruncated><Contents><Key>a&amp;b</Key></Contents>"
                 + "<NextContinuationToken>c=</NextContinuationToken></ListBucketResult>"
         ) { S3Listing($0) != nil },
+        bucket(
+            "s3-versions",
+            "<ListVersionsResult><IsTruncated>true</IsTruncated><NextKeyMarker>a</NextKeyMarker><Version><Key>a</Key>"
+                + "<VersionId>1</VersionId><LastModified>2027-01-02T03:04:05Z</LastModified></Version></ListVersionsResult>"
+        ) { S3Versions($0) != nil },
+        bucket(
+            "s3-lifecycle",
+            "<LifecycleConfiguration><Rule><Status>Enabled</Status><Expiration><Days>1</Days></Expiration></Rule>"
+                + "</LifecycleConfiguration>"
+        ) { S3Lifecycle($0, prefix: "nas/") != nil },
+        bucket("store-key", "quloud store key 1\n\(String(repeating: "5a", count: 32))\nAAAA\n") {
+            StoreKeyFile($0) != nil
+        },
+        bucket("store-plain-key", "quloud node key 1\n\(String(repeating: "5a", count: 32))\n") {
+            StoreKeyFile.secret(inPlain: $0) != nil
+        },
+        bucket("saved-head", "\0\u{1}" + String(repeating: "k", count: 70)) { SavedHead($0) != nil },
         bucket("s3-document", "<?xml version=\"1.0\"?><Error><Code>SlowDown</Code></Error>") { S3Document($0) != nil },
         bucket("s3-marker", "quloud blobs 1\nstore \(String(repeating: "5a", count: 32))\n") {
             BucketMarker.store(in: $0) != nil

@@ -25,6 +25,7 @@ import rooms
 import rounds
 import scale
 import search
+import stores
 import tables
 import views
 from machine import Failure, Sandbox
@@ -35,7 +36,7 @@ UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
-         "rooms": rooms, "buckets": buckets}
+         "rooms": rooms, "buckets": buckets, "stores": stores}
 LINES, SCALE, CUTS, NAS = "lines", "scale", "cuts", "nas"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
@@ -75,7 +76,7 @@ def arguments():
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
-    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, "buckets"]),
+    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, "buckets", "stores"]),
                                 ("--nats-server", options.nats_server, [SCALE, CUTS])):
         if path is not None and not set(options.names) & set(users):
             parser.error(f"{option} works only with {' or '.join(users)}")
@@ -105,6 +106,7 @@ def show_names():
     print(f"  {CUTS:14} a cluster of three: pauses after power cuts; only when it is named")
     print(f"  {NAS:14} hard disks: seeks, flushes, memory and starts, projected to terabytes; only when it is named")
     print("  buckets        a holder on a local S3 server, beside one on disk; only when it is named")
+    print("  stores         an own disk beside restic, and an own bucket beside that; only when it is named")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")

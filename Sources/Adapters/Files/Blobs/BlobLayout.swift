@@ -32,6 +32,19 @@ struct BlobLayout: Sendable {
         return try complete(root, at: path, known)
     }
 
+    /// Opens a store without writing to it. A directory that a copy has left out counts as empty.
+    static func read(_ path: SystemPath, expecting expected: StoreID) throws -> BlobLayout {
+        let root = try find(path, expected)
+        func directory(_ name: [UInt8]) throws(Errno) -> FileDescriptor {
+            do { return try root.open(name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) } catch  where error.code == ENOENT {
+                return root
+            }
+        }
+        return BlobLayout(
+            id: expected, root: root, shards: try (0...UInt8.max).map { try directory(hex($0)) },
+            quarantine: try directory(Array("quarantine".utf8)))
+    }
+
     /// What `open` would say, without changing anything.
     static func inspect(_ path: SystemPath, expecting expected: StoreID) throws {
         guard try find(path, expected).isWritable else {

@@ -57,6 +57,15 @@ package final class FileBlobStore: BlobStore {
         }
     }
 
+    /// Blocks.
+    /// - Parameter completing: makes what is missing, and what an earlier process wrote durable.
+    convenience init(_ directory: SystemPath, expecting expected: StoreID, completing: Bool) throws {
+        let layout = try Self.refusing(directory, expected) {
+            try completing ? BlobLayout.open(directory, expecting: expected) : .read(directory, expecting: expected)
+        }
+        self.init(layout, (try? FileSystemKind(of: layout.root)) ?? .other("unknown"), .system, directory, nil)
+    }
+
     /// What `open` would say of a store that is there, without changing anything.
     package static func inspect(_ directory: SystemPath, expecting expected: StoreID) throws {
         try refusing(directory, expected) { try BlobLayout.inspect(directory, expecting: expected) }

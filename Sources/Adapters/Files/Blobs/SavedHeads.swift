@@ -36,7 +36,7 @@ package final class SavedHeads: HeadStore {
         guard try await heads.keep(record, for: key, vouchedBy: holdings, replacing: old, at: moment) else {
             return false
         }
-        let saved = Saved(vouchers: holdings, record: record)
+        let saved = SavedHead(vouchers: holdings, record: record)
         do {
             try await pool.run { [folder] in
                 mkdir(folder.map { CChar(bitPattern: $0) } + [0], 0o700)
@@ -57,6 +57,9 @@ package final class SavedHeads: HeadStore {
         }
     }
 
+    /// Those that are whole.
+    package func saved() async -> [SavedHead] { await all().compactMap(\.1) }
+
     /// The paths of the files that could not bring a head back.
     package func damagedFiles() async -> [String] {
         await all().filter { $0.1 == nil }.map { String(decoding: Self.path($0.0, in: folder), as: UTF8.self) }
@@ -69,7 +72,7 @@ package final class SavedHeads: HeadStore {
     }
 
     /// With nil for a file that is damaged.
-    private func all() async -> [(HeadKey, Saved?)] {
+    private func all() async -> [(HeadKey, SavedHead?)] {
         await pool.run { [folder] in
             guard let directory = try? FileDescriptor.open(folder, O_RDONLY | O_DIRECTORY),
                 let names = try? directory.names()
@@ -77,7 +80,7 @@ package final class SavedHeads: HeadStore {
             return names.compactMap { name in
                 guard let key = HeadKey(hex: String(decoding: name, as: UTF8.self)) else { return nil }
                 let bytes = try? AtomicFile.read(Self.path(key, in: folder), sizeMax: Self.sizeMax)
-                guard let saved = bytes.flatMap(Saved.init), (try? CatalogHead.verified(saved.record))?.key == key
+                guard let saved = bytes.flatMap(SavedHead.init), (try? CatalogHead.verified(saved.record))?.key == key
                 else {
                     return (key, nil)
                 }
@@ -88,36 +91,5 @@ package final class SavedHeads: HeadStore {
 
     private static func path(_ key: HeadKey, in folder: SystemPath) -> SystemPath {
         folder + [UInt8(ascii: "/")] + Array(key.description.utf8)
-    }
-}
-
-/// What such a file holds: a zero, a byte with the number of vouchers, key and chunk id of each, and the head. Before
-/// format 4 it lacked the zero and the chunk ids.
-private struct Saved: Sendable {
-    let vouchers: [Voucher]
-    let record: [UInt8]
-
-    init(vouchers: [Voucher], record: [UInt8]) {
-        self.vouchers = Array(vouchers.prefix(255))
-        self.record = record
-    }
-
-    init?(_ bytes: [UInt8]) {
-        let hasChunks = bytes.first == 0
-        var reader = WireReader(bytes, from: hasChunks ? 1 : 0)
-        var vouchers: [Voucher] = []
-        do {
-            for _ in 0..<(try reader.integer(UInt8.self)) {
-                let key = try reader.id(HoldingKey.self)
-                let chunk = hasChunks ? try reader.id(ChunkID.self) : nil
-                vouchers.append(Voucher(key, of: chunk?.value.isZero == true ? nil : chunk))
-            }
-        } catch { return nil }
-        self.init(vouchers: vouchers, record: Array(bytes[reader.position...]))
-    }
-
-    var bytes: [UInt8] {
-        let named = vouchers.flatMap { $0.key.value.bytes + ($0.chunk?.value ?? Bytes32()).bytes }
-        return [0, UInt8(vouchers.count)] + named + record
     }
 }

@@ -27,4 +27,10 @@ enum NodeRows {
                 last_seen = max(last_seen, excluded.last_seen)
             """, .id(node.id), .id(node.agreementKey), .text(node.label), .time(node.lastSeen))
     }
+
+    /// Of own stores, by node key.
+    static func roles(_ database: Database) throws(DatabaseError) -> [Int64: StoreRole] {
+        let rows = try database.rows("SELECT key, store FROM nodes WHERE store > 0") { ($0.integer(0), $0.int(1)) }
+        return rows.reduce(into: [:]) { $0[$1.0] = StoreRole(rawValue: $1.1) }
+    }
 }

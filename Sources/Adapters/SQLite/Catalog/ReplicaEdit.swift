@@ -19,6 +19,7 @@ struct ReplicaEdit {
         /// By `ReplicaState.code`.
         var states = [0, 0, 0, 0]
         var sealedBytes: Int64 = 0
+        var wholes = 0
     }
 
     private let database: Database
@@ -64,12 +65,13 @@ struct ReplicaEdit {
         let changed = blocks.filter { $0.value.copies != $0.value.before }.sorted { $0.key < $1.key }
         for (number, block) in changed { try write(block, number) }
         var nodes: [Int64: Counts] = [:]
+        let stores = try NodeRows.roles(database)
         var stretches: Set<Int64> = []
         for (number, block) in changed {
             for position in 0..<64 {
                 let (before, after) = (block.before[position], block.copies[position])
                 guard before.mapValues(\.state.code) != after.mapValues(\.state.code) else { continue }
-                let whole = try count(number << 6 + Int64(position), from: before, to: after, into: &nodes)
+                let whole = try count(number << 6 + Int64(position), from: before, to: after, stores, into: &nodes)
                 if Self.layout(before) != Self.layout(after) { stretches.insert(whole >> 12) }
             }
         }
@@ -77,8 +79,11 @@ struct ReplicaEdit {
             try database.run(
                 """
                 UPDATE nodes SET valid = valid + ?, unproved = unproved + ?, suspect = suspect + ?, lost = lost + ?,
-                    sealed_bytes = sealed_bytes + ? WHERE key = ?
-                """, with: counts.states.map { .integer($0) } + [.integer(counts.sealedBytes), .integer(node)])
+                    sealed_bytes = sealed_bytes + ?, wholes = wholes + ? WHERE key = ?
+                """,
+                with: counts.states.map { .integer($0) } + [
+                    .integer(counts.sealedBytes), .integer(counts.wholes), .integer(node),
+                ])
         }
         for stretch in stretches {
             try database.run(
@@ -124,19 +129,23 @@ struct ReplicaEdit {
 
     /// Returns the number of the chunk, or of the one that it is a piece of.
     private func count(
-        _ number: Int64, from before: Copies, to after: Copies, into nodes: inout [Int64: Counts]
+        _ number: Int64, from before: Copies, to after: Copies, _ stores: [Int64: StoreRole],
+        into nodes: inout [Int64: Counts]
     ) throws(DatabaseError) -> Int64 {
         let chunk = try database.first(
             "SELECT sealed_size, live < quorum, ifnull(whole, number) FROM chunks WHERE number = ?", .integer(number)
         ) { (size: $0.integer(0), isBelow: $0.int(1) == 1, whole: $0.integer(2)) }
         guard let chunk else { return number }
-        var live = 0
+        var (live, kept) = (0, 0)
         for (copies, sign) in [(before, -1), (after, 1)] {
             for (node, standing) in copies where standing.state.counts || chunk.isBelow {
                 nodes[node, default: Counts()].states[standing.state.code] += sign
                 guard standing.state.counts else { continue }
                 nodes[node, default: Counts()].sealedBytes += Int64(sign) * chunk.size
-                live += sign
+                if stores[node] != .extra { live += sign }
+                guard stores[node] != nil, chunk.whole == number else { continue }
+                kept += sign
+                nodes[node, default: Counts()].wholes += sign
             }
         }
         let isPlaced = after.contains { node, standing in before[node]?.state.counts != standing.state.counts }
@@ -144,6 +153,10 @@ struct ReplicaEdit {
             try database.run(
                 "UPDATE chunks SET live = live + ?, placed = placed OR ? WHERE number = ? AND needed = 0",
                 .integer(live), .integer(isPlaced ? 1 : 0), .integer(number))
+        }
+        if kept != 0 {
+            try database.run(
+                "UPDATE chunks SET kept = kept + ?, placed = 1 WHERE number = ?", .integer(kept), .integer(number))
         }
         return chunk.whole
     }

@@ -20,6 +20,12 @@ struct ReplicaReader {
         return blocks[number >> 6, default: []].filter { $0.contains(number) }
     }
 
+    mutating func states(of number: Int64) throws(DatabaseError) -> [(NodeID, ReplicaState)] {
+        var states: [(NodeID, ReplicaState)] = []
+        for row in try rows(of: number) { states.append((try node(row.node), row.standing.state)) }
+        return states
+    }
+
     /// In order of node.
     mutating func replicas(of chunk: ChunkID, number: Int64) throws(DatabaseError) -> [Replica] {
         var replicas: [Replica] = []

@@ -3,7 +3,7 @@ package import QuloudCore
 extension SQLiteOwnerCatalog: ChunkCatalog {
     private static let columns = """
         id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum, live, created_at, level, library, epoch, successor,
-        needed, piece, (SELECT w.id FROM chunks w WHERE w.number = chunks.whole), number
+        needed, piece, (SELECT w.id FROM chunks w WHERE w.number = chunks.whole), number, kept
         """
 
     private static let hasFingerprint =
@@ -14,6 +14,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             id: try row.id(0), epoch: EpochID(row.bits(11)), fingerprint: row.isNull(1) ? nil : try row.id(1),
             contentKey: try row.bytes32(2), plainSize: row.int(3), sealedSize: row.int(4), purpose: try row.choice(5),
             recipe: recipe(row), quorum: row.int(6), liveReplicas: row.int(7), createdAt: row.time(8))
+        chunk.storeCopies = row.int(17)
         chunk.successor = row.isNull(12) ? nil : try row.id(12)
         chunk.pieces = PieceCounts(needed: row.int(13), total: chunk.quorum)
         chunk.piece = row.isNull(15) ? nil : PiecePlace(row.int(14), of: try row.id(15))
@@ -142,7 +143,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     private static func free(_ fingerprint: Fingerprint?, _ database: Database) throws(DatabaseError) -> Fingerprint? {
         guard let fingerprint else { return nil }
         let isStored = try database.first(
-            "SELECT live >= max(needed, 1) FROM chunks WHERE \(hasFingerprint)", .id(fingerprint)
+            "SELECT live >= max(needed, 1) OR kept > 0 FROM chunks WHERE \(hasFingerprint)", .id(fingerprint)
         ) {
             $0.int(0) == 1
         }
@@ -179,7 +180,8 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         try write { (database) throws(DatabaseError) in
             for chunk in losses {
                 try database.run(
-                    "UPDATE chunks SET placed = 0 WHERE \(ChunkNumbers.hasID) AND live < max(needed, 1)", .id(chunk))
+                    "UPDATE chunks SET placed = 0 WHERE \(ChunkNumbers.hasID) AND live < max(needed, 1) AND kept = 0",
+                    .id(chunk))
             }
         }
     }
@@ -205,6 +207,16 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         ) { (row) throws(DatabaseError) in (chunk: try Self.chunk(row), number: row.integer(16)) }
         if let last = page.last { notePageEnd(last.chunk.id, number: last.number) }
         return page.map(\.chunk)
+    }
+
+    package func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) throws(CatalogError) -> [CatalogChunk] {
+        try rows(
+            """
+            SELECT \(Self.columns) FROM chunks WHERE number >= ?2 AND number < ?3 AND placed AND whole IS NULL
+                AND NOT EXISTS (SELECT 1 FROM replica_rows WHERE block = chunks.number >> 6 AND \(Self.isOnNode)
+                    AND state <= 1 AND mask >> (chunks.number & 63) & 1)
+            ORDER BY number
+            """, .id(store), .integer(numbers.lowerBound), .integer(numbers.upperBound), map: Self.chunk)
     }
 
     package func setQuorum(to quorum: Int) throws(CatalogError) {

@@ -20,6 +20,8 @@ extension SQLiteOwnerCatalog {
 
     /// Places for copies that a chunk is taken to have; those of one with more share these.
     private static let places: UInt64 = 8
+    /// A store that counts towards the quorum is in both columns, which only makes its chunks a little likelier.
+    private static let copies = "(live * (needed = 0) + kept)"
     /// Tries before the next chunk that has a copy is taken: where nearly all have gone, that is fair enough.
     private static let triesMax = 1000
 
@@ -38,15 +40,17 @@ extension SQLiteOwnerCatalog {
         for _ in 0..<triesMax {
             let (number, place) = (Int64(next() % last) + 1, next() % places)
             let live = try database.first(
-                "SELECT live FROM chunks WHERE number = ? AND live > ? AND needed = 0", .integer(Int(number)),
+                "SELECT \(copies) FROM chunks WHERE number = ? AND \(copies) > ?", .integer(Int(number)),
                 .integer(Int(place))
             ) { $0.integer(0) }
             guard let live else { continue }
             let replicas = try replicas(of: number, database)
             guard !replicas.isEmpty else { continue }
-            return replicas[Int(live > places ? next() % UInt64(replicas.count) : place) % replicas.count]
+            return replicas[
+                Int(live > min(places, UInt64(replicas.count)) ? next() % UInt64(replicas.count) : place)
+                    % replicas.count]
         }
-        let rest = "SELECT number FROM chunks WHERE number >= ? AND live > 0 AND needed = 0 ORDER BY number LIMIT 1"
+        let rest = "SELECT number FROM chunks WHERE number >= ? AND \(copies) > 0 ORDER BY number LIMIT 1"
         for start in [Int64(next() % last) + 1, 0] {
             guard let number = try database.first(rest, .integer(Int(start)), map: { $0.integer(0) }) else { continue }
             return try replicas(of: number, database).first

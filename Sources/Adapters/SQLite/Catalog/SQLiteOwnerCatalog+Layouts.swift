@@ -23,13 +23,10 @@ extension SQLiteOwnerCatalog: LayoutCatalog {
                     }
                 }
                 var copies: [[(NodeID, ReplicaState)]] = []
-                for part in parts {
-                    copies.append([])
-                    for row in try reader.rows(of: part) {
-                        copies[copies.count - 1].append((try reader.node(row.node), row.standing.state))
-                    }
-                }
-                found[ChunkLayout(needed: chunk.needed, wanted: chunk.quorum, copies), default: 0] += chunk.size
+                for part in parts { copies.append(try reader.states(of: part)) }
+                let whole = chunk.needed > 0 ? try reader.states(of: number) : []
+                found[ChunkLayout(needed: chunk.needed, wanted: chunk.quorum, copies, whole: whole), default: 0] +=
+                    chunk.size
             }
             return found
         }

@@ -77,7 +77,7 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
         let found = try rows(
             """
             SELECT id, (SELECT min(next_audit) FROM replica_rows INDEXED BY rows_by_audit
-                WHERE node = nodes.key AND state <= 2) FROM nodes
+                WHERE node = nodes.key AND state <= 2) FROM nodes WHERE store = 0
             """
         ) { (row) throws(DatabaseError) in (node: try row.id(0) as NodeID, due: row.optionalTime(1)) }
         return Dictionary(found.compactMap { one in one.due.map { (one.node, $0) } }, uniquingKeysWith: { $1 })
@@ -143,7 +143,7 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
 
     package func nodes() throws(CatalogError) -> [KnownNode] {
         try rows(
-            "SELECT id, agreement_key, label, last_seen FROM nodes ORDER BY id", map: NodeRows.node)
+            "SELECT id, agreement_key, label, last_seen FROM nodes WHERE store = 0 ORDER BY id", map: NodeRows.node)
     }
 
     package func saw(_ nodes: [KnownNode]) throws(CatalogError) {

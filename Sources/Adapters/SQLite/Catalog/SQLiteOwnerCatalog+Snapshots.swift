@@ -141,7 +141,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             try rows(
                 """
                 SELECT k.node FROM head_keepers k JOIN head h ON h.sequence = k.sequence
-                JOIN nodes n ON n.id = k.node WHERE n.counting > 0
+                JOIN nodes n ON n.id = k.node WHERE n.counting > 0 AND n.store <> 1
                 """
             ) { (row) throws(DatabaseError) in try row.id(0) })
     }

@@ -20,11 +20,12 @@ extension SQLiteOwnerCatalog {
                 try database.first("SELECT count(*) FROM chunks WHERE NOT placed AND whole IS NULL") { $0.int(0) } ?? 0
             summary.snapshots =
                 try database.first("SELECT count(*) FROM snapshots WHERE forgotten_at IS NULL") { $0.int(0) } ?? 0
-            summary.byNode = try database.rows(
+            let nodes = try database.rows(
                 """
                 SELECT id, agreement_key, label, last_seen, valid, unproved, suspect, lost, sealed_bytes,
                     (SELECT min(proven_at) FROM replica_rows INDEXED BY rows_by_proof WHERE node = nodes.key AND state <= 2),
-                    silent, owes_proof, missed_at, ifnull((SELECT profile FROM node_profiles WHERE node = nodes.id), x'')
+                    silent, owes_proof, missed_at, ifnull((SELECT profile FROM node_profiles WHERE node = nodes.id), x''),
+                    store, wholes
                 FROM nodes ORDER BY id
                 """
             ) { (row) throws(DatabaseError) in
@@ -34,10 +35,15 @@ extension SQLiteOwnerCatalog {
                 counts.suspect = row.int(6)
                 counts.lost = row.int(7)
                 var profile = WireReader(row.bytes(13))
-                return NodeSummary(
+                let holder = NodeSummary(
                     node: try NodeRows.node(row), replicas: counts, sealedBytes: row.integer(8),
                     oldestProof: row.optionalTime(9), silence: NodeRows.silence(row, from: 10),
                     profile: try? NodeProfile(from: &profile))
+                return (holder: holder, role: StoreRole(rawValue: row.int(14)), wholes: row.int(15))
+            }
+            summary.byNode = nodes.filter { $0.role == nil }.map(\.holder)
+            summary.stores = nodes.compactMap { one in
+                one.role.map { StoreSummary(one.holder, role: $0, wholeChunks: one.wholes) }
             }
             for node in summary.byNode {
                 summary.replicas.valid += node.replicas.valid

@@ -3,6 +3,8 @@
 extension Schema {
     // These indexes have only the beginnings of ids, so that they fit in a small machine's page cache. `ChunkNumbers`
     // keeps ids unique. The indexes come before the rows, since sorting would need memory.
+    // `kept` counts the copies in own stores. A node's `store` is its `StoreRole`, or 0 for a peer, and `wholes` counts
+    // what it has that is no piece, for stores only.
     static let shortChunkIndexes = """
         DROP TRIGGER replica_added;
         DROP TRIGGER replica_removed;
@@ -25,7 +27,8 @@ extension Schema {
             successor BLOB,
             needed INTEGER NOT NULL DEFAULT 0,
             whole INTEGER,
-            piece INTEGER
+            piece INTEGER,
+            kept INTEGER NOT NULL DEFAULT 0
         ) STRICT;
         DROP INDEX chunks_below_quorum;
         DROP INDEX chunks_by_whole;
@@ -35,7 +38,9 @@ extension Schema {
         CREATE INDEX chunks_below_quorum ON new_chunks (number) WHERE placed AND live < quorum AND whole IS NULL;
         CREATE INDEX chunks_by_whole ON new_chunks (whole, piece) WHERE whole IS NOT NULL;
         CREATE INDEX chunks_unplaced ON new_chunks (placed) WHERE NOT placed;
-        INSERT INTO new_chunks SELECT * FROM chunks;
+        INSERT INTO new_chunks SELECT *, 0 FROM chunks;
+        ALTER TABLE nodes ADD COLUMN store INTEGER NOT NULL DEFAULT 0;
+        ALTER TABLE nodes ADD COLUMN wholes INTEGER NOT NULL DEFAULT 0;
 
         CREATE TABLE new_sources (
             chunk INTEGER NOT NULL,
@@ -95,7 +100,7 @@ extension Schema {
             UPDATE totals SET chunks = chunks - 1, sealed_bytes = sealed_bytes - old.sealed_size,
                 in_pieces = in_pieces - (old.needed > 0),
                 below_quorum = below_quorum - (old.placed AND old.live < old.quorum),
-                without_replica = without_replica - (old.placed AND old.live < max(old.needed, 1)),
+                without_replica = without_replica - (old.placed AND old.live < max(old.needed, 1) AND old.kept = 0),
                 pending = pending - old.placed * max(old.quorum - old.live, 0);
         END;
         CREATE TRIGGER piece_changed AFTER UPDATE OF live ON chunks
@@ -104,12 +109,13 @@ extension Schema {
                 placed = placed OR live + (new.live > 0) - (old.live > 0) >= needed
                 WHERE number = new.whole;
         END;
-        CREATE TRIGGER chunk_changed AFTER UPDATE OF live, placed, quorum ON chunks WHEN new.whole IS NULL BEGIN
+        CREATE TRIGGER chunk_changed AFTER UPDATE OF live, kept, placed, quorum ON chunks WHEN new.whole IS NULL BEGIN
             UPDATE totals SET
                 below_quorum = below_quorum
                     - (old.placed AND old.live < old.quorum) + (new.placed AND new.live < new.quorum),
                 without_replica = without_replica
-                    - (old.placed AND old.live < max(old.needed, 1)) + (new.placed AND new.live < max(new.needed, 1)),
+                    - (old.placed AND old.live < max(old.needed, 1) AND old.kept = 0)
+                    + (new.placed AND new.live < max(new.needed, 1) AND new.kept = 0),
                 pending = pending
                     - old.placed * max(old.quorum - old.live, 0) + new.placed * max(new.quorum - new.live, 0);
         END;

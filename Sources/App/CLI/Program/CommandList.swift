@@ -2,7 +2,8 @@
 extension CommandDefinition {
     /// What most people need, in the order in which they need it.
     static let everyday: [CommandDefinition] = [
-        InitCommand.definition, InviteCommand.definition, JoinCommand.definition, SetsCommand.definition,
+        InitCommand.definition, StoresCommand.definition, InviteCommand.definition, JoinCommand.definition,
+        SetsCommand.definition,
         BackupCommand.definition, StatusCommand.definition, SnapshotsCommand.definition, RestoreCommand.definition,
         RecoverCommand.definition,
     ]

@@ -1,4 +1,5 @@
 import QuloudConfiguration
+import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
 
@@ -9,6 +10,7 @@ extension Session {
         return RecoveryInstructions(
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: startCommand(for: file)?.hasPrefix("systemctl") == true,
-            program: isWorker ? "quloud-worker" : "quloud")
+            program: isWorker ? "quloud-worker" : "quloud",
+            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site))
     }
 }

@@ -15,6 +15,8 @@ actor BucketUpkeep: RemoteStore {
     nonisolated let attempted = Promise<Void>()
     nonisolated let indexed = Promise<Void>()
     private let client: S3Client
+    /// Nil until a response has suggested it, and the service was asked.
+    nonisolated let isVersioned = Latest<Bool?>(nil)
     private let opening: IndexOpening
     private let opened: IndexOpening.Opened
     private var store: BucketBlobStore?
@@ -84,6 +86,7 @@ actor BucketUpkeep: RemoteStore {
             gate.set(.failure(BlobStoreError(.absent, ConfiguredBucket.explain(error))))
             return false
         }
+        if isVersioned.value == nil, client.hasSeenVersions { isVersioned.set(try? await client.keepsVersions()) }
         // The gate keeps the reason of a failure.
         return (try? await resumeWriting()) != nil
     }

@@ -232,14 +232,15 @@ package enum QuloudNode {
     /// - Throws: `Failure`.
     package static func recover(
         words: [String], oldWords: [String]? = nil, _ request: RecoverRequest = RecoverRequest(),
-        from rescuers: [HostAndPort] = [], configuration: Configuration,
+        from rescuers: [HostAndPort] = [], stores: [StoreChoice] = [], configuration: Configuration,
         overriding: [ConfigurationOverride],
         configurationFile: String, logger: Logger, emit: @escaping Emit
     ) async throws -> RecoverReport {
         try await explained {
             let setup = NodeSetup(
                 configuration: configuration, overriding: overriding, file: configurationFile, rescuers: rescuers)
-            return try await setup.recover(words: words, oldWords: oldWords, request, logger: logger, emit: emit)
+            return try await setup.finding(stores, words: words).recover(
+                words: words, oldWords: oldWords, request, logger: logger, emit: emit)
         }
     }
 

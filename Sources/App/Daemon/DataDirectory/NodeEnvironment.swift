@@ -26,6 +26,18 @@ struct NodeEnvironment: Sendable {
     var isDaemon: Bool { if case .daemon = purpose { true } else { false } }
     var isRecovery: Bool { if case .recovery = purpose { true } else { false } }
 
+    /// The node works with its own stores only, and runs neither a broker nor a holder.
+    func isSolitary(_ configuration: Configuration) -> Bool {
+        configuration.needsNoBroker && !RescuedNode.isHere(configuration, for: purpose)
+    }
+
+    /// The same, or it is a broker host that nobody has joined yet.
+    func isAlone(_ configuration: Configuration) -> Bool {
+        guard configuration.runsSharedBroker else { return isSolitary(configuration) }
+        let hasMembers = friends.roster?.members.contains { $0.node != keys.id } ?? false
+        return !configuration.stores.isEmpty && !hasMembers && !isRecovery
+    }
+
     func hasOwner(_ configuration: Configuration) -> Bool {
         configuration.owner.enabled && directory.hasOwner && (isRecovery || !directory.isRecovering)
     }

@@ -15,7 +15,8 @@ struct BrokerComponent: Component {
     func run(with configuration: Configuration, _ startup: Startup) async throws {
         await network.disconnect(because: NodeNetwork.noBroker)
         // Only a holder would use the broker of a rescued node, which no other machine can reach.
-        guard environment.isDaemon || !RescuedNode.isHere(configuration, for: environment.purpose) else {
+        let isNeeded = environment.isDaemon || !RescuedNode.isHere(configuration, for: environment.purpose)
+        guard isNeeded, !environment.isSolitary(configuration) else {
             startup.ready()
             return await untilCancelled()
         }
@@ -33,7 +34,8 @@ struct BrokerComponent: Component {
     }
 
     func apply(_ new: Configuration, replacing old: Configuration) async throws -> Bool {
-        guard let provider = network.provider.value else { return false }
+        guard let provider = network.provider.value else { return environment.isSolitary(new) }
+        guard !environment.isSolitary(new) else { return false }
         var unaffected = old
         unaffected.fabric.patience = new.fabric.patience
         unaffected.broker.publicHost = new.broker.publicHost

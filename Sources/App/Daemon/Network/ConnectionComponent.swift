@@ -18,6 +18,7 @@ struct ConnectionComponent: Component {
     let coHost: Latest<CoHostService?>
 
     private var logger: Logger { environment.logger }
+    private var hasStores: Bool { !environment.configuration.value.stores.isEmpty }
     private var isRequired: Bool { environment.purpose == .daemon(requiresBroker: true) }
 
     /// How long a command tries only the broker. Dialling without it fails for peers that have to dial back.
@@ -33,6 +34,7 @@ struct ConnectionComponent: Component {
         network.holder.isWanted.set(environment.isDaemon && configuration.holder.enabled)
         await network.disconnect(because: isRescued ? RescuedNode.noBroker : NodeNetwork.noBroker)
         guard let provider = network.provider.value else {
+            if environment.isSolitary(configuration) { await network.disconnect(because: .notConnected) }
             startup.ready()
             return await untilCancelled()
         }
@@ -78,7 +80,7 @@ struct ConnectionComponent: Component {
         } catch {
             guard error.isOfBroker, !isRequired else { throw error }
             if environment.isDaemon { return error }
-            guard await network.links?.reachesAnyHolder() == true else { throw error }
+            if !hasStores, await network.links?.reachesAnyHolder() != true { throw error }
             network.isCutOff.set(true)
             return error
         }

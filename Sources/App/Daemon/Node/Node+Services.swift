@@ -42,6 +42,7 @@ extension Node {
         services.openDisk = { [node = services.node] in
             try await DiskNode(folder: $0.text).openForExport(by: node, besides: configuration, note: $1)
         }
+        services.savedHeads = { await SavedHeads($0, in: directory.heads).saved() }
         services.openCatalog = { try await directory.scratchCatalog() }
         addLinks(to: &services)
         guard environment.isDaemon else { return services }
@@ -71,7 +72,7 @@ extension Node {
     @Sendable private func holderStatus() async throws -> HolderStatus? {
         let configuration = environment.configuration.value
         guard environment.isDaemon else {
-            guard configuration.holder.enabled else { return nil }
+            guard configuration.holder.enabled, !environment.isSolitary(configuration) else { return nil }
             return try await HolderRole.offlineStatus(configuration, directory: environment.directory)
         }
         return try await (try? use(.holder, holder))?.status(isBrokerAway: network.facts?.isAway == true)

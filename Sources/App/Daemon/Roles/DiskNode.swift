@@ -10,27 +10,13 @@ import QuloudSystem
 /// A holder of its own on a disk that is to be carried to where its chunks shall stay.
 package struct DiskNode: Sendable {
     let directory: DataDirectory
-    private static let pool = BlockingPool(label: "quloud.disk", width: 1)
 
     /// - Parameter folder: absolute; the node lies in a folder of it.
     package init(folder: String) { directory = DataDirectory(path: folder + "/quloud") }
 
-    /// The service's user has another number on each machine, so root's command hands the folder over to this one's.
+    /// See `FolderOwnership`.
     package func takeOwnership() async throws {
-        guard ProcessUser.hasRightsOfRoot || ProcessUser.isRoot, isThere,
-            let previous = ProcessUser.owner(of: directory.path), previous != geteuid()
-        else { return }
-        do {
-            try await Self.pool.run { [directory] in
-                try Self.handOver(
-                    FileDescriptor.open(Array(directory.path.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW),
-                    from: previous)
-            }
-        } catch {
-            throw Failure(
-                .failed, "cannot change the owner of \(directory.path) to the node's user: \(error)",
-                hint: "mount the disk read-write; for FAT or NTFS, add `-o uid=\(geteuid()),umask=077`")
-        }
+        if isThere { try await FolderOwnership.take(directory.path) }
     }
 
     /// Opens the holder for an export by `member`.
@@ -102,21 +88,5 @@ package struct DiskNode: Sendable {
         disk.holder.blobDirectory = directory.path + "/blobs"
         disk.holder.allowUnsafeFilesystem = configuration.holder.allowUnsafeFilesystem
         return disk
-    }
-
-    /// Follows no link and touches only what `previous` owns. A folder comes last, so an interrupted run is resumed.
-    private static func handOver(_ folder: FileDescriptor, from previous: UInt32) throws {
-        for name in try folder.names() {
-            let status = try folder.status(of: name)
-            guard status.user == previous, status.kind == .file || status.kind == .directory else { continue }
-            let entry = try folder.open(name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
-            guard try entry.status().user == previous else { continue }
-            if status.kind == .directory {
-                try handOver(entry, from: previous)
-            } else {
-                try entry.setOwner(user: geteuid(), group: getegid())
-            }
-        }
-        try folder.setOwner(user: geteuid(), group: getegid())
     }
 }

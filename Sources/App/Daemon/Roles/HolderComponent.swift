@@ -29,13 +29,15 @@ struct HolderComponent: Component {
         applied.trash = new.holder.trash
         applied.auditRate = new.holder.auditRate
         applied.trustee = new.holder.trustee
-        guard applied == new.holder else { return false }
+        guard applied == new.holder, environment.isSolitary(new) == environment.isSolitary(old) else { return false }
         slot.value?.service.context.liveSettings.set(settings(new))
         return true
     }
 
     func run(with configuration: Configuration, _ startup: Startup) async throws {
-        guard configuration.holder.enabled else { return network.noteServing(false) }
+        guard configuration.holder.enabled, !environment.isSolitary(configuration) else {
+            return network.noteServing(false)
+        }
         let role: HolderRole
         do { role = try await open(configuration) } catch {
             network.noteServing(false)

@@ -1,6 +1,7 @@
 import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
+import QuloudMembership
 import QuloudNotifications
 import QuloudOwner
 import QuloudRuntime
@@ -18,6 +19,9 @@ struct OwnerComponent: Component {
     let retirement: NodeRetirement
     let slot: Latest<OwnerRole?>
     let lateCheck = LateCheck()
+    let keeper = Latest<StoreKeeper?>(nil)
+    /// What the owner runs with.
+    let applied = Latest(Configuration())
 
     /// A daemon's owner also serves while the broker is away.
     var needs: [ComponentName] {
@@ -34,19 +38,31 @@ struct OwnerComponent: Component {
             await service(configuration, keys, catalog, over: transport)
         }
         if environment.isDaemon { _ = role.service.context.broker.listen(environment.logger.noting) }
-        slot.set(role)
-        do { try await retirement.catchUp() } catch {
-            environment.logger.tellFailure(of: "retiring former members", error)
-        }
-        startup.ready()
+        let stores = StoreKeeper(
+            role.service.context, ports: StorePorts(environment), isDaemon: environment.isDaemon,
+            mayWrite: !environment.isRecovery && !configuration.links.isBesideDaemon, note: environment.logger.noting)
         var failure: (any Error)?
         do {
+            try await stores.configure(configuration.stores.compactMap(\.ownStore))
+            if !environment.isDaemon, environment.purpose != .command(needsFabric: false) {
+                await role.service.context.stores.lookAgain.value()
+            }
+            applied.set(configuration)
+            keeper.set(stores)
+            slot.set(role)
+            do { try await retirement.catchUp() } catch {
+                environment.logger.tellFailure(of: "retiring former members", error)
+            }
+            startup.ready()
+            async let following: Void = followMembers(of: role)
             try await role.finishOpening(with: lateCheck)
-            await untilCancelled()
+            await following
         } catch {
             failure = error
         }
         slot.set(nil)
+        keeper.set(nil)
+        await stores.close()
         await role.close()
         if let failure, !Task.isCancelled { throw failure }
     }
@@ -58,8 +74,20 @@ struct OwnerComponent: Component {
         service.sets.all = new.backups.map(BackupSet.init)
         let tree = FileSourceTree(timeout: new.owner.readTimeout)
         let folders = await folders(new, in: tree)
+        try await keeper.value?.configure(new.stores.compactMap(\.ownStore))
+        applied.set(new)
         role.current.set(service.reconfigured(settings(new), tree: tree, folders: folders, plan: .init(new)))
         return true
+    }
+
+    /// With its first member, a node that was alone begins to ask for the quorum. Runs until cancelled.
+    private func followMembers(of role: OwnerRole) async {
+        await environment.friends.current.follow { _ in
+            let (service, settings) = (role.service, settings(applied.value))
+            guard settings.isAlone != service.context.settings.isAlone else { return }
+            role.current.set(
+                service.reconfigured(settings, tree: service.tree, folders: service.folders, plan: service.plan))
+        }
     }
 
     private func service(
@@ -86,6 +114,7 @@ struct OwnerComponent: Component {
 
     private func settings(_ configuration: Configuration) -> OwnerSettings {
         var settings = OwnerSettings(configuration)
+        settings.isAlone = environment.isAlone(configuration)
         let isRescued = network.transport.value?.isRescued == true
         guard isRescued || network.isCutOff.value else { return settings }
         // This process will never have a broker, so it must not wait for one.
@@ -97,7 +126,8 @@ struct OwnerComponent: Component {
 
     private func folders(_ configuration: Configuration, in tree: FileSourceTree) async -> OwnerService.OwnFolders {
         var folders = OwnerService.OwnFolders()
-        for path in [environment.directory.path, environment.directory.blobs(configuration.holder)] {
+        let stores = configuration.stores.filter { !$0.site.isBucket }.map { "\($0.place)/\(DiskMedium.folderName)" }
+        for path in [environment.directory.path, environment.directory.blobs(configuration.holder)] + stores {
             folders.own.append(await tree.resolvePresent(Array(path.utf8)))
         }
         folders.excludes = configuration.owner.excludes
@@ -125,7 +155,9 @@ struct ScheduleComponent: Component {
         startup.ready()
         await withDiscardingTaskGroup { group in
             group.addTask { await schedule.run() }
-            await environment.configuration.follow { _ in await RecoveryUpkeep(role.service, environment)?.run() }
+            await environment.configuration.follow { _ in
+                await role.current.follow { await RecoveryUpkeep($0, environment)?.run() }
+            }
         }
     }
 }

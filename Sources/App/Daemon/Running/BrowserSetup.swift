@@ -75,6 +75,8 @@ final class BrowserSetup: FirstRun {
         do {
             if let words = try await makeNode(plan, configuration) {
                 try await login.setPhraseUnchecked(true)
+                // The node exists, so its phrase must be shown whatever becomes of the store.
+                do { try await add(plan.store) } catch { report.problem = .init(Failure(explaining: error)) }
                 report.phrase = PhraseReport(words, of: try mode.configuration([]), in: mode.file)
             }
             if let words = plan.words { try await recover(words, plan, into: &report) }
@@ -94,6 +96,7 @@ final class BrowserSetup: FirstRun {
     private func makeNode(_ plan: SetupPlan, _ configuration: Configuration) async throws -> [String]? {
         guard let invitation = plan.invitation else {
             guard plan.words == nil else { return nil }
+            if let store = plan.store { try await StoreSetup(store, for: configuration).check() }
             return try await QuloudNode.initialise(
                 configuration, overriding: plan.overrides, configurationFile: mode.file, force: false)
         }
@@ -106,9 +109,18 @@ final class BrowserSetup: FirstRun {
         ).words
     }
 
+    private func add(_ choice: StoreChoice?) async throws {
+        guard let choice else { return }
+        let prepared = try await StoreSetup(choice, for: try mode.configuration([])).prepare()
+        var edit = try ConfigurationEdit(mode.file)
+        try edit.put(prepared.store, among: [])
+        try edit.save(.current(environment: mode.environment))
+    }
+
     private func recover(_ words: [String], _ plan: SetupPlan, into report: inout SetupReport) async throws {
         let recovered = try await QuloudNode.recover(
-            words: words, configuration: try mode.configuration(plan.overrides), overriding: plan.overrides,
+            words: words, stores: plan.store.map { [$0] } ?? [], configuration: try mode.configuration(plan.overrides),
+            overriding: plan.overrides,
             configurationFile: mode.file, logger: logger
         ) { [self] event in
             guard case .note(let note) = event else { return }

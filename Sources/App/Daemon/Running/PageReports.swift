@@ -39,7 +39,8 @@ extension PhraseReport {
     init(_ words: [String], of configuration: Configuration, in file: String) {
         let instructions = RecoveryInstructions(
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
-            isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent)
+            isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent,
+            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site))
         self.init(words: words, host: configuration.node.shownName, instructions: instructions)
     }
 }

@@ -16,6 +16,7 @@ struct SetupPlan: Sendable {
     private(set) var invitation: Invitation?
     /// nil unless it is a recovery.
     private(set) var words: [String]?
+    private(set) var store: StoreChoice?
 
     /// - Parameters:
     ///   - page: as setup mode serves it.
@@ -36,7 +37,9 @@ struct SetupPlan: Sendable {
         } else {
             add("owner.quorum", request.copies.map(String.init))
         }
-        if !hasJoined, request.action == .join || request.action == .recover && request.invitation != nil {
+        if let wanted = request.store, !hasJoined, request.action != .join {
+            store = try Self.choice(wanted)
+        } else if !hasJoined, request.action == .join || request.action == .recover && request.invitation != nil {
             invitation = try Self.invitation(request.invitation ?? "")
         } else if !hasJoined {
             add("broker.listen", "0.0.0.0:\(request.port ?? HostAndPort.brokerPort)")
@@ -60,6 +63,19 @@ struct SetupPlan: Sendable {
             let known = RequestRule(hosts: page.hosts + OwnCertificate.names, allowsNumbers: true)
             add("page.hosts", request.pageHost.flatMap { known.allows($0) ? nil : $0 })
         }
+    }
+
+    private static func choice(_ wanted: SetupRequest.Store) throws -> StoreChoice {
+        var store = Configuration.Store()
+        try store.set("place", to: wanted.place.stripped)
+        store.name = store.site.isBucket ? "cloud" : "disk"
+        guard store.site.isBucket else { return StoreChoice(store) }
+        try store.set("endpoint", to: wanted.endpoint?.stripped ?? "")
+        if let region = wanted.region?.stripped, !region.isEmpty { try store.set("region", to: region) }
+        (store.credentialsFile, store.isOffSite) = ("the form", store.isFarAway)
+        let fields = [("aws_access_key_id", wanted.accessKey), ("aws_secret_access_key", wanted.secretKey)]
+        let lines = fields.map { "\($0.0) = \(($0.1 ?? "").stripped.replacing("\n", with: " "))\n" }
+        return StoreChoice(store, credentials: Array(lines.joined().utf8))
     }
 
     /// From what people paste: the whole command, the address and the code, or the code alone.

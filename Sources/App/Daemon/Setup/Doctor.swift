@@ -16,7 +16,10 @@ struct Doctor: Sendable {
     private var directory: DataDirectory { configuration.directory }
 
     func examine() async -> [Finding] {
-        let broker = await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
+        let broker =
+            configuration.needsNoBroker
+            ? [Finding(.good, "broker", "not needed: this node has own stores and no network")]
+            : await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
         let sets = await examineSets()
         let store = await examineStore()
@@ -149,7 +152,7 @@ struct Doctor: Sendable {
 
     /// Asked of the files: the index is not to be opened beside a node that runs.
     private func examineStore() async -> [Finding] {
-        guard configuration.holder.enabled, directory.hasNode else { return [] }
+        guard configuration.holder.enabled, directory.hasNode, !configuration.needsNoBroker else { return [] }
         if let bucket = ConfiguredBucket(configuration.holder) { return [await bucket.examine(directory)] }
         let blobs = directory.blobs(configuration.holder)
         do {

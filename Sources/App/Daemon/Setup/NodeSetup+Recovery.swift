@@ -46,6 +46,7 @@ extension NodeSetup {
     ) async throws -> (RecoverReport, Estate) {
         var configuration = configuration
         configuration.owner.enabled = true
+        configuration.stores = sources.reduce(configuration.stores) { $0.including($1) }
         var request = request
         if configuration.runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
         while true {
@@ -59,6 +60,10 @@ extension NodeSetup {
                     }
                     let services = $0.services
                     let owner = try services.owner()
+                    for store in owner.context.stores.all
+                    where sources.contains(where: { $0.id == store.id.description }) {
+                        if case .failed(let failure) = store.condition { throw failure }
+                    }
                     let recovery: @Sendable () async throws -> RecoverReport = {
                         try await services.perform(request, emit: emit)
                     }

@@ -17,6 +17,8 @@ struct NodeSetup: Sendable {
     var isForRecovery = false
     /// Friends' nodes that a recovery links to directly.
     var rescuers: [HostAndPort] = []
+    /// Own stores and disks that a recovery reads.
+    var sources: [Configuration.Store] = []
 
     var directory: DataDirectory { configuration.directory }
 
@@ -155,6 +157,7 @@ struct NodeSetup: Sendable {
                 if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
             }
             try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
+            try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {
                 if (try? aside.key.isLocked) == true {
@@ -173,6 +176,7 @@ struct NodeSetup: Sendable {
             if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
             if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
+            for source in sources where aside == nil { StoreSetup.forgetCredentials(of: source, in: configuration) }
             if gathersFriends { try? directory.state.forgetHosting() }
             try aside?.putBack()
             unlink(directory.recoveryMark)

@@ -11,6 +11,9 @@ import QuloudSystem
 /// files to nobody. It works with a copy of the catalog, and tells the daemon afterwards which copies holders did not deliver.
 struct OwnerBeside: Sendable {
     let configuration: Configuration
+    /// One more store to read from, and how the user has named it.
+    var source: (store: Configuration.Store, choice: StoreChoice)?
+
     private var running: DataDirectory { configuration.directory }
 
     /// Files that tell who the node is, and how it enters the fabric.
@@ -39,12 +42,13 @@ struct OwnerBeside: Sendable {
         try await OwnerKeyFile.pool.run { [running] in try Database.copy(running.catalog, to: directory.catalog) }
         // It is new: there is nothing in it to be checked.
         await directory.catalogClosed.closing {}
+        let hasDaemon = running.daemon.isThere
         return try await Node.with(
             try configuration(in: directory), for: .command(needsFabric: true), logger: logger
         ) {
             var services = $0.services
             services.restoreHold = RestoreHold(in: running.state)
-            guard let context = (try? services.owner())?.context else { return try await body(services) }
+            guard hasDaemon, let context = (try? services.owner())?.context else { return try await body(services) }
             let (faults, earlier) = (
                 context.attendance.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))
             )
@@ -101,8 +105,17 @@ struct OwnerBeside: Sendable {
         beside.holder.enabled = false
         beside.links.isBesideDaemon = true
         // No holder uses a rescued node's own broker, and naming it would hide that the node depends on its links.
-        if beside.fabric.broker == .embedded, !RescuedNode.isHere(configuration) {
+        if var found = source?.store {
+            try source?.choice.keepCredentials(for: &found, in: directory)
+            beside.stores = beside.stores.including(found)
+        }
+        if beside.fabric.broker == .embedded, !RescuedNode.isHere(configuration), !beside.needsNoBroker,
+            running.daemon.isThere
+        {
             try beside.fabric.enterBroker(of: configuration)
+        } else if beside.fabric.broker == .embedded, source != nil {
+            // Without the daemon, no peer can be reached through this node's broker.
+            beside.broker = Configuration().broker
         }
         return beside
     }

@@ -7,6 +7,7 @@ import { address, badge, card, facts, fill, h, heading, more, notice, prose, qui
 import { bytes, date, friendName, relative } from "./format.js";
 import { choice, input, option } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
+import { loadSettings, save } from "./saving.js";
 import { access, live, loadOverview, overview, redraw } from "./state.js";
 
 const DAY = 86_400;
@@ -171,6 +172,15 @@ function invitations({ invited = [] }) {
     !overview.friends.some((friend) => friend.name === name) && button("Withdraw", () => act("members/remove", { name }).then(() => pause(500)).then(redraw), { "aria-label": `Withdraw the invitation for ${name}` })])));
 }
 
+/** @type {() => Promise<void>} */
+async function startNetwork() {
+  const settings = await loadSettings();
+  await ask("Start a network", [h("p", {}, "This opens a port for the machines that you invite. They get copies of your existing backups."),
+    input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })],
+  "Start", (answers) => save("settings", { values: { "broker.listen": [`0.0.0.0:${answers.text("port")}`] } }, settings));
+  redraw();
+}
+
 /** @type {LoadingView} */
 export async function friendsView() {
   // A node on a broker that is run by hand has no list of members.
@@ -178,12 +188,12 @@ export async function friendsView() {
   const isHost = Boolean(members && !members.isHere);
   const lead = members?.isHere ? "Only the machine that started the network can invite and remove friends." : "The machines that store your backups, and whose backups you store.";
   return [
-    heading("Friends", lead, isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
+    heading("Friends", lead, access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
     members && invitations(members),
     live(() => [
       workCard((title) => title.startsWith("Removal")),
       overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
-        : emptyState("friends", "No friends yet", "Backups need at least one other machine. Invite a friend's NAS, or a second one of your own."),
+        : emptyState("friends", "No friends yet", "Friends keep copies of your backups off site. Invite a friend's NAS, or a second one of your own."),
       cluster(),
       repairTokens(),
       ownStorage(),

@@ -2,7 +2,7 @@
 import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show, start } from "./dialogs.js";
-import { address, card, h, more, notice, quiet, row } from "./dom.js";
+import { address, card, h, more, notice, quiet, row, table } from "./dom.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, friendName } from "./format.js";
 import { icon } from "./icons.js";
@@ -20,7 +20,7 @@ function nextSteps() {
       "Without it, a lost machine cannot be recovered.", button("Show the phrase", showPhrase)),
     !access.hasPassword && findingLine("note", "This page has no password yet.",
       "With one, you stay signed in, and need no link from the terminal.", button("Set a password", changePassword)),
-    !friends.length && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend")),
+    !friends.length && !status.owner?.stores && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend")),
     status.owner?.quorum === 1 && friends.length > 1 && status.owner.chunksInPieces === 0 &&
       findingLine("note", `You have ${friends.length} friends, but keep only one copy of your data.`, null, link("settings", "Raise it in Settings")),
     status.owner && !status.owner.sets.length && findingLine("note", "No backups are scheduled.", null, link("backups/edit", "Choose folders")),
@@ -56,6 +56,23 @@ function figures() {
       `audits and scrubs of ${holder.bucket.address}${holder.bucket.limitBytes ? `; limit ${bytes(holder.bucket.limitBytes)}` : ""}`));
 }
 
+/** @type {(store: OwnStore) => string} */
+function storeState({ state, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks }) {
+  if (problem) return "Needs attention";
+  if (isReadOnly) return "Only read";
+  const age = isCurrent ? "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete copy yet";
+  if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
+  if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;
+  return mayUnplug ? "Up to date; can be unmounted" : "Up to date";
+}
+
+/** @type {() => Child} */
+function ownStores() {
+  const stores = overview.status.owner?.stores;
+  return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "State"],
+    stores.map((store) => [store.name, store.place, bytes(store.sealedBytes), storeState(store)])));
+}
+
 /** @type {(lost: string) => Promise<Child>} */
 async function forecast(lost) {
   /** @type {IfLost} */
@@ -82,12 +99,13 @@ function whatIf() {
   const ask = (label, lost) => button(label, () => show(`If ${label} were lost`, later(() => forecast(lost))));
   return card("What if one were lost?", [
     quiet("See which files could still be restored without…"),
-    row(ask("this machine", "this-machine"), site && ask("this site", "this-site"), friends.map((friend) => ask(friendName(friend), friend.name ?? friend.node))),
-    !site && h("p.help", {}, "To ask about a whole site, give its machines the same site name under ", h("a", { href: address("settings") }, "Settings"), "."),
+    row(ask("this machine", "this-machine"), (site || owner.stores) && ask("this site", "this-site"),
+      owner.stores?.map(({ name }) => ask(name, name)), friends.map((friend) => ask(friendName(friend), friend.name ?? friend.node))),
+    !site && !owner.stores && h("p.help", {}, "To ask about a whole site, give its machines the same site name under ", h("a", { href: address("settings") }, "Settings"), "."),
   ]);
 }
 
 /** @type {View} */
 export function overviewView() {
-  return [live(() => [summary(), workCard(), figures(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
+  return [live(() => [summary(), workCard(), figures(), ownStores(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
 }

@@ -1,4 +1,4 @@
-// The first run: a password, and then a new network, a friend's network, or a recovery.
+// The first run: a password, and then a disk, a bucket, a network, or a recovery.
 import { ApiError, get, pause, post } from "./api.js";
 import { button } from "./dialogs.js";
 import { fill, h, more, notice, problemBox, prose, quiet, row } from "./dom.js";
@@ -50,10 +50,12 @@ function passwordStep() {
 
 /** @type {() => void} */
 function chooseStep() {
-  /** @type {(name: "add" | "friends" | "restore", title: string, text: string, next: () => void) => HTMLElement} */
+  /** @type {(name: "add" | "backups" | "sharing" | "friends" | "restore", title: string, text: string, next: () => void) => HTMLElement} */
   const way = (name, title, text, next) =>
     h("button.way", { onclick: () => enterStep(next) }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
   step("Set up this machine", machine.warning && problemBox(machine.warning),
+    way("backups", "Back up to a disk", "A USB disk, or a second disk in this machine. You can add friends later.", diskStep),
+    way("sharing", "Back up to a bucket", "S3-compatible storage, such as Backblaze B2 or Garage.", bucketStep),
     way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
     way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
     way("restore", "Recover a lost machine", "You have its recovery phrase of 24 words.", () => recoverStep(false)));
@@ -98,6 +100,34 @@ function invitationField(help) {
   return input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, help);
 }
 
+/** @type {(help: string) => Child} */
+function diskFields(help) {
+  return input("Folder", "place", { required: true, placeholder: "/mnt/usb" }, help);
+}
+
+/** @type {() => Child} */
+function bucketFields() {
+  return [
+    input("Bucket and prefix", "bucket", { required: true, placeholder: "s3://backups/nas" }),
+    input("Endpoint", "endpoint", { required: true, placeholder: "https://s3.example" }, "The address of the service, without the bucket's name."),
+    input("Region (optional)", "region", { placeholder: "us-east-1" }),
+    input("Access key ID", "accessKey", { required: true, autocomplete: "off" }),
+    input("Secret access key", "secretKey", { required: true, type: "password", autocomplete: "new-password" }),
+  ];
+}
+
+/** @type {() => void} */
+function diskStep() {
+  setupForm("Back up to a disk", "create", "Start", [
+    diskFields("Where the disk is mounted. The node's user must be able to write there."), machineFields(), lanField()]);
+}
+
+/** @type {() => void} */
+function bucketStep() {
+  setupForm("Back up to a bucket", "create", "Start", [
+    bucketFields(), quiet("Each month, checks download at most 5 % of what is stored: 50 GB for every terabyte."), machineFields(), lanField()]);
+}
+
 /** @type {() => void} */
 function createStep() {
   setupForm("Start a new network", "create", "Start", [
@@ -117,7 +147,11 @@ function recoverStep(hasJoined) {
   const role = [
     choice("What was the lost machine?", "role", [
       ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Friends."],
-      ["host", "It started the network", "This machine needs the address that the lost one had, so that your friends find it."]]),
+      ["host", "It started the network", "This machine needs the address that the lost one had, so that your friends find it."],
+      ["disk", "It backed up to a disk", "Your own, or one that a friend has handed back. Nothing is written to it."],
+      ["bucket", "It backed up to a bucket", "You need an access key for it."]]),
+    onlyIf("role", ["disk"], diskFields("Where the disk is mounted.")),
+    onlyIf("role", ["bucket"], bucketFields()),
     onlyIf("role", ["member"], invitationField("The address and the code of the new invitation.")),
     onlyIf("role", ["host"], input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })),
   ];
@@ -132,7 +166,9 @@ function setupForm(title, action, label, fields) {
   step(title, form([fields, progress], label, async (answers) => {
     const text = (/** @type {string} */ name) => answers.text(name) || undefined;
     const number = (/** @type {string} */ name) => Number(answers.text(name)) || undefined;
+    const place = text("place") ?? text("bucket");
     await post("setup", {
+      store: place && { place, endpoint: text("endpoint"), region: text("region"), accessKey: text("accessKey"), secretKey: text("secretKey") },
       action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
       publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
       name: text("name"), address: text("address"), pageHost: location.hostname,
@@ -182,6 +218,10 @@ function conclude(setup) {
     if (!nextAddress) return enter();
     step("This machine is set up", h("p", {}, "As you chose, this page is now reachable only on the machine itself, at ", h("code", {}, nextAddress), "."));
   };
+  if (phrase && problem) {
+    return step("The store was not added", problemBox(problem), quiet("The node itself is set up."),
+      row(button("Continue", () => phraseStep(phrase, finish, Boolean(nextAddress)), { class: "primary" })));
+  }
   if (phrase) return phraseStep(phrase, finish, Boolean(nextAddress));
   step("Your backups are back", problem && problemBox(problem), h("pre", {}, summary),
     commands.length > 0 && notice("attention", "The recovered settings run the shell commands listed above. Go on only if you recognise them."),

@@ -34,7 +34,11 @@ interface OwnerState {
   quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };
   lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[]; repairTokens?: { given: GivenToken[]; held: HeldToken[] };
   holders: { node: string; runs?: { version: string; isCompatible: boolean } }[];
-  isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string };
+  isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string }; stores?: OwnStore[]; isAlone?: boolean;
+}
+interface OwnStore {
+  name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
+  isCurrent: boolean; isReadOnly: boolean; currentAt?: number; mayUnplug: boolean;
 }
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;

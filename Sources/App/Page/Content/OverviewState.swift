@@ -57,7 +57,8 @@ struct OverviewState: Encodable {
         let rest =
             status.findings.map(\.text) + work.map { "\($0.text) \($0.operation?.id ?? 0)" }
             + jobs.map { "\($0.job) \($0.isDone)" }
-        return ([headline] + sets + peers + rest).joined(separator: "\n")
+        let stores = (status.owner?.stores ?? []).map { "\($0.name) \($0.state) \($0.lackingChunks) \($0.mayUnplug)" }
+        return ([headline] + sets + peers + stores + rest).joined(separator: "\n")
     }
 }
 

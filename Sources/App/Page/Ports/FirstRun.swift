@@ -35,6 +35,17 @@ package struct SetupRequest: Decodable, Sendable {
     package var phrase: String?
     /// The port of the broker that a lost host ran.
     package var port: UInt16?
+    /// The own store to create, or to recover from.
+    package var store: Store?
+
+    package struct Store: Decodable, Sendable {
+        /// A folder, or "s3://bucket/prefix".
+        package var place: String
+        package var endpoint: String?
+        package var region: String?
+        package var accessKey: String?
+        package var secretKey: String?
+    }
 }
 
 package struct SetupReport: Encodable, Sendable {

@@ -1,9 +1,23 @@
+import QuloudCore
 import QuloudHolder
 import QuloudServices
 
 extension BucketStatus {
     package static let troubleHint =
         "the node keeps retrying, and reports no chunk as missing meanwhile; see docs/guide/object-storage.md"
+
+    /// What runs up a bill without anybody noticing.
+    func costFinding(storedBytes: Int64) -> Finding? {
+        if limitBytes == nil, storedBytes >= 10 << 30 {
+            return Finding(
+                .note, .bucketCostly, "audits and scrubs download all of \(address) up to three times a month",
+                hint: "`stores convert` on the owner's node lowers that to 5 %; see docs/guide/object-storage.md")
+        }
+        guard isVersioned == true else { return nil }
+        return Finding(
+            .note, .bucketCostly, "\(address) keeps old versions, so deleted data is still billed",
+            hint: "unless it has one, \(BucketTraits.versionsHint)")
+    }
 
     func finding(storedBytes: Int64) -> Finding? {
         guard let limitBytes, isScrubCapped else { return nil }

@@ -30,6 +30,7 @@ extension HolderStatus {
                     hint: "run `quloud scrub` to see whether that lasts, and why"))
         }
         if let capped = bucket?.finding(storedBytes: storedBytes) { findings.append(capped) }
+        if let costly = bucket?.costFinding(storedBytes: storedBytes) { findings.append(costly) }
         findings += missed.map { missed in
             let name = missed.name ?? "node \(shortID(missed.node))"
             let span = HumanText.duration(Duration(reported: Double(time.now - missed.lastHeardAt) / 1000))

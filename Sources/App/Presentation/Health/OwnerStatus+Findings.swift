@@ -5,6 +5,7 @@ import QuloudServices
 extension OwnerStatus {
     func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
         var findings = obstacles(time)
+        findings += (stores ?? []).flatMap { $0.findings(time, hasBackups: snapshots > 0) }
         findings += chunkFindings
         findings += setFindings(time)
         findings += drillFindings(time)
@@ -14,13 +15,17 @@ extension OwnerStatus {
         findings += headFindings
         if let recoverability {
             findings += recoverability.findings(
-                offline: offlineHolders, unusable: unusableHolders, isBrokerAway: isBrokerAway, time)
+                offline: offlineHolders, unusable: unusableHolders, isBrokerAway: isBrokerAway,
+                stores: stores ?? [], time)
         }
         findings += sets.flatMap(upkeepFindings)
         findings += keyFindings(time)
         findings += keyNotices(time)
         return findings
     }
+
+    /// Each disk has a finding of its own once it has been away for too long.
+    private var waitsForDisk: Bool { isAlone == true && stores?.allSatisfy { $0.isAway || $0.isReadOnly } == true }
 
     private var offlineHolders: [String] {
         holders.filter { $0.silentSeconds != nil && $0.valid + $0.unproved + $0.suspect > 0 }.map(Self.title)
@@ -41,7 +46,7 @@ extension OwnerStatus {
         if set.snapshots == 0, set.problem == nil, snapshots > 0 {
             let isQueued = set.isRunning || set.schedule != nil && work.contains { $0.kind == .backup }
             // A set without a schedule is not late, and scripts rely on its exit status.
-            let isOverdue = set.schedule != nil && !isQueued
+            let isOverdue = set.schedule != nil && !isQueued && !waitsForDisk
             findings.append(
                 Finding(
                     isOverdue ? .attention : .note, .setUnsaved, of: set.name, "\(name) has never been backed up",
@@ -268,6 +273,12 @@ extension OwnerStatus {
                     hint: "\(retry); \(lastGood)")
             }
             guard !set.isRunning, let due = set.dueAt, time.now - due > Self.lateAfter else { return partial(set) }
+            guard !waitsForDisk else {
+                return partial(set)
+                    ?? Finding(
+                        .note, .backupLate, of: set.name, "the backup of \(name) is waiting for a disk to be plugged in"
+                    )
+            }
             return Finding(
                 .attention, .backupLate, of: set.name,
                 "the backup of \(name) is late: it was due \(time.words(due))",
@@ -355,7 +366,7 @@ extension OwnerStatus {
 
     /// The 24 words lead to nothing without a head.
     private var headFindings: [Finding] {
-        guard snapshots > 0, headCopies < quorum else { return [] }
+        guard snapshots > 0, headCopies < quorum, isAlone != true else { return [] }
         return [
             Finding(
                 headCopies == 0 ? .attention : .note, .headThin,
@@ -363,6 +374,11 @@ extension OwnerStatus {
                     + HumanText.keepers(of: headCopies, quorum),
                 hint: "start any offline holders; the running node sends it again within an hour")
         ]
+    }
+
+    /// How many own stores have the item in addition to the quorum.
+    func extraStores(of item: Recoverability.Item) -> Int {
+        stores?.count { !$0.countsTowardsQuorum && item.stores?.contains($0.name) == true } ?? 0
     }
 
     /// What is to be said when nothing is wrong.
@@ -377,15 +393,17 @@ extension OwnerStatus {
         let backups = recoverability?.backups ?? []
         let restorable = backups.filter(\.isRestorable).map(\.title)
         let lead = restorable.isEmpty ? "" : "\(HumanText.shortList(restorable)) can be restored; "
+        if isAlone == true { return lead + (stores ?? []).outcome }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         // A set can have its own replication factor.
-        let isUniform = chunksInPieces == 0 && backups.allSatisfy { $0.wantedSpareHolders + 1 == quorum }
+        let isUniform =
+            chunksInPieces == 0 && backups.allSatisfy { $0.wantedSpareHolders + 1 - extraStores(of: $0) == quorum }
         let place = isUniform ? HumanText.count(quorum, "holder") : "the required number of holders"
         let coded = chunksInPieces == 0 ? "" : " (\(HumanText.number(chunksInPieces)) erasure-coded)"
         let others =
             chunksUnplaced == 0
             ? ""
             : ", not counting \(HumanText.number(chunksUnplaced)) accepted as lost or left by an interrupted backup"
-        return "\(lead)\(all) on \(place)\(coded)\(others)"
+        return "\(lead)\(all) on \(place)\(coded)\(others)" + (stores.map { "; " + $0.outcome } ?? "")
     }
 }

@@ -3,8 +3,13 @@ import QuloudServices
 
 extension Recoverability {
     /// - Parameter offline: the names of the holders that do not answer.
-    func findings(offline: [String], unusable: [String], isBrokerAway: Bool, _ time: TimeText) -> [Finding] {
-        let outage = Outage(offline: offline, unusable: unusable, isBrokerAway: isBrokerAway)
+    func findings(
+        offline: [String], unusable: [String], isBrokerAway: Bool, stores: [StoreStatus] = [], _ time: TimeText
+    ) -> [Finding] {
+        let absent = stores.filter { !$0.isReadOnly && ($0.state == .failed || $0.isAway && $0.isOverdue(time)) }
+        let outage = Outage(
+            offline: offline, unusable: unusable, isBrokerAway: isBrokerAway, absentStores: absent.map(\.name),
+            hasStoreOnOwnDisk: stores.contains(where: \.sharesDisk))
         return backups.flatMap { $0.sourceFindings(time) + [$0.unrestorable(outage), $0.weakness].compactMap(\.self) }
             + [olderDataFinding(outage), siteFinding].compactMap(\.self) + keyFindings
     }
@@ -33,10 +38,16 @@ extension Recoverability {
         let names = HumanText.shortList(exposed.map(\.title))
         let bytes = HumanText.bytes(Int(exposed.reduce(0) { $0 + $1.siteOnlyBytes }))
         let canBeFixed = exposed.contains(where: \.needsOffSiteCopies)
-        let remedy = canBeFixed ? "run `quloud heal` to copy it off site" : "add a holder at another site"
+        let remedy =
+            canBeFixed
+            ? "run `quloud heal` to copy it off site"
+            : site.isEmpty
+                ? "add a bucket, a friend, or a disk that you keep elsewhere" : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
-            "\(bytes) of \(names) would not survive the loss of this site (\(SafeText.line(site)))",
+            site.isEmpty
+                ? "\(bytes) of \(names) has no copy off site"
+                : "\(bytes) of \(names) would not survive the loss of this site (\(SafeText.line(site)))",
             hint: "\(remedy); `quloud status --if-lost this-site` lists the files")
     }
 }
@@ -46,10 +57,18 @@ private struct Outage {
     let offline: [String]
     let unusable: [String]
     let isBrokerAway: Bool
+    let absentStores: [String]
+    let hasStoreOnOwnDisk: Bool
 
     /// nil if only the broker is to blame, which has a finding of its own.
     func finding(of name: String, _ effect: String) -> Finding? {
         guard let first = offline.first else {
+            guard absentStores.isEmpty else {
+                return Finding(
+                    .attention, .notRestorable, of: name,
+                    "\(effect): \(SafeText.line(Wording.subject(absentStores))) not available",
+                    hint: "run `quloud stores` to see what to do")
+            }
             guard !isBrokerAway else { return nil }
             return Finding(
                 .attention, .notRestorable, of: name, "\(effect): holders have failed to prove their copies",
@@ -82,6 +101,8 @@ extension Recoverability.Item {
         }
         let what = isRestorable ? "could not be recovered if this machine were lost" : "cannot be restored right now"
         guard spareHolders < 0 else {
+            // That store has a finding of its own.
+            if outage.hasStoreOnOwnDisk { return nil }
             return Finding(
                 .note, .recoveryNeedsMachine, of: name,
                 "\(title) could not be recovered with the recovery phrase alone: it depends on a bucket whose node runs on this machine",

@@ -77,7 +77,8 @@ extension StatusReport {
     private var whilePlacing: Set<Finding.Name> {
         let isPlacing = owner?.work.contains { $0.kind == .backup || $0.kind == .healing } ?? false
         return isPlacing
-            ? [.chunksBelowQuorum, .headThin, .noSnapshot, .notRestorable, .siteOnly, .redundancyWeak] : []
+            ? [.ownStoreBehind, .chunksBelowQuorum, .headThin, .noSnapshot, .notRestorable, .siteOnly, .redundancyWeak]
+            : []
     }
 
     private var running: [Finding] {

@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 extension StatusReport {
@@ -49,7 +50,11 @@ extension OwnerStatus {
             backups.allSatisfy({ $0.isProtected && ($0.isWhole || $0.kind == .log) })
         else { return nil }
         let copies = backups.map { $0.spareHolders + 1 }.min() ?? quorum
-        var parts = ["Everything is on \(chunksInPieces > 0 ? "enough peers" : HumanText.count(copies, "peer"))"]
+        let own = (stores ?? []).filter { $0.isCurrent && $0.problem == nil }.map { SafeText.line($0.name) }
+        let onPeers = stores == nil && chunksInPieces == 0 ? HumanText.count(copies, "peer") : "enough peers"
+        let places = (isAlone == true ? [] : [onPeers]) + own
+        guard !places.isEmpty else { return nil }
+        var parts = ["Everything is on \(Wording.enumeration(places))"]
         if let lastAudit, lastAudit.valid > 0, unproved + suspect == 0 {
             parts.append("audited \(time.words(lastAudit.finishedAt))")
         }

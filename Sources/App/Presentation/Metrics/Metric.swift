@@ -40,6 +40,10 @@ package enum Metric: String, Sendable, CaseIterable {
     case duration = "quloud_last_run_duration_seconds"
     case lastRun = "quloud_last_run_timestamp_seconds"
     case certificate = "quloud_certificate_expiry_timestamp_seconds"
+    case storeAttached = "quloud_own_store_attached"
+    case storeBytes = "quloud_own_store_bytes"
+    case storeLacking = "quloud_own_store_lacking_chunks"
+    case storeCurrent = "quloud_own_store_current_timestamp_seconds"
 
     package enum Kind: String, Sendable { case gauge, counter }
 
@@ -48,6 +52,10 @@ package enum Metric: String, Sendable, CaseIterable {
     package var help: String {
         switch self {
         case .info: "Always 1; the labels give the version and the short node id."
+        case .storeAttached: "1 if the own store is there and works."
+        case .storeBytes: "Encrypted bytes in the own store."
+        case .storeLacking: "Chunks that the own store has no copy of."
+        case .storeCurrent: "Time at which the own store was last up to date."
         case .running: "1 if the daemon is running and has finished starting."
         case .paused: "1 if background work is paused."
         case .connected: "1 if the node is connected to the broker."
@@ -98,6 +106,7 @@ package enum Metric: String, Sendable, CaseIterable {
         case .whole, .recoverable, .spareHolders, .siteOnly: ["set"]
         case .oldestProof, .given, .lastSeen: ["holder"]
         case .direct: ["peer"]
+        case .storeAttached, .storeBytes, .storeLacking, .storeCurrent: ["store"]
         case .replicas, .heldChunks: ["state"]
         case .dropped: ["reason"]
         case .work: ["kind", "state"]

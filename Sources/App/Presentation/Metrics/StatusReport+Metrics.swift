@@ -45,6 +45,12 @@ extension OwnerStatus {
             metrics.add(.spareHolders, item?.spareHolders ?? -1, set.name)
             metrics.add(.siteOnly, item?.siteOnlyBytes ?? 0, set.name)
         }
+        for store in stores ?? [] {
+            metrics.add(.storeAttached, store.state == .attached && store.problem == nil, store.name)
+            metrics.add(.storeBytes, store.sealedBytes, store.name)
+            metrics.add(.storeLacking, store.lackingChunks, store.name)
+            metrics.add(.storeCurrent, at: store.currentAt, store.name)
+        }
         metrics.add(.keptUntil, at: recoverability?.keptUntil)
         // Backups without a set, or all of them.
         if sets.isEmpty { metrics.add(.lastSnapshot, at: lastSnapshotAt, "") }

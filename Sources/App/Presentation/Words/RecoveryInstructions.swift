@@ -20,12 +20,17 @@ package struct RecoveryInstructions: Sendable, Equatable {
     }
 
     private let route: Route
+    private let stores: [StoreSite]
     private let needsRoot: Bool
     private let isService: Bool
     /// The name of the node's command, and of its service.
     private let program: String
 
-    package init(_ route: Route, needsRoot: Bool = false, isService: Bool = false, program: String = "quloud") {
+    package init(
+        _ route: Route, needsRoot: Bool = false, isService: Bool = false, program: String = "quloud",
+        stores: [StoreSite] = []
+    ) {
+        self.stores = stores
         (self.route, self.needsRoot, self.isService, self.program) = (route, needsRoot, isService, program)
     }
 
@@ -64,6 +69,19 @@ package struct RecoveryInstructions: Sendable, Equatable {
                     "If it had joined a network, get a new invite code and run:",
                     "\(program) join ADDRESS CODE --recover"),
             ]
+            let own = step("If it backed up to a disk, mount that and run:", "\(program) recover --from FOLDER")
+            steps = stores.isEmpty ? [own] + steps : []
+        }
+        for store in stores {
+            let lead = steps.isEmpty ? "To recover from" : "Or, to recover from"
+            let from = "\(program) recover --from \(Wording.argument(store.place))"
+            let options = "--endpoint \(Wording.argument(store.endpoint)) --region \(Wording.argument(store.region))"
+            steps.append(
+                store.isBucket
+                    ? step(
+                        "\(lead) the bucket, get an access key from its provider and run:",
+                        "\(from) \(options) --credentials FILE")
+                    : step("\(lead) the disk, mount it and run:", from))
         }
         return steps + [
             step("Start the node:", isService ? "systemctl start \(program)" : "quloud node"),
@@ -93,7 +111,12 @@ package struct RecoveryInstructions: Sendable, Equatable {
                 open, "Ask your friend at \(address) for an invitation that replaces \(name ?? "this machine").",
                 "Choose “It had joined a friend”, and enter the invitation and the phrase.",
             ]
-        case .undecided: return [open]
+        case .undecided:
+            let places = stores.map {
+                $0.isBucket ? "\($0.place) at \($0.endpoint)" : "the disk that was on \($0.place)"
+            }
+            return [open]
+                + (places.isEmpty ? [] : ["Choose \(places.joined(separator: " or ")), and enter the phrase."])
         case .broker: return []
         }
     }

@@ -195,6 +195,10 @@ extension NodeEvent {
         case .receiptsUnsent: .init(.warning, "Receipts could not be sent; the node will try again.", [.subject])
         case .questionFailed: .init(.warning, "A peer's request could not be answered.", [.subject])
         case .questionsDropped: .init(.warning, "Requests were dropped because too many were waiting.", [.subject])
+        case .ownStoreAttached: .init(.info, "An own disk or bucket is available.", [.subject])
+        case .ownStoreDetached: .init(.info, "An own disk was unplugged or ejected.", [.subject])
+        case .ownStoreCaughtUp: .init(.info, "An own disk or bucket has received what it lacked.", [.subject])
+        case .ownStoreFailed: .init(.warning, "An own disk or bucket cannot be used, or has lost data.", [.subject])
         case .storeTroubled: .init(.warning, "The store cannot be used at the moment.", [.subject])
         case .storeReadable: .init(.info, "The store is readable again.", [.subject])
         case .blobUnreadable:

@@ -91,7 +91,7 @@ package struct Postbox: Hashable, Sendable {
 /// What an owner needs of the fabric. Nothing here is durable: the broker is a mailbox that may forget, and only signed
 /// receipts count. Every call is bounded in time and in bytes, safe to cancel, and safe to repeat. A link that is slow takes
 /// longer: only a broker that has what it was asked for, and does nothing about it, is `unable`.
-package protocol OwnerFabric: Sendable {
+package protocol OwnerFabric: Asking {
     /// Gets a mailbox ready for publishing and for receipts. Idempotent.
     func open(_ mailbox: MailboxID) async throws(FabricError)
     /// Done with a mailbox: nothing is published to it any more, late receipts in it are let go.
@@ -111,6 +111,10 @@ package protocol OwnerFabric: Sendable {
     /// The broker's time, from a message that it stored and gave back: whoever gets it knows that the broker works. Leaves
     /// nothing behind for long.
     func brokerTime() async throws(FabricError) -> Timestamp
+}
+
+/// The requests of an `OwnerFabric`.
+package protocol Asking: Sendable {
     /// Asks one node. `request` makes the message for the address that the answer is to come to. Others on the fabric may
     /// answer as well: whatever `accept` gives `nil` for is passed over, and the wait goes on until time is up. The memory
     /// that it is given is valid only during the call. Throws `.timeout` and `.nobody` for the node, and only when the broker

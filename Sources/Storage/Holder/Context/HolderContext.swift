@@ -116,6 +116,8 @@ package struct HolderSettings: Sendable {
     /// How long a released chunk lies in the trash.
     package var trash: Duration = .seconds(7 * 86_400)
     package var leaseMax: Duration = Limits.leaseMax
+    /// The holder of an own store: its leases never end, and it has no deletion lock against its own machine.
+    package var isOwnStore = false
     package var label = ""
     package var profile = NodeProfile.own
     /// Bytes in a second that are read at most to prove what is here; nil: as many as it can.
@@ -133,6 +135,10 @@ package struct HolderSettings: Sendable {
     /// How long tickets gather while they come in numbers, so that one transaction takes many.
     package var gather: Duration = .milliseconds(50)
     package init() {}
+}
+
+extension HolderSettings {
+    func lease(asked: Duration) -> Duration { isOwnStore ? leaseMax : min(asked, leaseMax) }
 }
 
 /// What a holder did and dropped since it started, by reason.

@@ -7,7 +7,7 @@ package final class OwnerProfiles: Sendable {
     /// On a broker without logins, node ids cost nothing.
     private static let countMax = 4096
 
-    func note(_ profile: NodeProfile, of node: NodeID) {
+    package func note(_ profile: NodeProfile, of node: NodeID) {
         profiles.withLock { profiles in
             if profiles[node] != nil || profiles.count < Self.countMax { profiles[node] = profile }
         }

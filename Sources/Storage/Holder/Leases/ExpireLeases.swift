@@ -49,11 +49,13 @@ package struct ExpireLeases: Sendable {
     }
 
     /// Deletes released and damaged chunks whose time is over. Returns how many.
-    func emptyTrash() async throws -> Int {
+    /// - Parameter early: by how much that time is cut short.
+    package func emptyTrash(early: Duration = .zero) async throws -> Int {
         var removed = 0
         // Nothing is deleted on the word of an index that may be damaged.
         while !Task.isCancelled, !context.mayLackRows {
-            let over = try await context.index.discarded(before: context.time.now, limit: Self.batch)
+            let over = try await context.index.discarded(
+                before: context.time.now.advanced(by: early), limit: Self.batch)
             guard !over.isEmpty else { break }
             removed += try await changingIfUnchanged(over) { try await context.index.remove($0) }.count
         }

@@ -19,11 +19,19 @@ package struct TakeOver: Sendable {
     private let context: HolderContext
     private let other: NodeKeys
     private let blobs: any BlobStore
+    /// The index of a running holder, and the tag of the one member whose chunks are taken.
+    private var only: (index: any ChunkIndex, member: [UInt8])?
 
     package init(_ context: HolderContext, from blobs: any BlobStore, of other: NodeKeys) {
         self.context = context
         self.blobs = blobs
         self.other = other
+    }
+
+    /// For the chunks that a running holder keeps for one member.
+    package init(_ context: HolderContext, from holder: HolderContext, member: [UInt8]) {
+        self.init(context, from: holder.blobs, of: holder.keys)
+        only = (holder.index, member)
     }
 
     package func run() async throws -> TakenOver {
@@ -40,11 +48,17 @@ package struct TakeOver: Sendable {
         return result
     }
 
-    private func take(_ pack: PackID, with writer: PackWriter, _ result: inout TakenOver) async throws {
-        guard let survey = try await PackSurvey(pack, in: blobs, by: other) else { return }
-        let found = survey.holdings(in: pack, by: other, leaseMax: .zero, now: context.time.now)
+    private func holdings(in pack: PackID, _ result: inout TakenOver) async throws -> [Holding] {
+        if let only { return try await only.index.holdings(in: [pack]).filter { $0.memberTag == only.member } }
+        guard let survey = try await PackSurvey(pack, in: blobs, by: other) else { return [] }
         if case .foreign(let headers) = survey.content { result.damaged += max(headers, 1) }
         if case .newerFormat = survey.content { result.damaged += 1 }
+        return survey.holdings(in: pack, by: other, leaseMax: .zero, now: context.time.now)
+    }
+
+    private func take(_ pack: PackID, with writer: PackWriter, _ result: inout TakenOver) async throws {
+        let found = try await holdings(in: pack, &result)
+        guard !found.isEmpty else { return }
         var rows: [Holding] = []
         var free = try await context.freeBytes()
         for foreign in found {
@@ -71,7 +85,10 @@ package struct TakeOver: Sendable {
         result.chunks += rows.count
         result.bytes += rows.reduce(0) { $0 + Int64($1.size) }
         guard free >= 0 else {
-            throw BlobStoreError(.full, "ran out of space after importing \(Wording.count(result.chunks, "chunk"))")
+            throw BlobStoreError(
+                .full,
+                "ran out of space after \(only == nil ? "importing" : "writing") \(Wording.count(result.chunks, "chunk"))"
+            )
         }
     }
 

@@ -222,6 +222,7 @@ package struct AnswerQuestions: Sendable {
     }
 
     private func letGo(_ holding: Holding, isSurplus: Bool, _ askedBack: AskedBack, _ now: Timestamp) -> Change {
+        guard !context.settings.isOwnStore else { return .becomes(released(holding, now)) }
         let end = GuardRule.forbids(
             lettingGo: holding, isSurplus: isSurplus, isLeaving: askedBack.covers(holding), now: now)
         return end.map { .isGuarded(until: $0) } ?? .becomes(released(holding, now))
@@ -232,7 +233,7 @@ package struct AnswerQuestions: Sendable {
         var renewed = holding
         renewed.state = .stored
         renewed.trashedUntil = nil
-        let granted = min(lease, context.settings.leaseMax)
+        let granted = context.settings.lease(asked: lease)
         renewed.leaseUntil = max(holding.leaseUntil, now.advanced(by: granted))
         renewed.guardedUntil = GuardRule.later(
             holding.guardedUntil, GuardRule.end(guardFor, lease: granted, from: now))

@@ -27,8 +27,14 @@ package struct RebuildIndex: Sendable {
         adoption = AdoptBlobs(context, trustsTables: trustsTables)
     }
 
-    /// - Parameter progress: told after each step what was found so far, and which share of the store lies behind.
-    package func run(progress: @Sendable (Adoption, Double) -> Void = { _, _ in }) async throws -> Adoption {
+    package func run() async throws -> Adoption { try await run { _, _ in } }
+
+    /// - Parameters:
+    ///   - progress: told after each step what was found so far, and which share of the store lies behind.
+    ///   - gone: gets the packs that the index knows and the store lacks.
+    package func run(
+        progress: @Sendable (Adoption, Double) -> Void, gone: (([PackID]) async throws -> Void)? = nil
+    ) async throws -> Adoption {
         var sum = Adoption()
         var position: PackID?
         var looked = 0
@@ -37,19 +43,31 @@ package struct RebuildIndex: Sendable {
             let stretch = try await StoreStretch(after: position, limit: Self.stretch, in: context)
             if position == nil, stretch.known == 0 { try await refuseForeign(stretch.orphans.prefix(16)) }
             looked += stretch.known
-            for pack in stretch.orphans {
+            // Packs that are written whole are small, and a bucket takes long to answer for each.
+            let width = context.blobs.appends ? 1 : 8
+            for start in stride(from: 0, to: stretch.orphans.count, by: width) {
                 try Task.checkCancellation()
-                sum += try await adoption.adopt(pack)
-                looked += 1
+                let packs = stretch.orphans[start...].prefix(width)
+                sum += try await adopt(packs)
+                looked += packs.count
                 guard sum.unreadable <= Self.unreadableMax || sum.unreadable * 2 < looked else {
                     throw RebuildError.unreadable(sum.unreadable)
                 }
-                progress(sum, Self.share(before: pack))
+                progress(sum, Self.share(before: packs.last))
             }
+            try await gone?(stretch.gone)
             position = stretch.end
             progress(sum, Self.share(before: position))
         } while position != nil
         return sum
+    }
+
+    private func adopt(_ packs: ArraySlice<PackID>) async throws -> Adoption {
+        if packs.count == 1, let pack = packs.first { return try await adoption.adopt(pack) }
+        return try await withThrowingTaskGroup(of: Adoption.self) { group in
+            for pack in packs { group.addTask { try await adoption.adopt(pack) } }
+            return try await group.reduce(into: Adoption()) { $0 += $1 }
+        }
     }
 
     /// Names are random, and thus spread evenly.

@@ -6,6 +6,8 @@ struct StoreStretch: Sendable {
     let known: Int
     /// Packs that the index does not know, or that are longer than it knows.
     let orphans: [PackID]
+    /// Packs that the index knows, and the store does not list.
+    let gone: [PackID]
     /// The last name that was looked at; `nil` when there is nothing behind.
     let end: PackID?
 
@@ -26,6 +28,7 @@ struct StoreStretch: Sendable {
             guard context.blobs.appends, length == BlobPlace.aligned(length) else { continue }
             if let size = try? await context.blobs.size(of: pack), size > length { orphans.append(pack) }
         }
+        gone = Set(lengths.keys).subtracting(names).filter(isInside).sorted()
         known = Set(records.map(\.pack).filter(isInside)).subtracting(orphans).count
         (self.orphans, self.end) = (orphans, end)
     }

@@ -92,7 +92,7 @@ extension AcceptChunks {
 
     private func wrap(_ sealed: UnsafeRawBufferPointer, _ candidate: Candidate, at now: Timestamp) throws -> Wrapped {
         let request = candidate.request
-        let leaseUntil = now.advanced(by: min(request.lease, context.settings.leaseMax))
+        let leaseUntil = now.advanced(by: context.settings.lease(asked: request.lease))
         let terms = HoldingTerms(request: request, from: candidate.member, leaseUntil: leaseUntil, storedAt: now)
         let guardedUntil = GuardRule.end(request.guardFor, lease: leaseUntil.since(now), from: now)
         return Wrapped(

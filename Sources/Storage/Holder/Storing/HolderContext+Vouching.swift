@@ -25,11 +25,17 @@ extension HolderContext {
                 return .gone
             }
             switch await settle(held, terms) {
+            case .unreadable where settings.isOwnStore && watch.problem == nil:
+                // Its owner offers the bytes just now, so nothing is lost by writing them again.
+                var unreadable = held
+                unreadable.state = .damaged
+                try await index.commit([unreadable])
+                return .gone
             case .unreadable: return .busy
             case .damaged, .missing: return .gone
             case .sealed: break
             }
-            let lease = min(request.lease, settings.leaseMax)
+            let lease = settings.lease(asked: request.lease)
             var current = held
             current.state = .stored
             current.trashedUntil = nil

@@ -39,6 +39,10 @@ extension Audit {
         try Task.checkCancellation()
         var waiting: [Replica] = []
         for replica in replicas {
+            if !context.stores.isPeer(replica.node), nodes[replica.node] == nil || silent.contains(replica.node) {
+                result.skippedInStores[replica.node, default: 0] += 1
+                continue
+            }
             if isUnasked(replica.node) {
                 result.unasked[replica.node, default: 0] += 1
                 continue
@@ -174,6 +178,11 @@ extension Audit {
         switch answered {
         case .answers(let given, let end): (answers, expires, isWrong) = (given, end, false)
         case .wrongSums(let given, let end): (answers, expires, isWrong) = (given, end, true)
+        case .silent where !context.stores.isPeer(node.id):
+            silent.insert(node.id)
+            result.challenged -= asked.count
+            result.skippedInStores[node.id, default: 0] += asked.count
+            return
         case .silent:
             silent.insert(node.id)
             unanswered[node.id, default: []] += asked

@@ -12,7 +12,11 @@ extension Audit {
         // A holder that was not asked may keep the head that shows this catalog to be old.
         guard result.unasked.isEmpty else { return }
         let pending = try await context.catalog.pendingReleases()
-        for holder in try await context.catalog.summary().byNode
+        let summary = try await context.catalog.summary()
+        // A store with an older head needs what that leads to.
+        let current = try await context.storesWithNewestHead().intersection(context.stores.writable.map(\.id))
+        let stores = summary.stores.map(\.holder).filter { current.contains($0.node.id) }
+        for holder in summary.byNode + stores
         where answering.contains(holder.node.id) && holder.replicas.counting >= context.settings.largeFrom {
             let known = holder.replicas.counting + pending[holder.node.id, default: PendingReleases()].copies
             do {
@@ -25,7 +29,8 @@ extension Audit {
 
     private func releaseStrays(at holder: NodeSummary, namesMax: Int) async throws {
         let node = holder.node.id
-        let wish: StockRequest.Wish = holder.profile?.has(.packs) == true ? .storedNames : .names
+        let hasPacks = try await context.profiles()[node]?.has(.packs) == true
+        let wish: StockRequest.Wish = hasPacks ? .storedNames : .names
         var (position, count) = (ChunkID?.none, 0)
         while count < namesMax, case .names(let names, let isAll)? = try await ask(node, wish, after: position) {
             let replicas = try await context.catalog.replicas(of: names)

@@ -8,6 +8,8 @@ package actor Audit {
         /// Replicas whose time has come.
         case due
         case sample(Int)
+        /// Copies in own stores.
+        case stored([Replica])
     }
 
     let context: OwnerContext
@@ -64,7 +66,7 @@ package actor Audit {
     ) async throws -> AuditResult {
         let partialBroadcasts = context.partialBroadcasts
         try await look(scope)
-        for node in try await context.catalog.nodes() { nodes[node.id] = node }
+        for node in try await context.catalog.nodes() + stores(in: scope) { nodes[node.id] = node }
         rule = ProofRule(fromSource: isFromSource, newReplicas: try await newReplicas())
         switch scope {
         case .all(let node):
@@ -81,6 +83,10 @@ package actor Audit {
                 let positions = (start..<min(start + Self.pageSize, count)).map { _ in context.entropy.unit() }
                 try await audit(try await context.catalog.replicas(at: positions), for: .sample)
             }
+        case .stored(let replicas):
+            for start in stride(from: 0, to: replicas.count, by: Self.pageSize) {
+                try await audit(Array(replicas[start...].prefix(Self.pageSize)))
+            }
         }
         try await askAgain()
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }
@@ -92,6 +98,17 @@ package actor Audit {
                 finishedAt: context.time.now, challenged: result.challenged, valid: result.valid,
                 suspect: result.unheard + result.unchecked, lost: result.lost.count + result.givenUp))
         return result
+    }
+
+    /// A bucket is downloaded only on request, or for its sample.
+    private func stores(in scope: Scope) -> [KnownNode] {
+        context.stores.all.filter { store in
+            switch scope {
+            case .all(let node) where node == store.id: true
+            case .stored: true
+            case .all, .due, .sample: !store.store.site.isBucket
+            }
+        }.compactMap { $0.attached?.node }
     }
 
     /// Audits what is due until no copy is suspect, or nothing more comes of it.
@@ -115,6 +132,9 @@ package actor Audit {
         let resting = context.attendance.missed(since: uptime - context.settings.retryAfter)
         let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
         if isDue { return true }
+        for disk in context.stores.attached where !disk.store.site.isBucket {
+            if try await !context.catalog.replicasDue(by: now, on: disk.id, limit: 1).isEmpty { return true }
+        }
         let here = context.attendance.roll(since: uptime - RollCall.every * 2)?.present ?? []
         for node in here.subtracting(context.attendance.excused(at: uptime)).sorted() {
             let lost = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: 1)
@@ -127,6 +147,15 @@ package actor Audit {
 
     /// Nodes that do not answer are asked nothing else, and nothing is prepared for them.
     private func look(_ scope: Scope) async throws {
+        if case .stored = scope { return }
+        do {
+            try await callRoll(scope)
+        } catch  where context.isOnlyOfNetwork(error) {
+            for node in try await context.holdingNodes() { leaveUnasked(node) }
+        }
+    }
+
+    private func callRoll(_ scope: Scope) async throws {
         var roll: Roll
         if case .due = scope {
             roll = try await rolls.run(atMost: Self.rollAge)
@@ -192,7 +221,7 @@ package actor Audit {
     ) async throws -> [Replica] {
         let doubled = try await otherPieces(besides: replicas.filter { !$0.state.counts }, chunks)
         func isSurplus(_ replica: Replica) -> Bool {
-            guard !replica.state.counts else { return false }
+            guard !replica.state.counts, context.stores.isPeer(replica.node) else { return false }
             return doubled.contains(replica.id) || chunks[replica.chunk].map { $0.liveReplicas >= $0.quorum } ?? false
         }
         let surplus = replicas.filter(isSurplus)

@@ -46,7 +46,9 @@ package struct FullAudit: Observation {
 extension Audit {
     /// Goes through all replicas in the order of their holders' disks.
     func auditAll(on node: NodeID?, only wanted: (@Sendable (ChunkID) -> Bool)?, resumes: Bool) async throws {
-        let holders = try await context.catalog.summary().byNode.filter {
+        let summary = try await context.catalog.summary()
+        let stores = summary.stores.map(\.holder).filter { nodes[$0.node.id] != nil }
+        let holders = (summary.byNode + stores).filter {
             !silent.contains($0.node.id) && (node == nil || node == $0.node.id)
         }
         if wanted == nil { progress.update { $0.total = holders.reduce(0) { $0 + $1.replicas.counting } } }

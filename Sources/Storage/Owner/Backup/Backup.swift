@@ -205,7 +205,13 @@ package struct Backup: Sendable {
                 return .checked
             }
             // What is taken for stored must stay so, also for whoever backs up without a node that runs.
-            group.addTask { .renewed(try await RenewLeases(context).renewal()) }
+            group.addTask {
+                do { return .renewed(try await RenewLeases(context).renewal()) } catch
+                    where context.isOnlyOfNetwork(error)
+                {
+                    return .checked
+                }
+            }
             group.addTask {
                 let (draft, placement) = try await run.placing(produce)
                 return .placed(draft, placement)

@@ -26,9 +26,14 @@ struct BackupProtection: Sendable {
     func complete(_ snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary) async throws -> Result {
         try await RaiseRedundancy(context).run([snapshot])
         try await RaiseRedundancy(context).runForHistory()
+        if context.stores.writable.contains(where: { $0.writeFailure == nil }) {
+            try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
+        }
         var result = try await assess(snapshot, head)
         // If new chunks found too few holders, earlier ones would not find more.
-        if result.chunksBelowQuorum > 0 && placement.partial == 0 || result.outlook.needsOffSiteCopies {
+        if result.chunksBelowQuorum > 0 && placement.partial == 0 && placement.peerProblem == nil
+            || result.outlook.needsOffSiteCopies
+        {
             try await repair()
             result = try await assess(snapshot, head)
         }
@@ -54,6 +59,7 @@ struct BackupProtection: Sendable {
 
     /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
     private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
+        guard !context.settings.isAlone else { return 0 }
         var page = try await context.catalog.chunksBelowQuorum(after: nil, limit: 256)
         guard !page.isEmpty else { return 0 }
         var wanted = WantedChunks(context)

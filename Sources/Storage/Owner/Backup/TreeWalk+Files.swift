@@ -202,7 +202,7 @@ extension TreeWalk {
         let unknown = Set(segments.lazy.map(\.chunk.id).filter { [stored] in !stored.contains($0) })
         guard !unknown.isEmpty else { return true }
         let known = try await context.catalog.chunks(Array(unknown))
-        guard known.count == unknown.count, known.values.allSatisfy(\.isThere) else { return false }
+        guard known.count == unknown.count, try await context.areWithinReach(Array(known.values)) else { return false }
         if stored.count >= Self.storedMax { stored = [] }
         stored.formUnion(unknown)
         return true

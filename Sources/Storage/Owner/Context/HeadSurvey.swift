@@ -87,6 +87,12 @@ package final class HeadSurvey: Sendable {
         if rest > .zero { try await isOver.wait(atMost: rest, context.time) }
     }
 
+    /// Asks the own stores that are attached.
+    /// - Parameter withSources: also those that are only read, and so may have any age.
+    func askStores(withSources: Bool = false) async throws {
+        try await ask(Set(context.stores.attached.filter { withSources || $0.store.role != nil }.map(\.id)))
+    }
+
     /// Asks nodes by name, and waits for those that are there. Who was silent once is not asked again.
     func ask(_ nodes: Set<NodeID>) async throws {
         let nodes = state.withLock { nodes.subtracting($0.heard).subtracting($0.silent) }

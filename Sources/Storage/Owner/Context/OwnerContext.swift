@@ -10,6 +10,9 @@ package final class OwnerContext: Sendable {
     package let catalog: any OwnerCatalog
     /// Waits for a broker that is away, so that nothing built upon it has to.
     package let fabric: any OwnerFabric
+    /// The same without the waiting, and whether or not the node is alone.
+    private let network: any OwnerFabric
+    package let stores: OwnStores
     /// nil where everything goes through the broker.
     let links: (any DirectLinks)?
     let bypass: BrokerBypass?
@@ -25,7 +28,7 @@ package final class OwnerContext: Sendable {
     /// This daemon's own holder role, which never counts as a place for the owner's chunks.
     package let ownNode: NodeID?
     package let limits: LinkLimits
-    /// During an export, the only holder that is uploaded to.
+    /// The only holder that is uploaded to: the disk of an export, or an own store.
     private let destination: NodeID?
     /// Shared by all who fetch for one piece of work.
     package let silence: NodeSilence
@@ -72,7 +75,11 @@ package final class OwnerContext: Sendable {
         self.attendance = attendance
         self.links = links
         bypass = links.map { BrokerBypass($0, settings) }
-        var patient = PatientFabric(fabric, watch: broker, time: time, patience: settings.brokerPatience)
+        network = fabric
+        stores = OwnStores()
+        var patient = PatientFabric(
+            settings.isAlone ? EmptyNetwork(time: time) : fabric, watch: broker, time: time,
+            patience: settings.brokerPatience)
         if !settings.hasBroker { patient.bypass = bypass }
         self.fabric = patient
     }
@@ -92,7 +99,10 @@ package final class OwnerContext: Sendable {
         self.fabric = export?.fabric ?? fabric ?? other.fabric
         (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
         broker = other.broker
-        limits = export == nil ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
+        network = other.network
+        stores = scratch == nil ? other.stores : OwnStores()
+        let usesLine = export.map { other.stores[$0.node]?.store.site.isBucket == true } ?? true
+        limits = usesLine ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
         destination = export?.node ?? other.destination
         paces = other.paces
         auditSecret = other.auditSecret
@@ -142,6 +152,14 @@ package final class OwnerContext: Sendable {
         OwnerContext(self, settings, silence: NodeSilence(time), export: (node, fabric))
     }
 
+    /// For the `Placer` of one own store.
+    func uploading(to store: KnownStore, _ holder: any AttachedStore) -> OwnerContext {
+        OwnerContext(self, settings.forStore(store.store), silence: silence, export: (store.id, holder.fabric))
+    }
+
+    /// The own store that is uploaded to.
+    var destinationStore: NodeID? { destination.flatMap { stores[$0]?.id } }
+
     package var isExporting: Bool { destination != nil }
 
     func mayUpload(to node: NodeID) -> Bool { destination == nil || destination == node }
@@ -173,17 +191,21 @@ package final class OwnerContext: Sendable {
     /// For a running node whose configuration has changed. Unlike `with`, it also waits for the broker by `settings`.
     package func reconfigured(_ settings: OwnerSettings) -> OwnerContext {
         guard let old = fabric as? PatientFabric else { return with(settings) }
-        var patient = PatientFabric(old.base, watch: broker, time: time, patience: settings.brokerPatience)
+        let base = settings.isAlone ? EmptyNetwork(time: time) : network
+        var patient = PatientFabric(base, watch: broker, time: time, patience: settings.brokerPatience)
         patient.bypass = old.bypass
         return OwnerContext(self, settings, silence: silence, fabric: patient)
     }
 
-    package var peers: PeerClient { PeerClient(fabric, clock: clock, entropy: entropy) }
+    package var peers: PeerClient { PeerClient(routing, clock: clock, entropy: entropy) }
 
     /// For requests that only read, which go by the clock of the node that is asked.
     func peers(readingFrom node: NodeID?) -> PeerClient {
-        PeerClient(fabric, clock: clock.reading(from: node), entropy: entropy)
+        let isPeer = node.map(stores.isPeer) ?? true
+        return PeerClient(routing, clock: isPeer ? clock.reading(from: node) : clock, entropy: entropy)
     }
+
+    private var routing: any Asking { stores.isEmpty ? fabric : StoreRouting(network: fabric, stores: stores) }
 
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
     package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }
@@ -195,112 +217,4 @@ package struct Paces: Sendable {
     package let giving = NodePaces()
     /// How fast nodes read for proofs.
     let proving = NodePaces()
-}
-
-package struct OwnerSettings: Sendable {
-    package var quorum = 3
-    /// What chunks of all backups are to have, where this one wants more.
-    package var usualQuorum: Int?
-    /// New chunks of files lie in pieces; `nil` for copies.
-    package var pieces: PieceCounts?
-    /// Smaller sealed chunks are copied all the same: a piece costs a ticket, a receipt and some rows, whatever its size.
-    package var cutFrom = 64 << 10
-    package var lease: Duration = .seconds(180 * 86_400)
-    /// For how long holders let go of nothing, whoever asks; renewed with leases.
-    package var guardFor: Duration = .seconds(30 * 86_400)
-    package var cutting = Cutting.content
-    package var chunkSizes = ChunkSizes.standard
-    package var manifestSizes = ChunkSizes.manifest
-    package var compressionLevel = 3
-    /// Bytes of plaintext and sealed chunks in memory at once.
-    package var memoryMax = 44 << 20
-    /// How often a long backup saves its place and makes a partial snapshot.
-    package var checkpointInterval: Duration = .seconds(540)
-    package var oneFileSystem = false
-    /// Every replica is challenged at least this often.
-    package var coverWithin: Duration = .seconds(30 * 86_400)
-    package var retryAfter: Duration = .seconds(900)
-    /// How long a node may be silent before its replicas are replaced.
-    package var grace: Duration = .seconds(72 * 3600)
-    /// Friends are to worry when they hear nothing of this owner for so long; zero for never.
-    package var missedAfter = Duration.zero
-    package var auditBatchBytes = 64 << 20
-    /// Copies at a node from which on an audit of everything saves its place, and also looks for strays there.
-    package var largeFrom = Limits.batchMax
-    /// From so many chunks on, they are located and renewed by their packs.
-    package var neighboursFrom = 128
-    /// When routine work is done; nil for any time.
-    package var dailyHour: DailyHour?
-    /// How long the broker may be away, or unable to work, before an operation is given up.
-    package var brokerPatience: Duration = .seconds(600)
-    /// How long a process that does not wait for the broker waits for a link to return, once it has lost all of them.
-    package var linkPatience: Duration = .zero
-    /// False on a machine that was recovered over links, until it joins a network.
-    package var hasBroker = true
-    package var placement = PlacementPolicy()
-    /// Files of every backup set are restored for a trial once within this time; zero for never.
-    package var drillWithin: Duration = .zero
-    /// What backups may send, besides what the node may.
-    package var up: RateLimit?
-    /// This machine looks at what another one backs up, and never writes history.
-    package var readsOnly = false
-    /// Manifests are taken from the catalog where it has them, and not from holders.
-    package var usesKeptChunks = true
-    /// When false, a chunk that the catalog does not keep is unavailable, and no holder is asked for it.
-    var asksHolders = true
-    /// Set during a recovery.
-    var awaited: AwaitedHolders?
-    /// Identifies this machine, as in `StoreState.bucketMachine`.
-    package var machine: Bytes32?
-    /// This machine's failure-domain label; empty for none. Holders with the same label are at this site.
-    package var site = ""
-    /// The most copies that any backup set asks for.
-    package var strongestCopies = 0
-    package init() {}
-
-    /// On how many nodes is what does not lie in pieces: as many may be lost with it as with what does.
-    package var copies: Int { max(quorum, (pieces?.spare ?? 0) + 1) }
-    /// Copies of the catalog head, the snapshot list and the custody log. A recovery of any set needs them.
-    package var historyCopies: Int { max(copies, strongestCopies) }
-    /// So many nodes may be lost with any chunk that is placed by these settings.
-    package var spare: Int { pieces?.spare ?? quorum - 1 }
-    /// The most nodes that a chunk is on.
-    package var places: Int { max(copies, pieces?.total ?? 0) }
-
-    package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }
-
-    /// One disk cannot take several pieces of a chunk: it gets whole ones, with as many copies as survive the same losses.
-    fileprivate var forExport: OwnerSettings {
-        var settings = self
-        if copies > quorum { (settings.usualQuorum, settings.quorum) = (usualQuorum ?? quorum, copies) }
-        (settings.pieces, settings.up) = (nil, nil)
-        return settings
-    }
-}
-
-/// Patience with holders while chunks are placed.
-package struct PlacementPolicy: Sendable {
-    /// When no receipt comes for this long, other holders are asked.
-    package var askOthersAfter: Duration = .seconds(6)
-    /// A chunk that is still incomplete after this long is called out in the lanes.
-    package var openCallAfter: Duration = .seconds(18)
-    /// After this long without a receipt the chunk is left with the replicas it has.
-    package var giveUpAfter: Duration = .seconds(30)
-    /// How long a run without any receipt waits for a holder that took chunks and then fell silent: its line may be
-    /// down for a moment. A chunk that has no copy yet then waits as long as for the broker.
-    package var returnPatience: Duration = .zero
-    /// How long to listen for holders that announce themselves.
-    package var discovery: Duration = .milliseconds(700)
-    /// How long a holder may take to say which head it keeps: disks sleep, and links are slow.
-    package var headPatience: Duration = .seconds(10)
-    /// Bytes that each holder is asked to take at once, on a line that carries them within seconds.
-    package var instalmentBytes = 12 << 20
-    /// How long an instalment waits to be filled.
-    package var instalmentWait: Duration = .seconds(2)
-    /// So many bytes or chunks in a row go to the same holders.
-    package var packBytes = 32 << 20
-    package var packChunks = 256
-    /// How long what is to be recorded gathers while many chunks are under way, so that one transaction takes many.
-    package var gather: Duration = .milliseconds(50)
-    package init() {}
 }

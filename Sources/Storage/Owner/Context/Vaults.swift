@@ -109,6 +109,10 @@ package actor Vaults {
         try await changing { ring in for epoch in ring.epochs(of: name) { ring.noteMove(to: epoch, isOver: true) } }
     }
 
+    package func keep(_ secret: SecretBytes, of store: NodeID) async throws {
+        try await changing { $0.keep(secret, of: store) }
+    }
+
     /// Takes the epochs of a list of snapshots, which may be of another machine.
     package func join(_ sealed: [UInt8]) async throws {
         let other = try owner.openRing(sealed)

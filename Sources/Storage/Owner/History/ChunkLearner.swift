@@ -108,17 +108,34 @@ actor ChunkLearner {
             if chunk.liesInPieces { chunk.keepOneEach(&own) }
             return own
         }
+        let (own, readable) = try await inStores(batch)
+        accepted += own
         if !accepted.isEmpty { try await context.catalog.record(accepted) }
         replicas += accepted.count
         missing += batch.count { chunk in
-            chunk.held.count { found[$0.id] != nil || beside[$0.id] != nil } < chunk.needed
+            let held = chunk.held.count { found[$0.id] != nil || beside[$0.id] != nil || readable.contains($0.id) }
+            return held < chunk.needed && !readable.contains(chunk.whole.id)
         }
+    }
+
+    /// A store that is only read gives no replicas, and may have pieces.
+    private func inStores(_ batch: [LearntChunk]) async throws -> (replicas: [AcceptedReplica], readable: Set<ChunkID>)
+    {
+        var (replicas, readable) = ([AcceptedReplica](), Set<ChunkID>())
+        for store in context.stores.attached {
+            let pieces = store.store.role == nil ? batch.filter(\.liesInPieces).flatMap(\.held) : []
+            let copies = try await StoreCopies(context).find(batch.map(\.whole) + pieces, at: store.id)
+            readable.formUnion(copies.map(\.replica.chunk))
+            if store.store.role != nil { replicas += copies }
+        }
+        return (replicas, readable)
     }
 
     /// Each chunk or piece is in one of the two at most.
     private func locate(
         _ batch: [LearntChunk], _ reception: Reception
     ) async throws -> (receipts: [ChunkID: [SignedReceipt]], neighbours: [ChunkID: [AcceptedReplica]]) {
+        guard !context.settings.isAlone else { return ([:], [:]) }
         let all = batch.flatMap(\.held)
         guard !context.isReader, all.count >= context.settings.neighboursFrom else { return (try await find(all), [:]) }
         let anchors = Neighbours.anchors(among: batch.count).flatMap { batch[$0].held }

@@ -6,6 +6,8 @@ import QuloudRuntime
 package struct HeadCopies: Sendable, Equatable {
     /// Nodes that keep it now.
     package var kept: Set<NodeID> = []
+    /// The own stores that keep it. Those that count towards the quorum are among `kept` too.
+    package var stores: Set<NodeID> = []
     /// Nodes that answered, and do not.
     package var refused: Set<NodeID> = []
     /// A node keeps a head of this owner that its history does not contain.
@@ -49,12 +51,13 @@ package struct HeadKeeper: Sendable {
         let nodes = try await context.holdingNodes()
         let enough = min(max(1, context.settings.historyCopies), nodes.count)
         let start = context.time.uptime
+        let stores = try await giveToStores(head)
         var copies = HeadCopies()
         while copies.rival == nil {
             let left = nodes.subtracting(copies.kept).subtracting(copies.refused)
             guard copies.kept.count < enough, !left.isEmpty else { break }
             try await give(head, to: left, enough: enough, copies: &copies)
-            let patience = copies.kept.isEmpty ? Self.nobodyPatience : Self.awayPatience
+            let patience = copies.kept.isEmpty && stores.isEmpty ? Self.nobodyPatience : Self.awayPatience
             guard copies.kept.count < enough, context.time.uptime - start < patience else { break }
             try await context.time.sleep(for: .milliseconds(500))
         }
@@ -62,7 +65,38 @@ package struct HeadKeeper: Sendable {
             try await context.catalog.noteHead(head.sequence, keptBy: copies.kept, notBy: copies.refused)
         }
         if let rival = copies.rival { throw HistoryError(found: rival, known: head.sequence) }
+        copies.stores = stores
+        copies.kept.formUnion(stores.filter(context.stores.countsTowardsQuorum))
         return copies
+    }
+
+    /// A store gets a head only after the data that it leads to, so that it can be recovered from whenever it is unplugged.
+    /// - Parameter full: a store that needs the head before it can free space for that data.
+    func giveToStores(_ head: HeadRecord, full: NodeID? = nil) async throws -> Set<NodeID> {
+        let stores = context.stores.writable
+        guard !stores.isEmpty else { return [] }
+        let summary = try await context.catalog.summary()
+        let history = try await context.historyChunks().map(\.id)
+        let replicas = try await context.catalog.replicas(of: history)
+        var kept: Set<NodeID> = []
+        for store in stores {
+            let isComplete = summary.lacking(at: store.id) <= store.record.outOfReach
+            let hasHistory = history.allSatisfy {
+                replicas[$0, default: []].contains { $0.node == store.id && $0.state.counts }
+            }
+            guard hasHistory, isComplete || store.id == full else { continue }
+            let part = try await put(head, at: store.id, after: 0)
+            if case .rival(let rival) = part { throw HistoryError(found: rival, known: head.sequence) }
+            // Its old head and its old key belong together, so the key changes last.
+            guard case .kept = part, (try? await store.attached?.seal(for: context.keys)) != nil else { continue }
+            try await context.catalog.noteHead(head.sequence, keptBy: [store.id], notBy: [])
+            try await context.note(about: store.id) { record in
+                record.owner = context.keys.headKey
+                if isComplete { record.currentAt = context.time.now }
+            }
+            kept.insert(store.id)
+        }
+        return kept
     }
 
     /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history

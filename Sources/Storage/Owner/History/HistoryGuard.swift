@@ -43,6 +43,7 @@ package actor HistoryGuard {
         let known = try await context.holdingNodes()
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {
+            try await survey.askStores()
             if hasAsked {
                 try await survey.ask(known)
             } else {
@@ -76,7 +77,10 @@ package actor HistoryGuard {
             guard let sequence = acknowledged?.removeValue(forKey: node), head?.sequence ?? 0 < sequence else {
                 continue
             }
-            if try await StoreCheck(context).suspect(reverted: node, to: head) { hasFoundReverted = true }
+            // The listing of an own store tells exactly what it has lost.
+            if context.stores.isPeer(node), try await StoreCheck(context).suspect(reverted: node, to: head) {
+                hasFoundReverted = true
+            }
             try await context.catalog.noteHead(sequence, keptBy: [], notBy: [node])
         }
     }

@@ -113,6 +113,7 @@ package struct Recover: Sendable {
         expecting here: Set<NodeID>
     ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found]) {
         let survey = HeadSurvey(context, wantsEarlier: withForgotten)
+        try await survey.askStores(withSources: true)
         try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
         var heads = survey.found
         if heads.isEmpty, survey.earlier.isEmpty, let silence = survey.silence(of: here) {

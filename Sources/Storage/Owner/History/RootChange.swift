@@ -28,7 +28,8 @@ package struct RootChange: Sendable {
         let copies = (try? await HeadKeeper(next).spread(written.head)) ?? HeadCopies()
         // While too few have the new head, the old words must lead somewhere.
         if copies.kept.count >= min(next.settings.copies, try await next.holdingNodes().count) {
-            try? await HeadKeeper(former).takeLeave(after: last, for: next.keys.headKey, at: copies.kept)
+            try? await HeadKeeper(former).takeLeave(
+                after: last, for: next.keys.headKey, at: copies.kept.filter(next.stores.isPeer))
         }
         return copies
     }

@@ -6,6 +6,8 @@ package struct HealResult: Sendable, Equatable {
     package var chunks = 0
     package var healed = 0
     package var replicasPlaced = 0
+    /// Copies that were written to own stores.
+    package var storeCopies = 0
     /// Bytes that came from holders to be placed again.
     package var fetchedBytes: Int64 = 0
     /// Chunks that still have fewer replicas than wanted, for want of willing nodes.
@@ -31,6 +33,7 @@ package struct HealResult: Sendable, Equatable {
 package struct Heal: Sendable {
     private let context: OwnerContext
     private let tree: any SourceTree
+    private let turn: Turn
     private let slices: Slices
     private let observer: Observer
 
@@ -38,17 +41,38 @@ package struct Heal: Sendable {
         slices = Slices(context, turn: turn)
         self.context = context.forNewWork()
         self.tree = tree
+        self.turn = turn
         self.observer = observer
     }
 
     package func run() async throws -> HealResult {
-        var result = try await replaceAndMove()
+        var result = HealResult()
+        if !context.stores.isEmpty { try await LearnSnapshots(context).run() }
+        let written = try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
+        if context.settings.isAlone {
+            result.unrecoverable = try await chunksWithoutCopy()
+        } else {
+            result = try await replaceAndMove()
+        }
+        result.storeCopies = written
         result.replicasPlaced += try await copyOffSite()
         if result.replicasPlaced > 0 { try await spreadHead() }
         let summary = try await context.catalog.summary()
         result.offlineHolders = HolderStates(summary, in: context).offline.intersection(
             try await context.holdingNodes())
         return result
+    }
+
+    private func chunksWithoutCopy() async throws -> [ChunkID] {
+        let count = try await context.catalog.summary().chunksWithoutReplica
+        var (lost, position) = ([ChunkID](), ChunkID?.none)
+        while lost.count < count {
+            let page = try await context.catalog.chunksBelowQuorum(after: position, limit: 1024)
+            guard let last = page.last else { break }
+            lost += page.filter { !$0.isThere }.map(\.id)
+            position = last.id
+        }
+        return lost
     }
 
     /// Copies a node's chunks to other holders if some of them could not be restored without it.
@@ -73,7 +97,7 @@ package struct Heal: Sendable {
 
     /// Copies at this site do not count while a holder elsewhere has space. Returns how many replicas were uploaded.
     private func copyOffSite() async throws -> Int {
-        guard !context.settings.site.isEmpty else { return 0 }
+        guard !context.settings.site.isEmpty, !context.settings.isAlone else { return 0 }
         let site = HolderStates(try await context.catalog.summary(), in: context).atThisSite
         let holding = site.intersection(try await context.holdingNodes())
         guard !holding.isEmpty, try await !Discovery(context).takers().isSubset(of: site) else { return 0 }
@@ -227,7 +251,9 @@ package struct Heal: Sendable {
                 result.chunks += 1
                 progress.update { $0.chunks += 1 }
                 let missing = try await MissingPieces(chunk, in: context.catalog, besides: leaving)
-                let known = missing?.replicas ?? replicas[chunk.id, default: []]
+                let known =
+                    missing?.replicas
+                    ?? replicas[chunk.id, default: []].filter { context.stores.countsTowardsQuorum($0.node) }
                 let here = known.count { $0.state.counts && !leaving.contains($0.node) }
                 var wanted = missing?.numbers.count ?? chunk.quorum - here
                 guard wanted > 0 else {
@@ -244,7 +270,8 @@ package struct Heal: Sendable {
                 // Reading the source again for nobody would be in vain.
                 guard !holders.isSubset(of: excluded) else { continue }
                 guard let sealed = try await sealed(chunk, resealer, fetcher, &result) else {
-                    result.unrecoverable.append(chunk.id)
+                    // A disk that is away may still have it.
+                    if chunk.storeCopies == 0 { result.unrecoverable.append(chunk.id) }
                     continue
                 }
                 if let missing {
@@ -299,7 +326,7 @@ package struct Heal: Sendable {
             result.fetchedBytes += Int64(fetched.count)
             return fetched
         } catch is ChunkUnavailable {
-            observer(.note(Self.loss(of: chunk, remade)))
+            if chunk.storeCopies == 0 { observer(.note(Self.loss(of: chunk, remade))) }
             return nil
         }
     }

@@ -62,6 +62,7 @@ struct LeavingCopies: Sendable {
         for copy in copies {
             let others = replicas[copy.chunk, default: []].filter {
                 $0.state.counts && $0.node != copy.node && !going.contains($0.node)
+                    && context.stores.countsTowardsQuorum($0.node)
             }
             let proved = others.filter {
                 $0.state == .valid && !silent.contains($0.node) && now.since($0.provenAt) < Self.proofAge

@@ -19,7 +19,7 @@ struct UnlistedCopies {
     /// Records those of these chunks, and of their missing pieces.
     mutating func learn(_ page: [CatalogChunk]) async throws {
         let pieces = try await context.catalog.pieces(of: page.map(\.id))
-        let all = page.flatMap { chunk in pieces[chunk.id].map { $0.filter { !$0.isThere } } ?? [chunk] }
+        let all = page.flatMap { chunk in pieces[chunk.id].map { $0.filter { $0.liveReplicas == 0 } } ?? [chunk] }
         for start in stride(from: 0, to: all.count, by: ReceiptEnvelope.receiptsMax) {
             guard disappointments < Self.disappointmentsMax else { return }
             let some = Array(all[start...].prefix(ReceiptEnvelope.receiptsMax))

@@ -82,7 +82,9 @@ package struct Restore: Sendable {
     /// Nothing is risked by reading with the time of others; with a time of its own, nobody answered.
     private func compareClocks() async throws {
         let discovery = Discovery(context.withoutWaiting)
-        if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
+        do {
+            if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
+        } catch  where context.isOnlyOfNetwork(error) {}
         if let note = context.clock.warning("restoring") { observer(.note(note)) }
     }
 

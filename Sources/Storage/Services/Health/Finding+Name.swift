@@ -82,6 +82,15 @@ extension Finding {
         case componentFailed = "component_failed"
         case stateDamaged = "state_damaged"
         case restartNeeded = "restart_needed"
+        case ownStoreAway = "own_store_away"
+        case ownStoreBehind = "own_store_behind"
+        case ownStoreFailed = "own_store_failed"
+        case ownStoreFull = "own_store_full"
+        case ownStoreOldPhrase = "own_store_old_phrase"
+        case ownStoreSameDisk = "own_store_same_disk"
+        case bucketRules = "bucket_rules"
+        case bucketUnlocked = "bucket_unlocked"
+        case bucketCostly = "bucket_costly"
     }
 }
 
@@ -180,6 +189,17 @@ extension Finding.Name {
         case .stateDamaged: ("node", "A file in the data directory is damaged.")
         case .restartNeeded: ("node", "A changed setting takes effect only when the daemon is restarted.")
         case .notChecked: ("holders", "The node has not asked its holders since it started.")
+        case .ownStoreAway: ("stores", "An own disk has been unplugged for longer than its `away_max`.")
+        case .ownStoreBehind: ("stores", "An own store lacks some data, or the newest catalog head.")
+        case .ownStoreFailed: ("stores", "An own store cannot be opened or written to.")
+        case .ownStoreFull: ("stores", "An own store has no space left.")
+        case .ownStoreOldPhrase:
+            ("stores", "An own store has not been attached since the recovery phrase was replaced.")
+        case .ownStoreSameDisk: ("stores", "An own store is on the disk of the data directory or of a backup set.")
+        case .bucketRules: ("stores", "A bucket's lifecycle rules delete its objects, or never its old versions.")
+        case .bucketUnlocked: ("stores", "Object Lock does not protect a bucket as `lock_for` asks.")
+        case .bucketCostly:
+            ("store", "A bucket node downloads everything for checks, or its bucket keeps old versions.")
         case .portUnmapped: ("network", "`[links] map_ports` is on, but the router does not forward a port.")
         }
     }

@@ -39,6 +39,10 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var shrunk: [ShrunkFolder]
         /// What its backups have observed; nil for databases, logs and vaults.
         package var source: Source?
+        /// The own stores that have all of its content; nil if the node has none.
+        package var stores: [String]?
+        /// It can be restored only after a disk has been plugged in; nil otherwise.
+        package var needsDisk: Bool?
     }
 
     package struct Source: Codable, Sendable, Equatable {
@@ -112,22 +116,29 @@ extension Recoverability {
     /// A pure function of its facts.
     /// - Parameter all: the chunks of all snapshots, not only of the newest.
     package init(
-        _ facts: [RecoverabilityFacts], all: CopyCensus = [:], keys: [KeyAccess], keptUntil: Timestamp?, site: String
+        _ facts: [RecoverabilityFacts], all: CopyCensus = [:], keys: [KeyAccess], keptUntil: Timestamp?, site: String,
+        stores: [OwnStore] = []
     ) {
         (self.keys, self.keptUntil, self.site) = (keys, keptUntil?.milliseconds, site)
-        let unavailable = all.filter { !$0.key.isRestorable && $0.key.stored >= $0.key.needed }
+        let unavailable = all.filter { !$0.key.isRestorable && $0.key.storedSpare >= 0 }
         unavailableBytes = unavailable.isEmpty ? nil : unavailable.values.reduce(0, +)
         items = facts.map { facts in
             let outlook = RestoreOutlook(facts.copies, wanting: facts.settings)
+            let complete = stores.filter { outlook.completeStores.contains($0.id) }
+            let wanted =
+                facts.settings.isAlone
+                ? max(complete.count - 1, 0) : facts.settings.spare + complete.count { $0.role == .extra }
             return Item(
                 kind: facts.kind, name: facts.name, isWhole: facts.isWhole && facts.shrunk.isEmpty,
                 wholeAt: facts.wholeAt?.milliseconds, isRestorable: outlook.isRestorable,
                 survivesMachineLoss: outlook.survivesMachineLoss,
-                survivesSiteLoss: site.isEmpty ? nil : outlook.survivesSiteLoss, spareHolders: outlook.spareHolders,
-                storedSpareHolders: outlook.storedSpareHolders, wantedSpareHolders: facts.settings.spare,
+                survivesSiteLoss: site.isEmpty && stores.isEmpty ? nil : outlook.survivesSiteLoss,
+                spareHolders: outlook.spareHolders,
+                storedSpareHolders: outlook.storedSpareHolders, wantedSpareHolders: wanted,
                 isProtected: outlook.isProtected, lostBytes: facts.isExact ? outlook.lostBytes : 0,
                 siteOnlyBytes: outlook.siteOnlyBytes, needsOffSiteCopies: outlook.needsOffSiteCopies,
-                isTooWeak: facts.isExact && outlook.isTooWeak, shrunk: facts.shrunk, source: facts.source)
+                isTooWeak: facts.isExact && outlook.isTooWeak, shrunk: facts.shrunk, source: facts.source,
+                stores: stores.isEmpty ? nil : complete.map(\.name), needsDisk: outlook.needsDisk ? true : nil)
         }
     }
 

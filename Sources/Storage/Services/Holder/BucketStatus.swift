@@ -17,6 +17,8 @@ package struct BucketStatus: Codable, Sendable, Equatable {
     package var areAuditsCapped: Bool
     /// Whether the limit has stopped the scrub, which stops first.
     package var isScrubCapped: Bool
+    /// The bucket keeps old versions, so deleting frees nothing by itself; nil if no response has shown that.
+    package var isVersioned: Bool?
 
     package init(address: String, endpoint: String, reads: MonthlyReads, limit: Int64?, storedBytes: Int64) {
         (self.address, self.endpoint, limitBytes) = (address, endpoint, limit)

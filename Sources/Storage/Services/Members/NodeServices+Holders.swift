@@ -6,7 +6,9 @@ extension NodeServices {
     /// What people call holders: the member's name, else its label, else the beginning of its id.
     func names(of nodes: [NodeID]) async throws -> [String] {
         let known = nodes.isEmpty ? [] : try await owner().context.catalog.nodes()
+        let stores = try? owner().context.stores
         return nodes.map { node in
+            if let store = stores?[node] { return store.store.name }
             let label = known.first { $0.id == node }?.label ?? ""
             return friends.name(of: node) ?? (label.isEmpty ? "node \(node.short)" : label)
         }
@@ -25,6 +27,7 @@ extension NodeServices {
 
     /// The holders that a member's name, a label or the beginning of a node id stands for.
     package func holders(called name: String) async throws -> Set<NodeID> {
+        if let store = try? owner().store(named: name) { return [store.id] }
         if let member = friends.node(called: name) { return [member] }
         let known = try await owner().context.catalog.nodes()
         let labelled = known.filter { !name.isEmpty && $0.label == name }

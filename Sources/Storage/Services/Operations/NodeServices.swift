@@ -54,6 +54,8 @@ package struct NodeServices: Sendable {
             -> (ExportDisk, close: @Sendable () async -> Void) = { _, _ in
                 throw Failure(.failed, "this node cannot open an export disk")
             }
+    /// All heads that this node's holder keeps.
+    package var savedHeads: @Sendable (any HeadStore) async -> [SavedHead] = { _ in [] }
     /// The keys of an owner are here, whether it is at work or not.
     package var keepsOwner = false
     /// Tells whoever runs the broker that this node goes; nil where it did not join by an invitation.
@@ -139,6 +141,11 @@ extension NodeServices: OperationRunner {
         let broker = Wanted.fabricNeed == .never ? nil : (try? owner())?.context.broker
         let listening = broker?.listen { emit(OperationEvent($0)) }
         defer { if let listening { broker?.stop(listening) } }
+        if let stores = Wanted.fabricNeed == .never ? nil : (try? owner())?.context.stores, !stores.isEmpty,
+            Wanted.fabricNeed == .always || stores.attached.isEmpty
+        {
+            await stores.lookAgain.value()
+        }
         do {
             return try await operation.run(in: self, emit: emit)
         } catch let error as any PeerError {

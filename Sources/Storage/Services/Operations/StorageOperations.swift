@@ -24,6 +24,8 @@ package enum StorageOperations {
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, RetireRequest.self, ExtendLeasesRequest.self,
         UnlockRequest.self, AdmitRequest.self,
+        // Own stores
+        StoresRequest.self, EjectStoreRequest.self, StoreKeyRequest.self, HandBackRequest.self,
         // Hosting
         HubStatusRequest.self, OfferHostRequest.self, ChangeHostsRequest.self,
         // Node

@@ -28,6 +28,7 @@ package actor OwnerSchedule {
     private var nextDueAudit: Duration = .zero
     private var prunedAt: Timestamp?
     private var hasPublishedHead = false
+    private let stores = StoreUpkeep()
     /// Work that was cancelled, by its name, with the uptime at which it may start again.
     private var postponed: [String: Duration] = [:]
     /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
@@ -143,6 +144,15 @@ package actor OwnerSchedule {
             PeriodicTask("scheduled healing", title: "a scheduled repair", every: Self.tick) { _ in
                 try await self.heal()
             },
+            PeriodicTask("filling of own stores", title: "the update of own stores", every: Self.tick) { _ in
+                guard try await self.stores.isCatchUpDue(for: self.owner) else { return }
+                _ = try await self.perform("heal") { try await $0.catchUpStores(observer: self.observer) }
+            },
+            PeriodicTask(
+                "checks of own stores", title: "the check of own stores", after: Self.tick, every: .seconds(60)
+            ) {
+                try await StoreUpkeep.runDaily(for: self.owner, observer: $0)
+            },
             PeriodicTask("drills", title: "a scheduled drill", after: .seconds(600), every: Self.hour) { _ in
                 try await self.drill()
             },
@@ -153,7 +163,9 @@ package actor OwnerSchedule {
             PeriodicTask(
                 "writing of the custody log", title: "the update of the custody log", after: .seconds(180),
                 every: Self.hour / 4
-            ) { _ in try await self.owner.writeCustody(olderThan: Self.hour) },
+            ) { _ in
+                if !self.owner.context.hasNowhereToStore { try await self.owner.writeCustody(olderThan: Self.hour) }
+            },
         ]
         await withTaskGroup(of: Void.self) { group in
             for task in tasks { group.addTask { await self.run(task) } }
@@ -233,7 +245,7 @@ package actor OwnerSchedule {
     private func dueSet(besides started: Set<String>) async throws -> BackupSet? {
         try Task.checkCancellation()
         let sets = owner.sets
-        guard !sets.all.isEmpty else { return nil }
+        guard !sets.all.isEmpty, !context.hasNowhereToStore else { return nil }
         let snapshots = try await context.catalog.snapshots()
         let held = try heldSets(snapshots).union(started)
         let now = context.time.now
@@ -264,7 +276,9 @@ package actor OwnerSchedule {
 
     /// In good time, so that one that fails can be done again.
     private func drill() async throws {
-        guard context.settings.drillWithin > .zero else { return }
+        guard context.settings.drillWithin > .zero, !context.hasNowhereToStore, try await !owner.needsDisk() else {
+            return
+        }
         let last = Dictionary(
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
@@ -320,7 +334,7 @@ package actor OwnerSchedule {
 
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
-        guard plan.heals else { return }
+        guard plan.heals, !context.settings.isAlone else { return }
         try await owner.raiseRedundancy()
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
         let isLogLearnt = try await context.catalog.custody().isLearnt
@@ -339,6 +353,7 @@ package actor OwnerSchedule {
 
     /// Goes on with moves that were interrupted.
     private func reseal() async throws {
+        guard !context.hasNowhereToStore else { return }
         for epoch in try await context.vaults.all().epochs where epoch.takesEarlier {
             _ = try await perform("reseal") { try await $0.reseal(epoch.name, observer: self.observer) }
         }

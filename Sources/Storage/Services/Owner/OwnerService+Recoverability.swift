@@ -38,7 +38,8 @@ extension OwnerService {
         facts += vaults.values.sorted { $0.name < $1.name }
         return Recoverability(
             facts, all: try await survey.censusDuringOutage(), keys: added.keys,
-            keptUntil: try await context.firstLeaseEnd(), site: context.settings.site)
+            keptUntil: try await context.firstLeaseEnd(), site: context.settings.site,
+            stores: context.stores.all.map(\.store))
     }
 
     /// The settings that the chunks of a snapshot are stored by.

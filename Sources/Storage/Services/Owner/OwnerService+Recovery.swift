@@ -31,7 +31,8 @@ extension OwnerService {
             if case .memberAdmitted(let member) = entry.fact { return expelled.contains(member.node) }
             return entry.kind == .memberExpelled || entry.kind == .settingsSaved
         }
-        guard isUrgent, try await !Discovery(context).takers().isEmpty else { return }
+        guard isUrgent else { return }
+        if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
         try await writeCustody()
     }
 }

@@ -53,7 +53,9 @@ extension OwnerService {
             emit(.note(NoteReport(isWarning: true, text: "cannot keep the list of files that failed: \(error)")))
         }
         // Older snapshots stay until the new one can take their place, which it cannot from a disk that is carried away.
-        guard !context.isExporting, report.spareHolders ?? 0 >= 0, let set = sets.current(set) else { return report }
+        guard !context.isExporting, report.spareHolders ?? 0 >= 0, report.isOnlyInStores != true,
+            let set = sets.current(set)
+        else { return report }
         let gone = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone
         report.forgotten = gone.count
         report.forgottenSnapshots = gone.isEmpty ? nil : gone.map(SnapshotReport.init)

@@ -34,6 +34,8 @@ extension OwnerService {
         status.add(try await context.records())
         if status.snapshots == 0, try await !context.catalog.forgotten().isEmpty { status.hasForgotten = true }
         status.work = board.work
+        status.stores = try await storeStatuses()
+        if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()
         status.logProblem = try await custodyProblem()

@@ -84,7 +84,8 @@ package struct OwnerService: Sendable {
         observer: @escaping Observer
     ) async throws -> BackupResult {
         let tree = source ?? tree
-        let context = settings.map(context.with) ?? context
+        let context = await (settings.map(context.with) ?? context).makingDoWithStores()
+
         var task = task
         task.isRereadable = source == nil
         return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
@@ -103,6 +104,7 @@ package struct OwnerService: Sendable {
         _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil, fromSource: Bool = false,
         observer: @escaping Observer
     ) async throws -> AuditResult {
+        let context = await context.makingDoWithStores()
         let (result, took) = try await timed {
             try await taking(.audit, observer) { observer in
                 try await Audit(context.withoutWaiting, tree: tree, fromSource: fromSource, observer: observer)
@@ -281,7 +283,7 @@ package struct OwnerService: Sendable {
         try await takingTurns(work, observer) { observer, _ in try await body(observer) }
     }
 
-    private func takingTurns<Value: Sendable>(
+    func takingTurns<Value: Sendable>(
         _ work: OwnerWork, for series: Series? = nil, named set: String = "", _ observer: @escaping Observer,
         _ body: @Sendable (@escaping Observer, Turn) async throws -> Value
     ) async throws -> Value {
@@ -317,6 +319,8 @@ package struct OwnerService: Sendable {
         namedMax: Int = 100, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil,
         accounts: AccountMap = AccountMap()
     ) async throws -> RestoreProgress {
+        try requireStore()
+        let context = await context.makingDoWithStores()
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
                 try await Restore(
@@ -379,7 +383,8 @@ package struct OwnerService: Sendable {
 
     /// - Parameter forReading: while the broker is away, the linked holders will do.
     package func compareHistory(forReading: Bool = false) async throws {
-        try await history.watching { try await HistoryGuard(forReading ? context.withoutWaiting : context).check() }
+        let context = forReading ? await context.makingDoWithStores().withoutWaiting : context
+        try await history.watching { try await HistoryGuard(context).check() }
     }
 
     /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.

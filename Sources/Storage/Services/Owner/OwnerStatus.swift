@@ -144,6 +144,11 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     /// The work in progress, oldest first.
     package var work: [WorkReport] = []
 
+    /// Own disks and buckets; nil if there are none. The figures on copies and holders above leave them out.
+    package var stores: [StoreStatus]?
+    /// The node has own stores and no peers, so no quorum is asked of it; nil otherwise.
+    package var isAlone: Bool?
+
     /// What others say of this owner's log.
     package struct Witnessing: Codable, Sendable, Equatable {
         /// Witnesses that cosigned the custody log within the last day.

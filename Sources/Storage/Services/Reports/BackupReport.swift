@@ -57,6 +57,14 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var held: [SnapshotReport]?
     /// The snapshots that `forgotten` counts.
     package var forgottenSnapshots: [SnapshotReport]?
+    /// The own stores after the backup; nil if there are none.
+    package var stores: [StoreStatus]?
+    /// The node has no peers, so `quorum` and `fewestReplicas` count its stores; nil otherwise.
+    package var isAlone: Bool?
+    /// The node has peers, but they alone could not give the snapshot back; nil otherwise.
+    package var isOnlyInStores: Bool?
+    /// Why the peers got nothing, or only a part, while own stores went on.
+    package var peerProblem: String?
 }
 
 extension BackupReport {
@@ -71,9 +79,16 @@ extension BackupReport {
             quorum: settings.places, isInPieces: settings.pieces != nil,
             fewestReplicas: result.placement.fewest ?? settings.places, replicasConfirmed: result.placement.replicas,
             chunksBelowQuorum: result.chunksBelowQuorum, headCopies: result.headCopies,
-            headQuorum: settings.copies,
+            headQuorum: settings.headQuorum,
             isProtected: result.isProtected, unproved: summary.replicas.unproved, seconds: took.inSeconds)
         spareHolders = result.outlook.spareHolders
+        peerProblem = result.placement.peerProblem
+        if result.outlook.isOnlyInStores { isOnlyInStores = true }
+        if settings.isAlone {
+            (isAlone, isInPieces) = (true, false)
+            quorum = result.outlook.completeStores.count
+            fewestReplicas = quorum
+        }
         shrunk = min(result.snapshot.notes.shrinkMarks.count, progress.problems - result.snapshot.problems)
         let found = result.warnings.filter(\.cause.isProblemOfBackup).map {
             SourceProblem($0, base: result.snapshot.base)

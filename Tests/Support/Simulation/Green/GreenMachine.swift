@@ -51,9 +51,12 @@ struct GreenMachine: Sendable {
     private(set) var services: NodeServices
 
     /// - Parameter words: stands for the secret that the recovery words encode.
-    init(_ name: String, words: UInt8, disk: Disk, tree: InMemoryTree, sets: [BackupSet], on stage: GreenStage)
-        async throws
-    {
+    init(
+        _ name: String, words: UInt8, disk: Disk, tree: InMemoryTree, sets: [BackupSet], on stage: GreenStage,
+        isAlone: Bool = false
+    ) async throws {
+        var settings = stage.plan.settings
+        settings.isAlone = isAlone
         (self.name, self.disk, self.stage) = (name, disk, stage)
         try await disk.catalog.setQuorum(to: stage.plan.settings.quorum)
         let line = SimulatedLine(speed: 1_000_000, delay: .milliseconds(10))
@@ -66,7 +69,7 @@ struct GreenMachine: Sendable {
         if let linked { fabric = linked }
         let context = OwnerContext(
             keys: try Self.keys(words), catalog: disk.catalog, fabric: fabric, time: stage.clock,
-            entropy: stage.freshEntropy(), settings: stage.plan.settings, ownNode: disk.node, links: linked)
+            entropy: stage.freshEntropy(), settings: settings, ownNode: disk.node, links: linked)
         let sharing = SharingExtension()
         sharing.resume(disk.confirmations.withLock { $0 }) { saved in
             disk.confirmations.withLock { $0 = saved }

@@ -39,4 +39,13 @@ enum GreenMilestone: String, CaseIterable {
     case delegateRepaired = "a delegate restored full redundancy"
     case repairsLearnt = "the owner learnt of its delegate's copies"
     case tokenRevoked = "a revoked token made no copies"
+    case storeAlone = "own store: recovered from it alone"
+    case storeBehind = "own store: recovered from a disk that was away"
+    case storeOldPhrase = "own store: recovered with the phrase that it last saw"
+    case storePulled = "own store: pulled during a backup"
+    case storeLostPack = "own store: lost a pack"
+    case storePruned = "own store: released pruned chunks"
+    case storeSampled = "own store: a bucket was sampled within its limit"
+    case storeJoined = "own store: peers got the history of a node that was alone"
+    case storeGreen = "own store: healthy is green"
 }

@@ -173,6 +173,16 @@ extension MountedCatalog: ReplicaCatalog {
         try await look()
         return try await inner.replicasLostBySilence(on: node, after: chunk, limit: limit)
     }
+    func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError) -> [CatalogChunk] {
+        try await look()
+        return try await inner.chunks(lackingAt: store, numbered: numbers)
+    }
+
+    func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.setRole(role, of: store) }
+    }
+
     func nodes() async throws(CatalogError) -> [KnownNode] {
         try await look()
         return try await inner.nodes()

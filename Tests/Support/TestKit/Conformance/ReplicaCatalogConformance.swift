@@ -11,7 +11,8 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
     case drawingIsEven
     case expiringFirst, expiringPages, sawUpdatesNodes, nodesInOrder
     case silencesGrow, answersEndSilences, silentNodesAreGivenUp, lostBySilencePages
-    case recordsAddUp
+    case recordsAddUp, storesCountByRole
+
     case summaryOfNothing, summaryCounts, survivesReopen, concurrentRecordsAllArrive
 
     /// Checks this rule against a fresh catalog. Throws `ConformanceFailure`, or whatever the catalog throws.
@@ -35,6 +36,7 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
         case .expiringFirst, .expiringPages: try await checkExpiring(catalog)
         case .silencesGrow, .answersEndSilences, .silentNodesAreGivenUp, .lostBySilencePages:
             try await checkSilence(catalog)
+        case .storesCountByRole: try await checkStores(catalog)
         case .recordsAddUp: try await checkRecords(catalog)
         case .sawUpdatesNodes, .nodesInOrder: try await checkNodes(catalog)
         case .summaryOfNothing, .summaryCounts: try await checkSummary(catalog)

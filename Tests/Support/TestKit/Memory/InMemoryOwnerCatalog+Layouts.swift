@@ -42,6 +42,8 @@ extension InMemoryOwnerCatalog.State {
     fileprivate func layout(_ id: ChunkID) -> ChunkLayout? {
         guard let chunk = chunks[id] else { return nil }
         let copies = (pieces[id] ?? [id]).map { counting($0).map { ($0.node, $0.state) } }
-        return ChunkLayout(needed: chunk.pieces?.needed ?? 0, wanted: chunk.quorum, copies)
+        return ChunkLayout(
+            needed: chunk.pieces?.needed ?? 0, wanted: chunk.quorum, copies,
+            whole: counting(id).map { ($0.node, $0.state) })
     }
 }

@@ -51,7 +51,7 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
     }
 
     package func nextAudits() async throws(CatalogError) -> [NodeID: Timestamp] {
-        let all = state.withLock(\.allCounting)
+        let all = state.withLock { state in state.allCounting.filter { state.roles[$0.node] == nil } }
         return Dictionary(grouping: all, by: \.node).compactMapValues { $0.map(\.nextAudit).min() }
     }
 
@@ -113,7 +113,35 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
     }
 
     package func nodes() async throws(CatalogError) -> [KnownNode] {
-        state.withLock { $0.nodes.values.sorted { $0.id < $1.id } }
+        state.withLock { state in state.nodes.values.filter { state.roles[$0.id] == nil }.sorted { $0.id < $1.id } }
+    }
+
+    package func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError) {
+        state.withLock { state in
+            let id = store.id
+            if role != nil { Self.learn(store, &state) }
+            guard state.roles[id] != role else { return }
+            (state.roles[id], state.silences[id]) = (role, nil)
+            for chunk in state.replicas.keys where state.replicas[chunk]?[id] != nil {
+                state.replicas[chunk]?[id]?.leaseUntil = store.lastSeen.advanced(by: OwnStore.lease)
+                if role == nil { state.replicas[chunk]?[id] = nil }
+            }
+            guard role == nil else { return }
+            (state.nodes[id], state.headKeepers[id]) = (nil, nil)
+            state.releases = state.releases.filter { $0.key.node != id }
+        }
+    }
+
+    package func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError)
+        -> [CatalogChunk]
+    {
+        state.withLock { state in
+            let lacking = state.placed.filter { id in
+                let copy = state.replicas[id]?[store]?.state
+                return numbers.contains(state.place(id)) && copy != .valid && copy != .unproved
+            }
+            return lacking.sorted { state.place($0) < state.place($1) }.compactMap { state.current($0) }
+        }
     }
 
     package func saw(_ nodes: [KnownNode]) async throws(CatalogError) {
@@ -187,8 +215,8 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
             let incomplete = Set(
                 state.chunks.keys.filter { id in state.current(id).map { $0.liveReplicas < $0.quorum } ?? false })
             let replicas = state.replicas.values.flatMap(\.values)
-            summary.replicas = Self.counts(replicas, incomplete)
-            summary.byNode = state.nodes.values.sorted { $0.id < $1.id }.map { node in
+            summary.replicas = Self.counts(replicas.filter { state.roles[$0.node] == nil }, incomplete)
+            let all = state.nodes.values.sorted { $0.id < $1.id }.map { node in
                 let here = replicas.filter { $0.node == node.id }
                 let counting = here.filter(\.state.counts)
                 let bytes = counting.reduce(Int64(0)) { $0 + Int64(state.chunks[$1.chunk]?.sealedSize ?? 0) }
@@ -196,6 +224,12 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
                     node: node, replicas: Self.counts(here, incomplete), sealedBytes: bytes,
                     oldestProof: counting.map(\.provenAt).min(), silence: state.silences[node.id] ?? Silence(),
                     profile: state.profiles[node.id])
+            }
+            summary.byNode = all.filter { state.roles[$0.node.id] == nil }
+            summary.stores = all.compactMap { one in
+                guard let role = state.roles[one.node.id] else { return nil }
+                let wholes = replicas.count { $0.node == one.node.id && $0.state.counts && chunks[$0.chunk] != nil }
+                return StoreSummary(one, role: role, wholeChunks: wholes)
             }
             return summary
         }

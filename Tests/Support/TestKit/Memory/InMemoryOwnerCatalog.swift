@@ -25,6 +25,7 @@ package final class InMemoryOwnerCatalog: Sendable {
             return placedOnce.union(had).subtracting(accepted.filter { current($0)?.isThere == false })
         }
         var nodes: [NodeID: KnownNode] = [:]
+        var roles: [NodeID: StoreRole] = [:]
         var silences: [NodeID: Silence] = [:]
         var profiles: [NodeID: NodeProfile] = [:]
         var records: [Int: [NodeID: NodeRecord]] = [:]
@@ -69,7 +70,9 @@ package final class InMemoryOwnerCatalog: Sendable {
         /// The chunk with its count of live replicas.
         func current(_ id: ChunkID) -> CatalogChunk? {
             guard var chunk = chunks[id] else { return nil }
-            chunk.liveReplicas = pieces[id]?.count { !counting($0).isEmpty } ?? counting(id).count
+            func inQuorum(_ part: ChunkID) -> Int { counting(part).count { roles[$0.node] != .extra } }
+            chunk.liveReplicas = pieces[id]?.count { inQuorum($0) > 0 } ?? inQuorum(id)
+            chunk.storeCopies = chunk.piece == nil ? counting(id).count { roles[$0.node] != nil } : 0
             return chunk
         }
 
@@ -315,7 +318,7 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
 
     package func headKeepers() async throws(CatalogError) -> Set<NodeID> {
         state.withLock { state in
-            let counting = Set(state.allCounting.map(\.node))
+            let counting = Set(state.allCounting.map(\.node)).filter { state.roles[$0] != .extra }
             return Set(state.headKeepers.filter { $0.value == state.head?.sequence }.keys).intersection(counting)
         }
     }

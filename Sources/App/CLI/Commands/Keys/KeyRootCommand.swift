@@ -21,12 +21,24 @@ struct KeyRootCommand: Command {
             }
         }
         let vaults = try await session.perform(VaultsRequest()).map(\.name)
-        let gaps = try await session.perform(StatusRequest()).machine.recoveryGaps ?? []
+        let status = try await session.perform(StatusRequest())
+        let gaps = status.machine.recoveryGaps ?? []
+        let waiting = (status.owner?.stores ?? []).filter(\.needsOldPhrase).map(\.name)
+        let isAlone = status.owner?.isAlone == true
+        guard waiting.isEmpty else {
+            return session.output.text(
+                """
+                The new recovery phrase is active, but \(Wording.subject(waiting)) still under the old one.
+                Start the node, plug in and mount every disk, and keep the old phrase until `quloud status` stops
+                warning about it.
+
+                """)
+        }
         let needsOldWords = gaps.contains { $0.kind == .brokerKey }
         session.output.text(
             needsOldWords
                 ? Self.brokerKeyWarning
-                : Self.outcome(copies: copies, quorum: configuration.owner.quorum, vaults: vaults))
+                : Self.outcome(copies: copies, quorum: isAlone ? 0 : configuration.owner.quorum, vaults: vaults))
     }
 
     private static let brokerKeyWarning = """
@@ -50,7 +62,7 @@ struct KeyRootCommand: Command {
         }
         let commands = vaults.map { "quloud key rotate \(Wording.argument(RawText($0).text)) --reseal\n" }.joined()
         return """
-            The new recovery phrase is active, and its catalog head is stored on \(HumanText.count(copies, "peer")).
+            The new recovery phrase is active, and its catalog head is stored \(quorum == 0 ? "in every store" : "on " + HumanText.count(copies, "peer")).
             Destroy the old phrase. Anyone who has it can still read your existing backups. To prevent that,
             start the node and run:
             \(commands)quloud prune

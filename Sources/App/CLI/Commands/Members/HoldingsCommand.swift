@@ -13,6 +13,8 @@ enum HoldingsCommand {
             Usage: quloud holdings [options]
                    quloud holdings extend MEMBER [--for TIME]
                    quloud holdings unlock MEMBER
+                   quloud holdings export MEMBER FOLDER
+
 
             Shows how many encrypted chunks the running node stores for its peers, since when and until when,
             how often they were requested, and how much space is left. Data whose lease has expired is kept
@@ -23,6 +25,8 @@ enum HoldingsCommand {
             unlock      empty the member's trash and lift its deletion lock on this node for a day, so that
                         the member can free space immediately with `quloud prune --unfinished`. The lock
                         protects against ransomware, so first confirm by phone that the owner wants this
+              export      write a member's data to a disk, which is faster than your uplink after a fire. The
+                          disk gets nobody else's data, and not this node's key. Run it again to resume
 
             Options:
               --for TIME          extend: how long from now to keep the data, at most 400d (default: 365d)
@@ -30,6 +34,7 @@ enum HoldingsCommand {
             Examples:
               quloud holdings
               quloud holdings extend garden --for 180d
+              quloud holdings export garden /mnt/usb
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION")
@@ -43,6 +48,8 @@ enum HoldingsCommand {
             return OperationCommand(request, outcome: { $0.text(.current) })
         case "unlock":
             return OperationCommand(UnlockRequest(try arguments.next("MEMBER")), outcome: { $0.text(.current) })
+        case "export":
+            return HandBackCommand(member: try arguments.next("MEMBER"), folder: try arguments.nextPath("FOLDER"))
         default: throw arguments.unknown(action: action)
         }
     }

@@ -22,8 +22,9 @@ struct StatusCommand: Command {
               --watch             keep showing the status and running work until Ctrl-C; if the output is not
                                   a terminal, print a line for each change
               --if-lost NAME      list the files that could not be restored if NAME were lost. Checks the
-                                  newest snapshots. NAME is a peer, "this-machine", or "this-site" (this
-                                  machine and all peers with the same [node] label)
+                                  newest snapshots. NAME is a peer, an own store, "this-machine",
+                                  "this-site" (this machine, its stores on site, and all peers with the same
+                                  [node] label), or "break-in" (all that an intruder here could erase)
 
             Exits with status 0 if all is well, 3 if something needs attention or --if-lost finds files, and 4
             if data is lost.

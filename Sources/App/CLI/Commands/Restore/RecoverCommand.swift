@@ -38,6 +38,9 @@ struct RecoverCommand: Command {
     var login = BrokerLogin()
     var oldWordsFile: String?
     var rescuers: [HostAndPort] = []
+    /// Disks and buckets.
+    var places: [String] = []
+    var storeOptions = StoreOptions()
 
     /// What was given, for the configuration.
     var overrides: [ConfigurationOverride] {
@@ -61,11 +64,11 @@ struct RecoverCommand: Command {
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
             Option("from", value: "ADDRESS", isRepeatable: true),
-        ] + BrokerLogin.options,
+        ] + BrokerLogin.options + StoreOptions.source,
         help: """
             Usage: quloud recover [options]
 
-            Rebuilds your keys and catalog from the data on your peers, and writes your backup sets,
+            Rebuilds your keys and catalog from an own store or your peers, and writes your backup sets,
             notifications and other settings back to the configuration. You can then list and restore
             snapshots as before. The data directory must be empty, or contain an older catalog of the same
             owner, which is moved aside.
@@ -79,6 +82,10 @@ struct RecoverCommand: Command {
               --broker ADDRESS    nats://HOST:PORT or tls://HOST:PORT (default: as configured)
               --listen ADDRESS    address for the new broker if the lost machine was the broker host; for
                                   example 0.0.0.0:4222. The other members reconnect automatically
+              --from PLACE        recover from the own store in a folder such as /mnt/usb or a bucket such as
+                                  s3://backups/nas, or from a disk that a friend handed back. Nothing is
+                                  written there. Can be repeated
+            \(StoreOptions.sourceHelp)
               --from ADDRESS      recover directly from a friend's node at HOST or HOST:PORT, without the
                                   broker. The friend must run `quloud friends admit`. Can be repeated
               --old-words-file FILE
@@ -99,6 +106,8 @@ struct RecoverCommand: Command {
             \(BrokerLogin.help)
 
             Examples:
+              quloud recover --from /mnt/usb
+              quloud recover --from s3://backups/nas --endpoint https://s3.example --credentials key.txt
               quloud recover --listen 0.0.0.0:4222
               quloud recover --broker tls://nas.example:4222 --user quloud --password-file broker.password
               quloud recover --from garden.example
@@ -122,10 +131,17 @@ struct RecoverCommand: Command {
         command.listen = try arguments.setting("listen", for: "broker.listen")
         (command.isReadOnly, command.wait) = (arguments.flag("read-only"), wait)
         command.oldWordsFile = arguments.value("old-words-file")
-        command.rescuers = try arguments.values("from").map { value throws(UsageError) in
+        command.places = arguments.values("from").map(\.text).filter(StoreOptions.isPlace)
+        command.storeOptions = try StoreOptions(arguments, isOwn: false)
+        if !command.places.contains(where: { StoreSite($0).isBucket }), !command.storeOptions.isEmpty {
+            throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
+        }
+        let addresses = arguments.values("from").filter { !StoreOptions.isPlace($0.text) }
+        command.rescuers = try addresses.map { value throws(UsageError) in
             guard let address = HostAndPort(value.text, defaultPort: HostAndPort.linkPort) else {
                 throw UsageError(
-                    "--from: \(value) is not an address", hint: "use a value such as garden.example or 192.0.2.7:4223")
+                    "--from: \(value) is not an address",
+                    hint: "use a value such as garden.example, 192.0.2.7:4223 or /mnt/usb")
             }
             return address
         }
@@ -168,9 +184,11 @@ extension RecoverCommand {
         let oldWords = try await BlockingPool(label: "quloud.words", width: 1).run {
             try oldWordsFile.map { try WordsInput.read(Words(file: $0), session) }
         }
+        let stores = try places.map { try storeOptions.source(at: $0, session) }
         let report = try await session.watching { reporter in
             try await QuloudNode.recover(
-                words: words, oldWords: oldWords, request, from: rescuers, configuration: node.configuration,
+                words: words, oldWords: oldWords, request, from: rescuers, stores: stores,
+                configuration: node.configuration,
                 overriding: overrides,
                 configurationFile: node.file, logger: reporter.logger()
             ) { reporter.show($0) }
@@ -184,6 +202,13 @@ extension RecoverCommand {
             session.output.note(
                 "this machine can restore but not back up until it has a broker: run `quloud join`, or "
                     + "`quloud recover --listen` if it replaces the broker host")
+        }
+        if !stores.isEmpty, rescuers.isEmpty, node.configuration.fabric.broker == .embedded,
+            !node.configuration.runsSharedBroker
+        {
+            session.output.note(
+                "if the lost machine had peers, run `quloud join` next, or `quloud recover --listen` if it was the "
+                    + "broker host; `quloud stores` shows where new backups go")
         }
         if !isReadOnly, node.configuration.backups.isEmpty, report.settings?.sets.isEmpty != false {
             session.output.note(

@@ -1,4 +1,6 @@
+import QuloudConfiguration
 import QuloudCore
+import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 
@@ -14,6 +16,9 @@ struct RestoreCommand: Command {
     var excludes: [RawText] = []
     var isDry = false
     var mapsOwners = false
+    /// One more disk or bucket to read from.
+    var place: String?
+    var storeOptions = StoreOptions()
 
     static let definition = CommandDefinition(
         name: "restore", summary: "restore files from a snapshot",
@@ -21,8 +26,8 @@ struct RestoreCommand: Command {
             Option("to", letter: "t", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
             Option("include", letter: "i", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
-            Option("dry-run", letter: "n"), Option("owners", value: "HOW"),
-        ],
+            Option("dry-run", letter: "n"), Option("owners", value: "HOW"), Option("from", value: "PLACE"),
+        ] + StoreOptions.source,
         help: """
             Usage: quloud restore SNAPSHOT [PATH...] --to DIR [options]
                    quloud restore --all --to DIR [options]
@@ -48,6 +53,9 @@ struct RestoreCommand: Command {
               --owners HOW        "numbers" (default) keeps the saved user and group ids; "names" uses the
                                   ids that the saved names have on this machine
               --dry-run, -n       only show what would be restored; -v lists each entry
+              --from PLACE        read first from a disk that a friend handed back, or from any own store
+                                  that is not configured; what it lacks comes from the usual places
+            \(StoreOptions.sourceHelp)
 
             Examples:
               quloud restore latest --to /srv/restored
@@ -60,6 +68,11 @@ struct RestoreCommand: Command {
         guard ["numbers", "names"].contains(owners) else {
             throw UsageError("--owners must be \"numbers\" or \"names\"", hint: arguments.helpHint)
         }
+        try arguments.refuseBoth("from", "dry-run")
+        let (place, storeOptions) = (arguments.value("from"), try StoreOptions(arguments, isOwn: false))
+        if !StoreSite(place ?? "").isBucket, !storeOptions.isEmpty {
+            throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
+        }
         if arguments.flag("all") {
             try arguments.refuse(["include", "exclude", "dry-run"], with: "--all")
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
@@ -67,14 +80,16 @@ struct RestoreCommand: Command {
             }
             return RestoreCommand(
                 snapshot: .latest, to: try arguments.required("to", called: "DIR"),
-                overwrite: arguments.flag("overwrite"), isAll: true, mapsOwners: owners == "names")
+                overwrite: arguments.flag("overwrite"), isAll: true, mapsOwners: owners == "names", place: place,
+                storeOptions: storeOptions)
         }
         let snapshot = SnapshotSelector(try arguments.next("SNAPSHOT"))
         let paths = try arguments.paths("PATH")
         return RestoreCommand(
             snapshot: snapshot, paths: paths, to: try arguments.required("to", called: "DIR"),
             overwrite: arguments.flag("overwrite"), includes: arguments.values("include"),
-            excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), mapsOwners: owners == "names")
+            excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), mapsOwners: owners == "names",
+            place: place, storeOptions: storeOptions)
     }
 }
 
@@ -93,11 +108,24 @@ extension RestoreCommand {
         if isDry { return try await preview(selection, session) }
         let report =
             if includes.isEmpty, excludes.isEmpty {
-                try await session.performWithRightsOfRoot(request)
+                try await perform(request, session)
             } else {
-                try await session.performWithRightsOfRoot(FilteredRestoreRequest(selection))
+                try await perform(FilteredRestoreRequest(selection), session)
             }
         try session.conclude(report, text: report.text(.current), report.shortfall)
+    }
+
+    private func perform<Wanted: Operation>(_ operation: Wanted, _ session: Session) async throws -> Wanted.Report {
+        guard let place else { return try await session.performWithRightsOfRoot(operation) }
+        let (source, configuration) = (
+            try storeOptions.source(at: place, session), try session.existingNode().configuration
+        )
+        return try await session.watching { reporter in
+            await QuloudNode.awaitOwnBroker(configuration)
+            return try await QuloudNode.perform(
+                operation, reading: source, configuration: configuration, logger: reporter.logger()
+            ) { reporter.show($0) }
+        }
     }
 
     private func preview(_ selection: RestoreSelection, _ session: Session) async throws {

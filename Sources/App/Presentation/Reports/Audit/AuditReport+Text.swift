@@ -5,7 +5,7 @@ extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
         guard challenged > 0 || !silent.isEmpty || !slow.isEmpty || !unaskedHolders.isEmpty else {
-            return "no copies to audit"
+            return (storeLines.isEmpty ? ["no copies to audit"] : storeLines).joined(separator: "\n")
         }
         // An older daemon does not report it.
         let compared = byChunkProof ?? max(0, challenged - bySums)
@@ -30,8 +30,34 @@ extension AuditReport {
                 + "\(HumanText.percent($0.share)); the running node will continue it"
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
-        lines += unaskedHolders.map(\.text)
+        lines += unaskedHolders.map(\.text) + storeLines
         return lines.joined(separator: "\n") + "\n" + findings
+    }
+
+    /// What the counts leave out.
+    private var storeLines: [String] {
+        (stores ?? []).compactMap { store in
+            let name = SafeText.line(store.name)
+            guard store.state == .attached else { return "store \(name) was not checked: it is not available" }
+            guard listedStores?.contains(store.name) == true else { return nil }
+            let found =
+                store.lackingChunks == 0
+                ? "nothing is missing" : "it lacks \(HumanText.count(store.lackingChunks, "chunk"))"
+            return
+                "store \(name) was listed, and \(found); `quloud audit --node \(Wording.argument(name))` downloads and verifies all of it"
+        }
+    }
+
+    private var storeShortfall: Failure? {
+        guard let stores else { return nil }
+        if let failed = stores.filter({ $0.state == .failed }).shortfall { return failed }
+        if let thin = stores.first(where: { $0.state == .attached && $0.lackingChunks > 0 && !$0.isCurrent }) {
+            return Failure(
+                .partly, "store \(thin.name) lacks \(HumanText.count(thin.lackingChunks, "chunk"))",
+                hint: "run `quloud heal` to write them")
+        }
+        guard challenged == 0, !stores.contains(where: { $0.state == .attached }) else { return nil }
+        return Failure(.partly, "nothing was checked", hint: "plug in and mount a disk")
     }
 
     private var findings: String {
@@ -83,7 +109,7 @@ extension AuditReport {
                 .partly, "\(HumanText.count(undecided, "copy was", "copies were")) not proved",
                 hint: "run `quloud status` to see which peers postponed their proofs, then run `quloud audit` again")
         }
-        guard !slow.isEmpty else { return nil }
+        guard !slow.isEmpty else { return storeShortfall }
         return Failure(
             .partly, "\(HumanText.count(slow.count, "peer")) did not finish the audit",
             hint: "leave the node running to finish it; `quloud status` shows the progress")

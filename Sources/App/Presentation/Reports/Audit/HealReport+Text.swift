@@ -3,6 +3,14 @@ import QuloudServices
 
 extension HealReport {
     package var text: String {
+        guard let stores else { return peerText }
+        let own = "wrote \(HumanText.count(storeCopies ?? 0, "chunk")) to own stores: \(stores.outcome)"
+        let isQuiet = chunks + replicasPlaced + moved + unmoved == 0 && offlineHolders?.isEmpty != false
+        let lost = isQuiet ? lostPaths.map { "no copy found: \(SafeText.line($0))" } : [peerText]
+        return (lost + [own]).joined(separator: "\n")
+    }
+
+    private var peerText: String {
         let moves =
             moved + unmoved == 0
             ? nil
@@ -54,7 +62,7 @@ extension HealReport {
     /// What is still not as it should be; nil when all is.
     package var shortfall: Failure? {
         let isLoss = !unrecoverable.isEmpty && !isAccepted
-        guard stillBelow > 0 || isLoss else { return outage }
+        guard stillBelow > 0 || isLoss else { return stores?.shortfall ?? outage }
         var messages: [String] = []
         if isLoss {
             let paths = lostPaths.isEmpty ? "" : " (\(HumanText.count(lostPaths.count, "path")) affected)"

@@ -20,8 +20,11 @@ extension BackupReport {
             "chunks",
             "\(HumanText.number(newChunks)) new (\(HumanText.bytes(Int(newSealedBytes))) encrypted), "
                 + "\(HumanText.number(knownChunks)) already stored")
-        facts.add("stored", holders)
-        facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
+        if isAlone != true {
+            facts.add("stored", holders)
+            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
+        }
+        if let stores { facts.add("stores", stores.outcome) }
         if forgotten > 0 {
             let gone = forgottenSnapshots.map {
                 ": " + Wording.enumeration($0.map { "\(shortID($0.id)) of \(time.date($0.createdAt))" })
@@ -62,6 +65,12 @@ extension BackupReport {
 
     /// Why the backup is not whole; nil when it is.
     package var shortfall: Failure? {
+        guard let ofStores = stores?.shortfall else { return ownShortfall }
+        guard let own = ownShortfall else { return ofStores }
+        return Failure(.partly, own.messages + ofStores.messages, hint: isAlone == true ? ofStores.hint : own.hint)
+    }
+
+    private var ownShortfall: Failure? {
         let failed = commands.filter(\.hasFailed)
         guard problems > 0 || !isProtected || !failed.isEmpty else { return nil }
         var messages: [String] = []
@@ -98,6 +107,14 @@ extension BackupReport {
     private var unprotected: (message: String, hint: String) {
         let offline = offlineHolders ?? []
         let repair = "run `quloud heal` or leave the node running to upload the rest; `quloud status` lists the peers"
+        if isAlone == true {
+            return ("no store has all of the snapshot", "run `quloud stores` to see what to do")
+        }
+        if let peerProblem {
+            return (
+                "the snapshot is only in own stores: \(peerProblem)", "the running node uploads it once peers are back"
+            )
+        }
         if let broken = unusableHolders?.first {
             let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few usable copies"
             let cause = HumanText.offline(offline, unusable: unusableHolders)

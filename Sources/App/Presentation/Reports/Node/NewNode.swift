@@ -31,6 +31,9 @@ package struct NewNode: Encodable, Sendable {
         var next = Facts()
         next.add(
             "  \(start ?? "quloud status")", start == nil ? "check the node, which starts by itself" : "start the node")
+        if words != nil, host == nil {
+            next.add("  quloud stores add NAME FOLDER\(flag)", "use a disk, or invite a friend")
+        }
         if words != nil { next.add("  quloud sets add NAME FOLDER\(flag)", "back up a folder every day") }
         let welcome = host.map { "joined \(SafeText.line($0)), which runs the broker\n\n" } ?? ""
         return welcome + facts.text + (words == nil ? "" : "\n" + advice + "\n" + recovery.text) + "\nNext:\n"

@@ -15,6 +15,7 @@ extension StatusReport {
             if let recoverability = owner.recoverability, !recoverability.backups.isEmpty {
                 parts.append(recoverability.table(time, isUnchecked: owner.isUnchecked == true))
             }
+            if let stores = owner.stores { parts.append(stores.table(time)) }
             if !owner.holders.isEmpty { parts.append(owner.holderTable(time)) }
             if let tokens = owner.repairTokens { parts.append(tokens.text(time)) }
         }
@@ -51,7 +52,7 @@ extension OwnerStatus {
             facts.add("partial", "snapshot \(shortID(partial.id)) with \(size), \(time.relative(partial.createdAt))")
         }
         facts.add("chunks", "\(HumanText.number(chunks)) (\(HumanText.bytes(Int(sealedBytes))) encrypted)")
-        if snapshots > 0 {
+        if snapshots > 0, isAlone != true {
             facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
         }
         if let end = recoverability?.keptUntil {
@@ -62,11 +63,13 @@ extension OwnerStatus {
             facts.add(
                 "witnesses", "\(HumanText.count(witnessing.witnesses, "peer")) cosigned the custody log (\(entries))")
         }
-        facts.add(
-            "copies",
-            "\(HumanText.number(valid)) valid, \(HumanText.number(unproved)) unproved, "
-                + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost, "
-                + "\(HumanText.number(pending)) pending")
+        if isAlone != true {
+            facts.add(
+                "copies",
+                "\(HumanText.number(valid)) valid, \(HumanText.number(unproved)) unproved, "
+                    + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost, "
+                    + "\(HumanText.number(pending)) pending")
+        }
         facts.add("last audit", lastAudit.map { $0.text(time) } ?? "never")
         let proving = holders.compactMap { holder in
             holder.proving.map { "\(nodeText(holder.node, holder.name)) \($0.text)" }
@@ -89,6 +92,7 @@ extension OwnerStatus {
             facts.add("databases", "\(sound) restored and checked, last drill \(time.relative(databases.lastAt))")
         }
         for work in work { facts.add("in progress", work.line) }
+        guard isAlone != true else { return facts }
         facts.add("next audit", nextAudit.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "not scheduled")
         if let coverage { facts.add("coverage", coverage.text) }
         return facts

@@ -62,7 +62,8 @@ extension RestoredSettings {
             items.isEmpty ? [] : ["\(title): \(items.joined(separator: ", "))"]
         }
         let restored =
-            listed("  backup sets", sets) + listed("  notifications", notifications) + keys.map { "  \($0)" }
+            listed("  backup sets", sets) + listed("  notifications", notifications) + listed("  stores", stores ?? [])
+            + keys.map { "  \($0)" }
         var lines = restored.isEmpty ? [] : ["settings restored into \(file):"] + restored
         if !commands.isEmpty {
             lines +=

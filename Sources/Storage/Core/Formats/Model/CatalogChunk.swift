@@ -44,6 +44,8 @@ package struct CatalogChunk: Sendable, Equatable {
     package var quorum: Int
     /// Replicas that count, see `ReplicaState.counts`, or pieces with one.
     package var liveReplicas: Int
+    /// Own stores with a copy that counts. Those that count towards the quorum are among `liveReplicas` too.
+    package var storeCopies = 0
     /// `nil` where each replica is all of it.
     package var pieces: PieceCounts?
     /// What it is a piece of.
@@ -53,7 +55,7 @@ package struct CatalogChunk: Sendable, Equatable {
     package var successor: ChunkID?
 
     /// Nodes that can be counted on have enough to bring it back.
-    package var isThere: Bool { spareNow >= 0 }
+    package var isThere: Bool { spareNow >= 0 || storeCopies > 0 }
     /// So many of its nodes may be lost as it lies now.
     package var spareNow: Int { liveReplicas - (pieces?.needed ?? 1) }
 

@@ -27,6 +27,9 @@ package struct KeyRing: Sendable {
     }
 
     private static let version: UInt8 = 1
+    /// Written only when there are stores, so that older releases can read every other ring.
+    private static let versionWithStores: UInt8 = 2
+    private static let storesMax = 1024
     package static let epochsMax = 4096
     /// Where backups go that name no vault.
     package static let usual = "default"
@@ -36,7 +39,14 @@ package struct KeyRing: Sendable {
     /// In order of id.
     package private(set) var epochs: [Epoch] = []
 
+    /// The secrets of own stores. They open a disk that was away while the recovery phrase changed.
+    package private(set) var stores: [NodeID: SecretBytes] = [:]
+
     package init() {}
+
+    package mutating func keep(_ secret: SecretBytes, of store: NodeID) {
+        if stores.count < Self.storesMax { stores[store] = secret }
+    }
 
     /// Of vaults, in order.
     package var names: [String] { Set(epochs.map(\.name)).subtracting([Self.nameless]).sorted() }
@@ -94,13 +104,14 @@ package struct KeyRing: Sendable {
     package func joined(with other: KeyRing) -> KeyRing {
         var joined = self
         for epoch in other.epochs { joined.add(epoch) }
+        for (store, secret) in other.stores { joined.keep(secret, of: store) }
         return joined
     }
 
     /// Holds secrets: to be sealed at once.
     package var encoded: [UInt8] {
         var writer = WireWriter(capacity: 8 + epochs.count * 192)
-        writer.put(Self.version)
+        writer.put(stores.isEmpty ? Self.version : Self.versionWithStores)
         writer.put(epochs.count, as: UInt16.self)
         for epoch in epochs {
             writer.put(epoch.id.value)
@@ -112,13 +123,18 @@ package struct KeyRing: Sendable {
                 secret.withUnsafeBytes { writer.put(raw: $0) }
             }
         }
+        if !stores.isEmpty { writer.put(stores.count, as: UInt16.self) }
+        for (store, secret) in stores.sorted(by: { $0.key < $1.key }) {
+            writer.put(store)
+            secret.withUnsafeBytes { writer.put(raw: $0) }
+        }
         return writer.bytes
     }
 
     init(encoded: [UInt8]) throws(WireError) {
         var reader = WireReader(encoded)
         let version = try reader.integer(UInt8.self)
-        guard version == Self.version else { throw .newerVersion(version) }
+        guard version == Self.version || version == Self.versionWithStores else { throw .newerVersion(version) }
         let count = Int(try reader.integer(UInt16.self))
         guard count <= Self.epochsMax else { throw .outOfRange("epochs") }
         for _ in 0..<count {
@@ -135,6 +151,19 @@ package struct KeyRing: Sendable {
                     ownership: SecretBytes(copying: try reader.raw(Ownership.secretCount)),
                     factors: SecretBytes(copying: try reader.raw(ProofFactors.seedCount))))
         }
+        if version == Self.versionWithStores { try readStores(from: &reader) }
         try reader.finish()
+    }
+
+    private mutating func readStores(from reader: inout WireReader) throws(WireError) {
+        let count = Int(try reader.integer(UInt16.self))
+        guard (1...Self.storesMax).contains(count) else { throw .outOfRange("stores") }
+        var last: NodeID?
+        for _ in 0..<count {
+            let store = try reader.id(NodeID.self)
+            if let last, last >= store { throw .outOfRange("order of stores") }
+            stores[store] = SecretBytes(copying: try reader.raw(NodeKeys.secretCount))
+            last = store
+        }
     }
 }

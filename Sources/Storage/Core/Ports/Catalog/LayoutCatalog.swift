@@ -18,19 +18,24 @@ package struct ChunkLayout: Hashable, Sendable {
     /// For each piece, or each replica of a whole chunk, the counting replicas that can supply it. In order, so that it does
     /// not matter which piece is where.
     package let copies: [[Copy]]
+    /// Of a chunk in pieces: the copies of all of it, which own stores have.
+    package let whole: [Copy]
 
     /// - Parameter replicas: of each piece, or one list for a whole chunk.
-    package init(needed: Int, wanted: Int, _ replicas: [[(NodeID, ReplicaState)]]) {
-        let counting = replicas.map { part in
+    package init(needed: Int, wanted: Int, _ replicas: [[(NodeID, ReplicaState)]], whole: [(NodeID, ReplicaState)] = [])
+    {
+        func sorted(_ part: [(NodeID, ReplicaState)]) -> [Copy] {
             part.filter(\.1.counts).map { Copy(node: $0, isSuspect: $1 != .valid && $1 != .unproved) }.sorted()
         }
+        let counting = replicas.map(sorted)
+        self.whole = needed > 0 ? sorted(whole) : []
         let copies = needed > 0 ? counting.filter { !$0.isEmpty } : counting.joined().map { [$0] }
         (self.needed, self.wanted, self.copies) = (needed, wanted, copies.sorted { $0.lexicographicallyPrecedes($1) })
     }
 
     package func write(to writer: inout WireWriter) {
         for number in [needed, wanted, copies.count] { writer.put(number, as: UInt16.self) }
-        for copy in copies {
+        for copy in copies + [whole] {
             writer.put(copy.count, as: UInt16.self)
             for replica in copy {
                 writer.put(replica.node)
@@ -43,13 +48,14 @@ package struct ChunkLayout: Hashable, Sendable {
         needed = Int(try reader.integer(UInt16.self))
         wanted = Int(try reader.integer(UInt16.self))
         var copies: [[Copy]] = []
-        for _ in 0..<(try reader.integer(UInt16.self)) {
+        for _ in 0...(try reader.integer(UInt16.self)) {
             var copy: [Copy] = []
             for _ in 0..<(try reader.integer(UInt16.self)) {
                 copy.append(Copy(node: try reader.id(), isSuspect: try reader.integer(UInt8.self) == 1))
             }
             copies.append(copy)
         }
+        whole = copies.removeLast()
         self.copies = copies
     }
 }

@@ -35,9 +35,32 @@ package struct CatalogSummary: Sendable, Equatable {
     package var chunksUnplaced = 0
     /// Replicas still missing to the quorum of every chunk below it.
     package var pendingReplicas = 0
+    /// These two are of peers only.
     package var replicas = ReplicaCounts()
     package var byNode: [NodeSummary] = []
+    package var stores: [StoreSummary] = []
     package init() {}
+}
+
+extension CatalogSummary {
+    /// How many chunks an own store has no sound copy of.
+    package func lacking(at store: NodeID) -> Int {
+        let held = stores.first { $0.holder.node.id == store }
+        return chunks - chunksUnplaced - (held?.wholeChunks ?? 0) + (held?.holder.replicas.suspect ?? 0)
+    }
+}
+
+package struct StoreSummary: Sendable, Equatable {
+    package let holder: NodeSummary
+    package let role: StoreRole
+    /// Its counting replicas that are not pieces.
+    package let wholeChunks: Int
+
+    package init(_ holder: NodeSummary, role: StoreRole, wholeChunks: Int) {
+        self.holder = holder
+        self.role = role
+        self.wholeChunks = wholeChunks
+    }
 }
 
 package struct NodeSummary: Sendable, Equatable {
@@ -110,9 +133,9 @@ package protocol ReplicaCatalog: Sendable {
     func replicas(of chunks: [ChunkID]) async throws(CatalogError) -> [ChunkID: [Replica]]
     /// Counting replicas on a node whose next audit is due by `moment`, the most overdue first.
     func replicasDue(by moment: Timestamp, on node: NodeID, limit: Int) async throws(CatalogError) -> [Replica]
-    /// When the next audit of a replica on each node is due; nodes without counting replicas are absent.
+    /// When the next audit of a replica on each peer is due; nodes without counting replicas are absent.
     func nextAudits() async throws(CatalogError) -> [NodeID: Timestamp]
-    /// Counting replicas in order of chunk, then node, after the given pair; of one node only, if given.
+    /// Counting replicas in order of chunk number, then node, after the given pair; of one node only, if given.
     func replicas(
         after position: (chunk: ChunkID, node: NodeID)?, on node: NodeID?, limit: Int
     ) async throws(CatalogError) -> [Replica]
@@ -129,7 +152,15 @@ package protocol ReplicaCatalog: Sendable {
     func replicasLostBySilence(
         on node: NodeID, after chunk: ChunkID?, limit: Int
     ) async throws(CatalogError) -> [Replica]
+    /// The peers, without own stores.
     func nodes() async throws(CatalogError) -> [KnownNode]
+
+    /// Makes a node an own store, or changes its role. Its replicas stay, and no longer expire. A nil role forgets the node,
+    /// with its replicas and releases.
+    func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError)
+
+    /// Those of the chunks with these numbers that were placed, and of which a store has no copy or a suspect one. No pieces.
+    func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError) -> [CatalogChunk]
     /// Inserts, or replaces by id; the time it was last seen never goes back.
     func saw(_ nodes: [KnownNode]) async throws(CatalogError)
     /// The silences of nodes, those that last only.

@@ -10,6 +10,15 @@ package struct HolderStates: Sendable, Equatable {
     package var onThisMachine: Set<NodeID> = []
     /// Whether a holder elsewhere could take copies.
     package var hasOffSiteHolder = false
+    /// Own stores. They are in the sets above too, but for `onThisMachine`.
+    package var stores: [NodeID: Store] = [:]
+
+    package struct Store: Sendable, Equatable {
+        let isCounted: Bool
+        let isAway: Bool
+        /// It is on one of the disks that it is to protect.
+        package let sharesDisk: Bool
+    }
 
     package init(_ summary: CatalogSummary, in context: OwnerContext) {
         let (now, retired) = (context.time.now, context.attendance.retired)
@@ -28,6 +37,12 @@ package struct HolderStates: Sendable, Equatable {
             } else if holder.replicas.counting > 0 || isRecent {
                 hasOffSiteHolder = true
             }
+        }
+        for store in context.stores.all {
+            stores[store.id] = Store(
+                isCounted: store.store.role == .counted, isAway: store.isAway, sharesDisk: store.record.sharesDisk)
+            if !store.isUsable(at: now) { offline.insert(store.id) }
+            if !store.isOffSite { atThisSite.insert(store.id) }
         }
     }
 

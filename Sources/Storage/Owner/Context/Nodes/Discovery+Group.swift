@@ -66,7 +66,7 @@ extension Discovery {
         return Set(answering.compactMap(\.self))
     }
 
-    private func ask(_ node: NodeID, missedAfter span: Duration?) async throws(FabricError) -> Announcement {
+    func ask(_ node: NodeID, missedAfter span: Duration?) async throws(FabricError) -> Announcement {
         // Longer than for a broadcast, because a node that is offline does not use this time up.
         try await context.peers.ask(node, .announce, timeout: patience * 4) {
             request($0, missedAfter: span)

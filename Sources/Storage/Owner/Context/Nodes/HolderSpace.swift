@@ -27,7 +27,7 @@ package final class HolderSpace: Sendable {
     /// A warning if `bytes` of new data would not fit at the redundancy of `settings`, unless they compress.
     package func warning(adding bytes: Int64, with settings: OwnerSettings) -> Note? {
         let free = holders.values.map { Double($0.freeBytes) }
-        guard bytes > 0, !free.isEmpty else { return nil }
+        guard bytes > 0, !free.isEmpty, !settings.isAlone else { return nil }
         let places = Double(min(settings.pieces?.total ?? settings.copies, free.count))
         // No holder takes more than one copy, or one piece, of a chunk.
         let share = Double(bytes) / Double(settings.pieces?.needed ?? 1)

@@ -11,6 +11,7 @@ struct StoreCheck: Sendable {
     /// - Parameter audited: holders whose copies were all audited just now, so that a loss is known exactly.
     @discardableResult
     func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = []) async throws(CatalogError) -> Set<NodeID> {
+        let nodes = nodes.filter(context.stores.isPeer)
         let known = try await context.profiles()
         let answers = await Greeting(context).ask(nodes.filter { known[$0]?.has(.storeState) == true }.sorted())
         try await record(answers.filter { $0.value.worksWith(.own) }, audited: audited)
@@ -55,6 +56,7 @@ struct StoreCheck: Sendable {
 
 extension OwnerContext {
     func profiles() async throws(CatalogError) -> [NodeID: NodeProfile] {
-        try await catalog.summary().byNode.reduce(into: [:]) { $0[$1.node.id] = $1.profile }
+        let own = Dictionary(uniqueKeysWithValues: stores.ids.map { ($0, NodeProfile.own) })
+        return try await catalog.summary().byNode.reduce(into: own) { $0[$1.node.id] = $1.profile }
     }
 }

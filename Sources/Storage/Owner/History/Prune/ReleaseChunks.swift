@@ -33,11 +33,20 @@ package struct ReleaseChunks: Sendable {
     /// - Throws: `HistoryError`, `CatalogError`, `FabricError` when the broker is away for good.
     package func run(at nodes: Set<NodeID>? = nil) async throws -> Releases {
         try await context.catalog.dropReleases(endedBefore: context.clock.now)
-        let pending = try await context.catalog.pendingReleases().keys.filter { nodes?.contains($0) ?? true }
+        let waiting = try await storesWithOlderHeads()
+        let pending = try await context.catalog.pendingReleases().keys.filter {
+            nodes?.contains($0) ?? true && !waiting.contains($0)
+        }
         guard !pending.isEmpty else { return Releases() }
         try await HistoryGuard(context).check()
         let byNode = try await pending.sorted().concurrently { try await release(at: $0) }
         return byNode.reduce(into: Releases()) { $0.add($1) }
+    }
+
+    /// Their own heads still lead to what is released, and nothing else may be left to recover from.
+    private func storesWithOlderHeads() async throws(CatalogError) -> Set<NodeID> {
+        let current = try await context.storesWithNewestHead()
+        return context.stores.ids.subtracting(current.intersection(context.stores.writable.map(\.id)))
     }
 
     private func release(at node: NodeID) async throws -> Releases {

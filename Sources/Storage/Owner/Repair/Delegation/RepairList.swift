@@ -51,14 +51,16 @@ struct RepairList: Sendable {
         let chunks = ids.flatMap { pieces[$0] ?? [whole[$0]].compactMap(\.self) }
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
         return chunks.compactMap { chunk in
-            let holders = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
+            let all = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
+            let holders = all.filter(context.stores.isPeer)
+            let wanted = max(1, chunk.quorum - all.count(where: context.stores.countsTowardsQuorum) + holders.count)
             let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []
             guard !holders.isEmpty || siblings.contains(where: \.isThere) else { return nil }
             // Ending a share relies on the owner knowing every copy of the share's own chunks.
             let mayCopy = (chunk.piece == nil || rebuildsPieces) && !shares.contains(chunk.epoch)
             let limit = RepairPage.holdersMax
             return Row(
-                chunk: chunk, holders: Array(holders.prefix(limit)), copies: mayCopy ? min(chunk.quorum, limit) : 0)
+                chunk: chunk, holders: Array(holders.prefix(limit)), copies: mayCopy ? min(wanted, limit) : 0)
         }
     }
 

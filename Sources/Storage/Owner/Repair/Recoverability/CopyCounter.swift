@@ -35,7 +35,7 @@ package struct CopyCounter: Sendable {
     /// The catalog head, the snapshot list and the custody log: where a recovery begins.
     package func historyCensus() async throws -> CopyCensus {
         var census = try await census(of: try await context.historyChunks())
-        let keepers = try await context.catalog.headKeepers()
+        let keepers = try await context.catalog.headKeepers().union(context.storesWithNewestHead())
         census[CopyCount(headKeepers: keepers, wanted: context.settings.historyCopies, holders), default: 0] += 0
         return census
     }
@@ -57,7 +57,9 @@ package struct CopyCounter: Sendable {
         guard let chunk else { return CopyCount() }
         let parts = chunk.pieces == nil ? [chunk] : pieces
         let copies = parts.map { replicas[$0.id, default: []].map { ($0.node, $0.state) } }
-        return CopyCount(ChunkLayout(needed: chunk.pieces?.needed ?? 0, wanted: chunk.quorum, copies), holders)
+        let whole = replicas[chunk.id, default: []].map { ($0.node, $0.state) }
+        return CopyCount(
+            ChunkLayout(needed: chunk.pieces?.needed ?? 0, wanted: chunk.quorum, copies, whole: whole), holders)
     }
 }
 

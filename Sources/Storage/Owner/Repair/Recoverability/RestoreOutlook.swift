@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// Whether some data could be restored, now and after a disaster. Everything that calls data safe derives from this.
 package struct RestoreOutlook: Sendable, Equatable {
     /// Observations only. Settings say what is wanted, never what is there.
@@ -29,6 +31,12 @@ package struct RestoreOutlook: Sendable, Equatable {
     package let needsOffSiteCopies: Bool
     /// Some chunk could not reach the wanted redundancy even with all the copies that the catalog wants of it.
     package let isTooWeak: Bool
+    /// The own stores that have all of the content.
+    package let completeStores: Set<NodeID>
+    /// It can be restored only after a disk has been plugged in.
+    package let needsDisk: Bool
+    /// The node has a network, and yet its peers alone could not give it back.
+    package let isOnlyInStores: Bool
     /// Every chunk is as redundant as `settings` ask, on holders that answer.
     package let isProtected: Bool
 
@@ -36,20 +44,29 @@ package struct RestoreOutlook: Sendable, Equatable {
         let all = facts.content.merging(facts.index, uniquingKeysWith: +)
         func bytes(where isMeant: (CopyCount) -> Bool) -> Int64 { all.filter { isMeant($0.key) }.values.reduce(0, +) }
         func isSiteOnly(_ count: CopyCount) -> Bool {
-            count.stored >= count.needed && count.storedOffSite < count.needed
+            count.storedSpare >= 0 && count.storedOffSite < count.needed && count.stores.storedOffSite == 0
         }
         isRestorable = facts.content.keys.allSatisfy(\.isRestorable)
-        survivesMachineLoss = !all.isEmpty && all.keys.allSatisfy { $0.online - $0.boundToMachine >= $0.needed }
-        survivesSiteLoss = all.keys.allSatisfy { $0.onlineOffSite - $0.boundOffSite >= $0.needed }
-        spareHolders = all.keys.map { $0.online - $0.needed }.min() ?? -1
-        storedSpareHolders = all.keys.map { $0.stored - $0.needed }.min() ?? -1
-        lostBytes = bytes { $0.stored < $0.needed }
-        siteOnlyBytes = bytes(where: isSiteOnly)
-        needsOffSiteCopies = facts.hasOffSiteHolder && all.keys.contains(where: isSiteOnly)
-        isTooWeak = all.keys.contains { max($0.wanted, $0.stored) - $0.needed < settings.spare }
-        let isComplete = all.keys.allSatisfy {
-            $0.online >= min($0.wanted, $0.isInPieces ? settings.places : settings.copies)
+        survivesMachineLoss =
+            !all.isEmpty && all.keys.allSatisfy { $0.online - $0.boundToMachine >= $0.needed || $0.stores.apart > 0 }
+        survivesSiteLoss = all.keys.allSatisfy {
+            $0.onlineOffSite - $0.boundOffSite >= $0.needed || $0.stores.offSite > 0
         }
-        isProtected = isComplete && spareHolders >= settings.spare && !facts.hasExpiredLeases && !needsOffSiteCopies
+        spareHolders = all.keys.map(\.spare).min() ?? -1
+        storedSpareHolders = all.keys.map(\.storedSpare).min() ?? -1
+        lostBytes = bytes { $0.storedSpare < 0 }
+        siteOnlyBytes = bytes(where: isSiteOnly)
+        needsOffSiteCopies = !settings.isAlone && facts.hasOffSiteHolder && all.keys.contains(where: isSiteOnly)
+        isTooWeak = !settings.isAlone && all.keys.contains { max($0.wanted, $0.stored) - $0.needed < settings.spare }
+        let sound = (facts.content.isEmpty ? all : facts.content).keys.map(\.stores.sound)
+        completeStores = sound.reduce(sound.first ?? []) { $0.intersection($1) }
+        needsDisk = isRestorable && facts.content.keys.contains { $0.online < $0.needed && $0.stores.attached == 0 }
+        isOnlyInStores = !settings.isAlone && all.keys.contains { $0.inQuorum < $0.needed && $0.stores.usable > 0 }
+        let hasQuorum = all.keys.allSatisfy {
+            $0.inQuorum >= min($0.wanted, $0.isInPieces ? settings.places : settings.copies)
+                && $0.inQuorum - $0.needed >= settings.spare
+        }
+        isProtected =
+            spareHolders >= 0 && (settings.isAlone || hasQuorum && !facts.hasExpiredLeases && !needsOffSiteCopies)
     }
 }

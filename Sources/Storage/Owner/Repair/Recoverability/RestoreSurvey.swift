@@ -16,7 +16,7 @@ package struct RestoreSurvey: Sendable {
         self.context = context.local
         counter = CopyCounter(self.context, holders: holders)
 
-        hasCopiesOutOfReach = summary.byNode.contains {
+        hasCopiesOutOfReach = (summary.byNode + summary.stores.map(\.holder)).contains {
             $0.replicas.suspect > 0 || $0.replicas.counting > 0 && holders.offline.contains($0.node.id)
         }
         shared.index = try await counter.historyCensus()

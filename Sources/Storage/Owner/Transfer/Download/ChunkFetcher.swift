@@ -65,7 +65,12 @@ package struct ChunkFetcher: Sendable {
 
     /// A piece, which is a chunk like any other.
     func piece(_ piece: CatalogChunk, _ effort: Effort) async throws -> [UInt8] {
-        try await copy(of: piece.handle, size: piece.sealedSize, effort) { Array($0) }
+        var search = Search(size: piece.sealedSize)
+        // A disk that a friend handed back has pieces.
+        if let copy = try await fromStores(context.stores.attached, piece.handle, &search, { Array($0) }) {
+            return copy
+        }
+        return try await copy(of: piece.handle, size: piece.sealedSize, effort) { Array($0) }
     }
 
     /// - Parameters:
@@ -77,17 +82,39 @@ package struct ChunkFetcher: Sendable {
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
         guard context.settings.asksHolders else { throw ChunkUnavailable(chunk: chunk.id, attempts: []) }
+        let stores = context.stores.attached.isEmpty ? StoreOrder() : try await storeOrder(for: chunk.id)
+        var search = Search(size: size)
+        if let value = try await fromStores(stores.first, chunk, &search, body) { return value }
+        do {
+            return try await fromPeers(chunk, size: size, ref: ref, body)
+        } catch  where !Task.isCancelled && !context.stores.isEmpty {
+            if let value = try await fromStores(stores.last, chunk, &search, body) { return value }
+            guard let lost = error as? ChunkUnavailable else { throw error }
+            let away = context.stores.all.filter { $0.attached == nil }.map(\.absence)
+            throw ChunkUnavailable(
+                chunk: lost.chunk, attempts: search.attempts + away + lost.attempts,
+                metDamage: lost.metDamage || search.metDamage)
+        }
+    }
+
+    private func fromPeers<Value: Sendable>(
+        _ chunk: ChunkHandle, size: Int, ref: ChunkRef?, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
+    ) async throws -> Value {
         // Each piece was checked, and nothing else can come of them.
         do {
             if let joined = try await joined(chunk.id, ref) { return joined.withUnsafeBytes(body) }
         } catch let lost as ChunkUnavailable {
             // Somebody may have all of it from another time.
-            guard try await context.catalog.replicas(of: [chunk.id])[chunk.id] != nil else { throw lost }
+            guard try await !peerReplicas(of: chunk.id).isEmpty else { throw lost }
             do {
                 return try await copy(of: chunk, size: size, .anywhere, body)
             } catch is ChunkUnavailable { throw lost }
         }
         return try await copy(of: chunk, size: size, .anywhere, body)
+    }
+
+    private func peerReplicas(of chunk: ChunkID) async throws(CatalogError) -> [Replica] {
+        try await context.catalog.replicas(of: [chunk])[chunk, default: []].filter { context.stores.isPeer($0.node) }
     }
 
     private func copy<Value: Sendable>(
@@ -96,8 +123,7 @@ package struct ChunkFetcher: Sendable {
     ) async throws -> Value {
         var search = Search(size: size)
         let partial = context.partialBroadcasts
-        let known = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
-        let order = bestFirst(known)
+        let order = bestFirst(try await peerReplicas(of: chunk.id))
         for round in 0..<(effort == .known ? 1 : 2) {
             for replica in order {
                 guard let patience = patience(with: replica, isAgain: round > 0) else { continue }
@@ -153,7 +179,7 @@ package struct ChunkFetcher: Sendable {
         }
     }
 
-    private struct Search {
+    struct Search {
         var busy: Set<NodeID> = []
         var attempts: [String] = []
         /// Nodes that answered, and did not give it.
@@ -165,7 +191,7 @@ package struct ChunkFetcher: Sendable {
     }
 
     /// - Throws: what keeps everybody from being asked.
-    private func ask<Value: Sendable>(
+    func ask<Value: Sendable>(
         _ node: NodeID, for chunk: ChunkHandle, _ patience: Duration, _ search: inout Search,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Result<Value, any Error> {
@@ -186,7 +212,7 @@ package struct ChunkFetcher: Sendable {
                 if error as? RetrievalError == .busy { search.busy.insert(node) }
                 if [.wrongBytes, .damaged].contains(error as? RetrievalError) { search.metDamage = true }
             }
-            search.attempts.append("\(node.short): \(Self.describe(error))")
+            search.attempts.append("\(context.stores[node]?.store.name ?? node.short): \(Self.describe(error))")
             return .failure(error)
         }
     }
@@ -213,7 +239,8 @@ package struct ChunkFetcher: Sendable {
         _ chunk: ChunkHandle, from node: NodeID, _ patience: Duration, size: Int,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
-        let limit = context.links?.isLocal(node) == true ? nil : context.limits.down
+        let isLocal = context.stores[node].map { !$0.store.site.isBucket } ?? context.links?.isLocal(node)
+        let limit = isLocal == true ? nil : context.limits.down
         try await limit?.pass(size)
         let (pace, time) = (context.paces.giving, context.time)
         let timeout = patience + pace.allowance(for: Limits.sealedChunkSizeMax, at: node)
@@ -256,14 +283,14 @@ package struct ChunkFetcher: Sendable {
         return replica.state.counts ? context.silence.patience(with: replica.node) : nil
     }
 
-    private func judge(_ replica: Replica, _ error: any Error) async {
+    func judge(_ replica: Replica, _ error: any Error) async {
         guard let fault = RetrievalFault(replica, error) else { return }
         context.attendance.faults.note(fault)
         // A restore goes on without its own notes.
         _ = try? await context.catalog.apply([fault.change(to: replica, context.terms)])
     }
 
-    private static func describe(_ error: any Error) -> String {
+    static func describe(_ error: any Error) -> String {
         switch error {
         case RetrievalError.wrongBytes: "sent corrupt data"
         case RetrievalError.notHeld: "does not have it"

@@ -13,6 +13,7 @@ struct LearntChunk: Sendable {
 
     /// What nodes may have of it: the chunk, or its pieces.
     var held: [ChunkHandle] { pieces?.pieces.map { ChunkHandle($0, in: ref.epoch) } ?? [ref.handle] }
+    var whole: ChunkHandle { ref.handle }
     /// So many of these bring it back.
     var needed: Int { pieces?.counts.needed ?? 1 }
 

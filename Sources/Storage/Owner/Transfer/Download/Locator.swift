@@ -48,7 +48,7 @@ package struct Locator: Sendable {
         return found
     }
 
-    private func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
+    func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
         let keys = try context.keys.mailbox(number: context.entropy.uint64())
         let mailbox = MailboxID(keys.publicKey)
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))

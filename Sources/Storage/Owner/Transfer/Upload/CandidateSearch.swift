@@ -199,9 +199,16 @@ actor CandidateSearch {
         if found.count >= context.settings.places { enough.fulfil(.success(())) }
     }
 
+    private func look(at store: NodeID) async throws {
+        answered = [try await Discovery(context).ask(store, missedAfter: nil)]
+        candidates.update(with: answered)
+        full = answered.filter { !$0.takesChunks }
+    }
+
     private func look(within patience: Duration?) async throws {
         let askedAt = context.time.uptime
         lastLook = askedAt
+        if let store = context.destinationStore { return try await look(at: store) }
         let discovery = Discovery(context, patience: patience)
         let answers = try await discovery.candidates(
             expecting: patience == nil ? discovery.expected() : [], doubting: doubted.union(candidates.avoided)

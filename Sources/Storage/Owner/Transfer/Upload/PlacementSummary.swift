@@ -14,6 +14,9 @@ package struct PlacementSummary: Sendable, Equatable {
     /// The fewest nodes that any chunk of the run ended up on, as if all were wanted on `OwnerSettings.places`.
     package var fewest: Int?
 
+    /// Why peers got nothing more, in a run that own stores kept going.
+    package var peerProblem: String?
+
     /// What came of genuine receipts that did not count, for whoever runs the node.
     var notes: [Note] {
         var notes: [Note] = []

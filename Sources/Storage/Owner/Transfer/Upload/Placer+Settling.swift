@@ -154,7 +154,7 @@ extension Placer {
         }
         let fewest = context.settings.places - (outcome.wanted - outcome.nodes)
         summary.fewest = min(summary.fewest ?? fewest, fewest)
-        if let bytes = placing.removeValue(forKey: chunk), bytes > 0, isThere { secured(bytes) }
+        if placing.remove(chunk) != nil { concluded(chunk, isThere) }
     }
 
     /// Tells nodes that stored more than was wanted that they may drop it.

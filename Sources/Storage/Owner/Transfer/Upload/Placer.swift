@@ -41,7 +41,7 @@ package actor Placer {
     let context: OwnerContext
     let mailbox: OwnerMailbox
     let confirmed: @Sendable (_ replicas: Int) -> Void
-    let secured: @Sendable (_ bytes: Int) -> Void
+    let concluded: @Sendable (ChunkID, _ isThere: Bool) -> Void
     let gate: ByteGate
     private let memoryMax: Int
     let search: CandidateSearch
@@ -56,13 +56,15 @@ package actor Placer {
     var reception: Reception
     /// The holders of the last instalment.
     var lastAsked: Set<NodeID> = []
-    /// Chunks from the moment an order was taken until they are settled, and how many bytes of content wait for each.
-    var placing: [ChunkID: Int] = [:]
+    /// Chunks from the moment an order was taken until they are settled.
+    var placing: Set<ChunkID> = []
     var flights: [ChunkID: Flight] = [:]
     /// Chunks whose pieces are being placed, or were left with too few of them.
     var families: [ChunkID: PieceFamily] = [:]
     var queued = 0
     var closed = false
+    /// The run goes on elsewhere, and must not wait for this one.
+    private var hasFailed = false
     var quiet = QuietTime()
     var lastTick: Duration = .zero
     /// `OwnerContext.disruptions`, as far as they were seen to.
@@ -91,17 +93,17 @@ package actor Placer {
     ///   - needsLittle: only small chunks come, for which there is always some room.
     ///   - least: how many holders there have to be for it to be worth anything.
     ///   - confirmed: told of each batch of replicas whose receipts are on record.
-    ///   - secured: told of content that is on as many nodes as are wanted, or as can be had.
+    ///   - concluded: told of each chunk once it is on as many nodes as are wanted, or as can be had.
     package init(
         _ context: OwnerContext, mailbox: OwnerMailbox, memoryMax: Int, needsLittle: Bool = false, least: Int = 1,
         needsAll: Bool = false,
         confirmed: @escaping @Sendable (_ replicas: Int) -> Void = { _ in },
-        secured: @escaping @Sendable (_ bytes: Int) -> Void = { _ in }
+        concluded: @escaping @Sendable (ChunkID, _ isThere: Bool) -> Void = { _, _ in }
     ) {
         self.context = context
         self.mailbox = mailbox
         self.confirmed = confirmed
-        self.secured = secured
+        self.concluded = concluded
         self.memoryMax = memoryMax
         self.needsAll = needsAll
         search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
@@ -115,9 +117,7 @@ package actor Placer {
     /// False: the chunk is being placed already, and is not placed twice.
     @discardableResult
     package func place(_ order: Order) async throws -> Bool {
-        let bytes = order.chunk.purpose == .data ? order.chunk.plainSize : 0
-        guard !joins(order.chunk.id, bytes: bytes) else { return false }
-        placing[order.chunk.id] = bytes
+        guard placing.insert(order.chunk.id).inserted else { return false }
         try await take(order)
         return true
     }
@@ -125,8 +125,7 @@ package actor Placer {
     /// The same for the pieces of a chunk, which come to different nodes.
     func place(_ orders: [Order], of missing: MissingPieces) async throws -> Bool {
         let whole = missing.whole
-        guard !orders.isEmpty, !joins(whole.id, bytes: whole.plainSize) else { return false }
-        placing[whole.id] = whole.plainSize
+        guard !orders.isEmpty, placing.insert(whole.id).inserted else { return false }
         families[whole.id] = PieceFamily(of: missing, orders)
         for order in orders { try await take(order) }
         return true
@@ -134,6 +133,7 @@ package actor Placer {
 
     private func take(_ order: Order) async throws {
         try await gate.enter(charge(order))
+        guard !hasFailed else { return }
         queued += 1
         arrivals.put(order)
     }
@@ -141,19 +141,12 @@ package actor Placer {
     /// Small chunks pay for more than their bytes: each flight has a key, a place in the quorum's count and tickets under way.
     func charge(_ order: Order) -> Int { max(order.sealed.count, memoryMax / 4096) }
 
-    /// True while the chunk is being placed: `bytes` more of content are secured with it.
-    package func joins(_ chunk: ChunkID, bytes: Int) -> Bool {
-        guard let waiting = placing[chunk] else { return false }
-        placing[chunk] = waiting + bytes
-        return true
-    }
-
     /// Holders that announced themselves, whether they have room or not.
     package var holders: Int { get async { await search.holders } }
 
     /// Returns once every order so far is settled, with what has come of them. None may be placed meanwhile.
     func flush() async throws -> PlacementSummary {
-        while queued > 0 {
+        while queued > 0, !hasFailed {
             closeInstalment()
             try await context.time.sleep(for: .milliseconds(20))
         }
@@ -170,6 +163,12 @@ package actor Placer {
     func resume() async throws {
         try await search.refresh()
         quiet.end(now: context.time.uptime)
+    }
+
+    /// After `run` has thrown: drops all further orders.
+    func drop() {
+        hasFailed = true
+        gate.resize(to: .max / 2)
     }
 
     /// No more orders: `run` returns when the last is settled.

@@ -3,7 +3,7 @@ import QuloudCore
 /// One run that places chunks: whatever is submitted to its stage is sealed and goes to holders, who answer to a mailbox of its own.
 package struct PlacingRun: Sendable {
     package let stage: SealingStage
-    private let placer: Placer
+    private let destinations: Destinations
     private let releaseLock: ReleaseLock
     private static let sealers = 2
 
@@ -15,26 +15,20 @@ package struct PlacingRun: Sendable {
     ) async throws {
         releaseLock = context.releaseLock
         let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
-        placer = Placer(
-            context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: memoryLeft,
-            needsLittle: needsLittle, least: needsLittle ? 1 : context.settings.pieces?.needed ?? 1, needsAll: true
-        ) { count in
-            progress.update { $0.replicasConfirmed += count }
-        } secured: { bytes in
-            progress.update { $0.securedBytes += Int64(bytes) }
-        }
-        stage = SealingStage(context, vault: vault, placer: placer, progress: progress)
+        destinations = try await Destinations(
+            context, memoryMax: memoryLeft, needsLittle: needsLittle, progress: progress)
+        stage = SealingStage(context, vault: vault, destinations: destinations, progress: progress)
     }
 
     /// Returns once all that was submitted is stored. Nothing may be submitted until `resume`.
     /// - Throws: `BackupError.unplaced`.
     func flush() async throws {
         try await stage.flush()
-        let failed = try await placer.flush().failed
+        let failed = try await destinations.flush()
         guard failed == 0 else { throw BackupError.unplaced(chunks: failed) }
     }
 
-    func resume() async throws { try await placer.resume() }
+    func resume() async throws { try await destinations.resume() }
 
     private enum Part<Value: Sendable>: Sendable {
         case produced(Value)
@@ -47,7 +41,7 @@ package struct PlacingRun: Sendable {
         _ produce: @escaping @Sendable () async throws -> Value
     ) async throws -> (Value, PlacementSummary) {
         try await withThrowingTaskGroup(of: Part<Value>.self) { group in
-            group.addTask { [placer, releaseLock] in .placed(try await releaseLock.uploading(placer.run)) }
+            group.addTask { [destinations, releaseLock] in .placed(try await releaseLock.uploading(destinations.run)) }
             for _ in 0..<Self.sealers {
                 group.addTask { [stage] in
                     try await stage.work()
@@ -67,7 +61,7 @@ package struct PlacingRun: Sendable {
                 case .sealed:
                     // Not when `produce` ends: it does not wait for the chunks of a file that it gave up.
                     sealing -= 1
-                    if sealing == 0 { await placer.close() }
+                    if sealing == 0 { await destinations.close() }
                 }
             }
             guard let produced else { throw CancellationError() }

@@ -18,18 +18,18 @@ package final class SealingStage: Sendable {
     /// What is sealed for, unless something else is said.
     package let vault: VaultKeys
     private let context: OwnerContext
-    private let placer: Placer
+    private let destinations: Destinations
     private let progress: ProgressMeter<BackupProgress>
     private let gate: ByteGate
     private let jobs = WorkQueue<Job>()
     private let recent = Mutex(RecentChunks())
 
-    package init(
-        _ context: OwnerContext, vault: VaultKeys, placer: Placer, progress: ProgressMeter<BackupProgress>
+    init(
+        _ context: OwnerContext, vault: VaultKeys, destinations: Destinations, progress: ProgressMeter<BackupProgress>
     ) {
         self.vault = vault
         self.context = context
-        self.placer = placer
+        self.destinations = destinations
         self.progress = progress
         gate = ByteGate(capacity: Self.share(of: context.settings.memoryMax))
     }
@@ -89,7 +89,7 @@ package final class SealingStage: Sendable {
         if let first {
             let place = try await first.value()
             progress.update { $0.knownChunks += 1 }
-            if await !placer.joins(place.ref.id, bytes: job.content) { secure(job) }
+            if !destinations.joins(place.ref.id, bytes: job.content) { secure(job) }
             job.slot.fulfil(.success(place))
             return
         }
@@ -97,7 +97,7 @@ package final class SealingStage: Sendable {
         defer { recent.withLock { $0.finish(fingerprint, isSealed: isSealed) } }
         var known = try await context.catalog.chunks(with: [fingerprint])[fingerprint]
         if known?.plainSize != job.plaintext.count { known = nil }
-        if let known, await isStored(known, for: job) {
+        if let known, try await isStored(known, for: job) {
             progress.update { $0.knownChunks += 1 }
             job.slot.fulfil(.success(SealedPlace(ref: known.ref, digest: digest)))
             return
@@ -108,10 +108,10 @@ package final class SealingStage: Sendable {
     }
 
     /// Being placed counts: its receipts are on their way, and what does not come is reported at the end.
-    private func isStored(_ chunk: CatalogChunk, for job: Job) async -> Bool {
+    private func isStored(_ chunk: CatalogChunk, for job: Job) async throws -> Bool {
         // One with a replica may be on its way to the others.
-        if await placer.joins(chunk.id, bytes: job.content) { return true }
-        guard chunk.isThere else { return false }
+        if destinations.joins(chunk.id, bytes: job.content) { return true }
+        guard try await context.areWithinReach([chunk]) else { return false }
         secure(job)
         return true
     }
@@ -147,7 +147,7 @@ package final class SealingStage: Sendable {
             sealedSize: sealed.bytes.count, purpose: job.purpose, recipe: sealed.recipe,
             quorum: pieces?.total ?? copies, createdAt: context.time.now)
         chunk.pieces = pieces
-        if let known, await isStored(known, for: job) {
+        if let known, try await isStored(known, for: job) {
             // Known by id but not by fingerprint: learnt in a recovery.
             try await context.catalog.prepare([PreparedChunk(chunk: chunk, source: job.source)])
             progress.update { $0.knownChunks += 1 }
@@ -171,13 +171,12 @@ package final class SealingStage: Sendable {
         _ chunk: CatalogChunk, _ sealed: [UInt8], _ source: [SourcePart]
     ) async throws -> (isNew: Bool, pieces: PieceList?) {
         guard let missing = try await MissingPieces(chunk, in: context.catalog) else {
-            let news = PreparedChunk(chunk: chunk, source: source)
-            let order = Placer.Order(sealed: sealed, chunk: chunk, news: news, wanted: chunk.quorum, excluded: [])
-            return (try await placer.place(order), nil)
+            return (try await destinations.place(sealed, as: PreparedChunk(chunk: chunk, source: source)), nil)
         }
         let (orders, pieces) = missing.orders(
             from: sealed, proofs: try await context.vaults.ownership(of: chunk.epoch).proofs, source: source,
             excluded: Set(missing.replicas.filter(\.state.counts).map(\.node)))
-        return (try await placer.place(orders, of: missing), pieces)
+        let news = orders.first?.news ?? PreparedChunk(chunk: chunk, source: source)
+        return (try await destinations.place(sealed, as: news, pieces: (orders, missing)), pieces)
     }
 }

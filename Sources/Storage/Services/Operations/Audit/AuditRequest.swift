@@ -27,7 +27,11 @@ package struct AuditRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> AuditReport {
         let owner = try node.owner()
         let known = try await owner.context.catalog.nodes()
-        let chosen = try self.node.map { try node.friends.node(called: $0) ?? Self.node($0, among: known) }
+        let chosen = try self.node.map {
+            try (try? owner.store(named: $0))?.id ?? node.friends.node(called: $0) ?? Self.node($0, among: known)
+        }
+        let stores = owner.context.stores.all.filter { $0.store.role != nil && (chosen == nil || chosen == $0.id) }
+        for store in stores where store.store.site.isBucket { try await owner.list(store) }
         let scope: Audit.Scope = sample.map { .sample($0) } ?? .all(on: chosen)
         let prefix = chunk?.lowercased() ?? ""
         let isWanted: @Sendable (ChunkID) -> Bool = { $0.description.hasPrefix(prefix) }
@@ -48,6 +52,18 @@ package struct AuditRequest: Operation {
             report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
         }
         report.name(by: node.friends)
+        for (index, copy) in report.lost.enumerated() {
+            if let store = stores.first(where: { $0.id.description == copy.node }) {
+                report.lost[index].name = store.store.name
+            }
+        }
+        if !stores.isEmpty {
+            report.stores = try await owner.storeStatuses()?.filter { one in
+                stores.contains { $0.store.name == one.name }
+            }
+            report.listedStores = stores.filter { $0.store.site.isBucket && $0.attached != nil && chosen == nil }
+                .map(\.store.name)
+        }
         return report
     }
 
@@ -97,6 +113,10 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var unasked: [UnaskedNodeReport]?
     /// The broker was unreachable during the audit. A repair has to wait until it is back.
     package var wasBrokerUnreachable: Bool?
+    /// The own stores that the audit was for; nil if there are none. Only attached ones were checked.
+    package var stores: [StoreStatus]?
+    /// Buckets that were only listed, because reading them costs money.
+    package var listedStores: [String]?
 }
 
 package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {

@@ -25,8 +25,10 @@ package struct HealRequest: Operation {
             seconds: took.inSeconds)
         report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
         report.unusableHolders = try await node.unusableHolders()
+        report.stores = try await owner.storeStatuses()
+        if report.stores != nil { report.storeCopies = result.storeCopies }
         report.unrestorable = try await owner.recoverability().backups.filter {
-            !$0.survivesMachineLoss && $0.storedSpareHolders >= 0
+            !$0.survivesMachineLoss && $0.storedSpareHolders >= 0 && ($0.stores == nil || $0.spareHolders < 0)
         }.map(\.name)
         return report
     }
@@ -55,4 +57,8 @@ package struct HealReport: Codable, Sendable, Equatable {
     package var unusableHolders: [String]?
     /// Sets, folders and logs that cannot be recovered until those holders are back.
     package var unrestorable: [String]?
+    /// The own stores after the repair; nil if there are none.
+    package var stores: [StoreStatus]?
+    /// Copies that were written to them.
+    package var storeCopies: Int?
 }

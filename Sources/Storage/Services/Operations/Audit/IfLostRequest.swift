@@ -5,17 +5,18 @@ import QuloudOwner
 package struct IfLostRequest: Operation {
     package static let name = "if-lost"
     package static let fabricNeed = FabricNeed.ifIncomplete
-    package static let (thisMachine, thisSite) = ("this-machine", "this-site")
+    package static let (thisMachine, thisSite, breakIn) = ("this-machine", "this-site", "break-in")
     /// Keeps the report small. The counts cover all files.
     private static let listedMax = 100_000
 
-    /// A holder, "this-machine" or "this-site".
+    /// A holder, an own store, "this-machine", "this-site" or "break-in".
     package var lost: String
 
     package init(_ lost: String) { self.lost = lost }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> IfLostReport {
         let owner = try node.owner()
+        await owner.context.stores.lookAgain.value()
         let machine = await node.machineStatus()
         if node.isRunning { await node.checkHolders() }
         // Finds holders that were reverted. Status has a finding for a history that is not the newest.
@@ -23,11 +24,14 @@ package struct IfLostRequest: Operation {
         let summary = try await owner.context.catalog.summary()
         let holders = HolderStates(summary, in: owner.context)
         let (named, losesMachine) = try await gone(holders, node)
-        let gone = named.union(losesMachine ? holders.onThisMachine : [])
+        let onOwnDisks = holders.stores.filter(\.value.sharesDisk).keys
+        let gone = named.union(losesMachine ? holders.onThisMachine.union(onOwnDisks) : [])
         let holding = summary.byNode.filter { $0.replicas.counting > 0 }.map(\.node.id)
         // Without broker and links no holder can be asked, so the forecast rests on the last observation.
         let unlinked = machine.links == nil ? [] : try await owner.unreachableHolders(from: machine, of: node)
-        let offline = holding.filter { holders.offline.contains($0) || unlinked.contains($0) }
+        let offline = (holding + holders.stores.keys.sorted()).filter {
+            holders.offline.contains($0) || unlinked.contains($0)
+        }
         var report = IfLostReport(
             lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,
             offlineHolders: try await node.names(of: offline.filter { !gone.contains($0) }))
@@ -65,8 +69,13 @@ package struct IfLostRequest: Operation {
     private func gone(_ holders: HolderStates, _ node: NodeServices) async throws -> (Set<NodeID>, losesMachine: Bool) {
         switch lost {
         case Self.thisMachine: return ([], true)
+        case Self.breakIn:
+            // Peers refuse an intruder's deletions only under a deletion lock.
+            let context = try node.owner().context
+            let peers = context.settings.guardFor > .zero ? [] : try await context.holdingNodes()
+            return (peers.union(context.stores.all.filter { !$0.survivesBreakIn }.map(\.id)), true)
         case Self.thisSite:
-            guard try !node.owner().context.settings.site.isEmpty else {
+            guard try !node.owner().context.settings.site.isEmpty || !holders.stores.isEmpty else {
                 throw Failure(
                     .usage, "cannot determine which holders are at this site: this machine has no label",
                     hint: "set the same `[node] label` on all machines at this site")

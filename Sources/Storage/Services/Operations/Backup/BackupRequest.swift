@@ -139,6 +139,7 @@ extension OwnerService {
         let held =
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
+        report.stores = try await storeStatuses()
         return report
     }
 

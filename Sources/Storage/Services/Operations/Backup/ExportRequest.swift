@@ -16,6 +16,7 @@ package struct ExportRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ExportReport {
         let owner = try node.owner()
         try owner.requireRight()
+        try owner.requireNetwork(for: "export")
         let (disk, close) = try await node.openDisk(folder) { emit(OperationEvent($0)) }
         do {
             let report = try await disk.filling(from: owner.context) { context in

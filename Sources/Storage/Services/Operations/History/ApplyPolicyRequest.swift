@@ -22,7 +22,7 @@ package struct ApplyPolicyRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetByRuleReport {
         let owner = try node.owner()
-        var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.copies)
+        var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.headQuorum)
         for own in try series(in: await owner.context.catalog.snapshots()) {
             let result = try await owner.forget(
                 among: own, by: rule, isDry: isDry, observer: OperationEvent.observer(emit))

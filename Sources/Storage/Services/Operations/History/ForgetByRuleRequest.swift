@@ -24,7 +24,7 @@ package struct ForgetByRuleRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ForgetByRuleReport {
         let owner = try node.owner()
-        var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.copies)
+        var report = ForgetByRuleReport(isDry: isDry, sets: [], quorum: owner.context.settings.headQuorum)
         for set in try chosen(owner) {
             let result = try await owner.forgetByRule(of: set, isDry: isDry, observer: OperationEvent.observer(emit))
             report.add(result, called: set.name)

@@ -30,7 +30,7 @@ package struct ForgetRequest: Operation {
         let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
         return ForgetReport(
             forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,
-            quorum: owner.context.settings.copies)
+            quorum: owner.context.settings.headQuorum)
     }
 
     private func chosen(among all: [Snapshot], now: Timestamp) throws(Failure) -> [Snapshot] {

@@ -44,7 +44,7 @@ package struct PruneRequest: Operation {
                     node: node.description, label: labels[node] ?? "", copies: result.byNode[node]?.copies ?? 0,
                     bytes: result.byNode[node]?.bytes ?? 0, pendingCopies: pending[node]?.copies ?? 0,
                     pendingBytes: pending[node]?.bytes ?? 0,
-                    name: friends.name(of: node))
+                    name: owner.context.stores[node]?.store.name ?? friends.name(of: node))
             }, released: releases.released, guardSeconds: owner.context.settings.guardFor.inSeconds,
             seconds: took.inSeconds)
     }

@@ -182,6 +182,8 @@ package struct RestoredSettings: Codable, Sendable, Equatable {
     package var commands: [String] = []
     /// Files that the settings refer to and that do not exist on this machine.
     package var missingFiles: [String] = []
+    /// Own stores that were written to the configuration; nil if there are none.
+    package var stores: [String]?
     /// Sets whose scheduled backups are on hold until the sets are restored.
     package var heldSets: [String] = []
     /// Keys for which this machine's own values were kept.

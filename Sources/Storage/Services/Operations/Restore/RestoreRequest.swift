@@ -39,6 +39,12 @@ package struct RestoreRequest: Operation {
     /// In a catalog that fell back, the latest snapshot is not the latest, and one that is missing may well exist. What is
     /// known is restored all the same, and meanwhile it is found out whether that has to be said.
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        try node.owner().requireStore()
+        if try await node.owner().needsDisk() {
+            let away = try node.owner().context.stores.all.filter { $0.attached == nil }.map(\.absence)
+            let text = "some data is only in a store that is away (\(away.joined(separator: "; ")))"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
         if node.friends.roster != nil { try await awaitHolders(of: node.owner(), emit: emit) }
         if all == true { return try await restoreAll(in: node, emit: emit) }
         let owner = try node.owner()
@@ -63,6 +69,7 @@ package struct RestoreRequest: Operation {
 
     /// Members take some seconds to reconnect to a broker that has just started, as it has after a recovery.
     func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
+        guard owner.context.stores.attached.isEmpty, !owner.context.settings.isAlone else { return }
         let context = owner.context.withoutWaiting
         let holders = Set(try await context.catalog.nextAudits().keys)
         func online() async throws -> Set<NodeID> {

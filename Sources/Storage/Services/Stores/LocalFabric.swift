@@ -1,13 +1,17 @@
 import QuloudCore
 import QuloudHolder
 
-/// An owner's transport during an export. Uploads and requests for the disk stay in this process. Requests for other
+/// An owner's transport to a holder in its own process: the disk of an export, or an own store. Requests for other
 /// holders use the network as always, so that none of them is taken for absent.
-struct ExportFabric: OwnerFabric {
+struct LocalFabric: OwnerFabric {
     let network: any OwnerFabric
     let queues: LocalQueues
     let disk: AnswerQuestions
     let member: NodeID
+    /// Called before the holder is asked for space, or given more to store.
+    var prepare: @Sendable () async -> Void = {}
+    /// Why the holder takes nothing now.
+    var obstacle: @Sendable () -> FabricError? = { nil }
 
     private var diskID: NodeID { disk.context.keys.id }
     private static let address = ReturnAddress("export")
@@ -23,12 +27,15 @@ struct ExportFabric: OwnerFabric {
     func free(_ chunks: [ChunkID], in mailbox: MailboxID) { queues.free(chunks, in: mailbox) }
 
     /// Fallback requests are dropped: the only holder has the direct request already.
-    func publish(_ tickets: [Ticket]) {
+    func publish(_ tickets: [Ticket]) async {
+        await prepare()
         for ticket in tickets where ticket.address == .node(diskID) { queues.put(ticket) }
     }
 
-    func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async -> [Delivery] {
-        await queues.receipts(in: mailbox, limit: limit, wait: wait)
+    func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [Delivery] {
+        let receipts = await queues.receipts(in: mailbox, limit: limit, wait: wait)
+        if receipts.isEmpty, let failure = queues.failure(of: mailbox) ?? obstacle() { throw failure }
+        return receipts
     }
 
     func settle(_ deliveries: [Delivery], _ settlement: Settlement) {}
@@ -60,7 +67,8 @@ struct ExportFabric: OwnerFabric {
     }
 
     private func askDisk(_ kind: QuestionKind, _ request: @Sendable (ReturnAddress) -> [UInt8]) async -> [UInt8]? {
-        await disk.answer(
+        if kind == .announce { await prepare() }
+        return await disk.answer(
             Question(kind: kind, request: request(Self.address), returnAddress: Self.address, sender: member))
     }
 }

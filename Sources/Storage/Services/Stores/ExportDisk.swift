@@ -4,7 +4,7 @@ import QuloudOwner
 
 /// A holder on a removable disk, run inside the owner's process.
 package struct ExportDisk: Sendable {
-    private let holder: HolderContext
+    let holder: HolderContext
     private let queues: LocalQueues
     private static let pageSize = 256
 
@@ -15,7 +15,7 @@ package struct ExportDisk: Sendable {
     package func filling<Value: Sendable>(
         from owner: OwnerContext, _ work: (OwnerContext) async throws -> Value
     ) async throws -> Value {
-        let fabric = ExportFabric(
+        let fabric = LocalFabric(
             network: owner.fabric, queues: queues, disk: AnswerQuestions(holder), member: queues.member)
         return try await withThrowingTaskGroup(of: Void.self) { [holder] group in
             group.addTask { await AcceptChunks(holder).run() }

@@ -7,6 +7,7 @@ package final class LocalQueues: HolderFabric {
     private struct Mailbox {
         var chunks: [ChunkID: [UInt8]] = [:]
         let receipts = WorkQueue<Delivery>()
+        var failure: FabricError?
     }
     private let mailboxes = Mutex<[MailboxID: Mailbox]>([:])
     private let requests = WorkQueue<Delivery>()
@@ -47,7 +48,16 @@ package final class LocalQueues: HolderFabric {
         return await take(from: queue, limit: limit, wait: wait)
     }
 
+    func failure(of mailbox: MailboxID) -> FabricError? { mailboxes.withLock { $0[mailbox]?.failure } }
+
     // MARK: The holder's side
+
+    /// Ends the uploads that are under way. Later ones begin afresh.
+    func failUploads(_ failure: FabricError) {
+        mailboxes.withLock { all in
+            for mailbox in all.keys { all[mailbox]?.failure = failure }
+        }
+    }
 
     package func waiting(for node: NodeID) -> [TicketAddress: Int] { [:] }
 
@@ -87,7 +97,7 @@ package final class LocalQueues: HolderFabric {
     package func serve(
         as node: NodeID, answer: @escaping @Sendable (Question) async -> [UInt8]?
     ) throws(FabricError) {
-        throw FabricError(.unsuitable, "the export disk cannot serve requests over the network")
+        throw FabricError(.unsuitable, "a holder inside its owner's node cannot serve requests over the network")
     }
 
     private func take(from queue: WorkQueue<Delivery>, limit: Int, wait: Duration) async -> [Delivery] {

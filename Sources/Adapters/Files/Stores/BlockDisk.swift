@@ -1,0 +1,64 @@
+import Glibc
+import QuloudSystem
+
+/// What the kernel tells about the disk under a folder. Every call blocks.
+package enum BlockDisk {
+    /// Whether the two folders would be lost with one disk.
+    package static func isSame(_ first: String, _ second: String) -> Bool {
+        guard let (one, other) = both(first, second, mount(holding:)) else { return false }
+        if one.id == other.id { return true }
+        if let (disk, otherDisk) = both(one.source, other.source, disk(of:)) { return disk == otherDisk }
+        return one.source == other.source && one.source.hasPrefix("/dev/")
+    }
+
+    /// The mount point that a folder depends on, if nothing is mounted there: one from the file system table, or an empty
+    /// folder where disks usually go.
+    package static func unmountedPoint(above folder: String) -> String? {
+        guard let path = resolved(folder), let mount = mount(holding: path) else { return nil }
+        let table = (try? AtomicFile.read(Array("/etc/fstab".utf8), sizeMax: 1 << 20)) ?? []
+        let points = MountTable.parse(tidy(table)).map { String(decoding: $0.folder, as: UTF8.self) }
+        let missing = points.first { $0.utf8.count > max(mount.folder.count, 1) && (path + "/").hasPrefix($0 + "/") }
+        if let missing { return missing }
+        let names = path.split(separator: "/")
+        let isUsual = names.first == "mnt" && names.count <= 2 || names.first == "media" && names.count <= 3
+        let isEmpty = (try? FileDescriptor.open(Array(path.utf8), O_RDONLY | O_DIRECTORY).names())?.isEmpty == true
+        return isUsual && isEmpty && mount.folder.isEmpty ? path : nil
+    }
+
+    /// Whether the folder is on a device that the kernel no longer has.
+    static func hasVanished(under folder: String) -> Bool {
+        guard let source = MountTable.mount(holding: Array(folder.utf8))?.source, source.hasPrefix("/dev/"),
+            !source.dropFirst(5).contains("/"), access("/sys/class/block", F_OK) == 0
+        else { return false }
+        return disk(of: source) == nil
+    }
+
+    static func mount(holding folder: String) -> MountTable.Mount? {
+        resolved(folder).flatMap { MountTable.mount(holding: Array($0.utf8)) }
+    }
+
+    /// The whole disk, for a partition.
+    private static func disk(of source: String) -> String? {
+        guard source.hasPrefix("/dev/"), let device = resolved("/sys/class/block/\(source.dropFirst(5))") else {
+            return nil
+        }
+        return access(device + "/partition", F_OK) == 0 ? resolved(device + "/..") : device
+    }
+
+    /// Without comments, and with spaces for tabs.
+    private static func tidy(_ table: [UInt8]) -> [UInt8] {
+        let lines = table.split(separator: UInt8(ascii: "\n")).map { $0.prefix { $0 != UInt8(ascii: "#") } }
+        return lines.joined(separator: [UInt8(ascii: "\n")]).map { $0 == UInt8(ascii: "\t") ? UInt8(ascii: " ") : $0 }
+    }
+
+    private static func resolved(_ path: String) -> String? {
+        guard let real = realpath(path, nil) else { return nil }
+        defer { free(real) }
+        return String(cString: real)
+    }
+
+    private static func both<Value>(_ first: String, _ second: String, _ find: (String) -> Value?) -> (Value, Value)? {
+        guard let one = find(first), let other = find(second) else { return nil }
+        return (one, other)
+    }
+}

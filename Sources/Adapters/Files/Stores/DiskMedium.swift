@@ -1,0 +1,208 @@
+import Glibc
+import QuloudCore
+import QuloudCrypto
+import QuloudSystem
+import Synchronization
+
+/// An own store in a folder of a disk that may come and go. Only `create` makes its folder, so an empty mount point is
+/// never written to.
+package final class DiskMedium: StoreMedium {
+    /// Where the parts of a store are.
+    struct Layout: Sendable, Equatable {
+        let folder: String
+        let packs: String
+        let marker: StoreID
+        let node: NodeID
+        /// Differs after a remount, and for a clone in the same place.
+        let mount: [UInt64]
+    }
+
+    private let place: String
+    private let pool = BlockingPool(label: "quloud.store", width: 2)
+    private let layout = Mutex<Layout?>(nil)
+    private let packs: RestingBlobStore
+
+    package static let folderName = "quloud-store"
+    private static let fileMax = 1 << 20
+
+    /// - Parameter place: absolute; the store is a folder in it.
+    package init(_ place: String) {
+        self.place = place
+        packs = RestingBlobStore(place: place)
+    }
+
+    package var blobs: any BlobStore { packs }
+    package var folder: String { layout.withLock { $0?.folder } ?? "\(place)/\(Self.folderName)" }
+
+    package func identity() async throws(BlobStoreError) -> NodeID? {
+        try await run("look for a store in") { [self] () throws(Errno) in
+            guard let found = try find() else { return nil }
+            let first = layout.withLock { known in
+                known = known ?? found
+                return known
+            }
+            guard first == found else { return nil }
+            packs.use(found)
+            return found.node
+        }
+    }
+
+    package func writeObstacle() async -> String? {
+        await pool.run { [folder] in
+            guard faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) != 0 else { return nil }
+            return errno == EROFS ? "\(folder) is mounted read-only" : "the node's user may not write to \(folder)"
+        }
+    }
+
+    package func requireEmpty() async throws(BlobStoreError) {
+        let names = try await names(in: ".")
+        // What an interrupted `create` leaves.
+        guard names.contains(where: { $0 != StoreKeyFile.name && $0 != "heads" && !$0.hasPrefix(".tmp-") }) else {
+            return
+        }
+        throw BlobStoreError(.failed, "\(folder) is not empty, and has no \"format\" file; move it aside")
+    }
+
+    package func create(_ id: NodeID, keyFile: [UInt8]) async throws(BlobStoreError) {
+        try await run("create a store in") { [place, folder] () throws(Errno) in
+            let parent = try FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY)
+            try Self.make(Self.folderName, in: parent)
+            let root = try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
+            try AtomicFile.write(keyFile, to: Array("\(folder)/\(StoreKeyFile.name)".utf8), permissions: 0o600)
+            try BlobMarker.write(StoreID(id.value), in: root, at: Array(folder.utf8))
+        }
+    }
+
+    /// Takes back `create`, unless the store has been used since.
+    package func undoCreation() async {
+        await pool.run { [place, folder] in
+            guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY),
+                access(folder + "/heads", F_OK) != 0
+            else { return }
+            try? parent.removeTree(Array(Self.folderName.utf8))
+        }
+    }
+
+    package func room() async throws(BlobStoreError) -> DiskRoom? {
+        try await run("measure the free space in") { [place] () throws(Errno) in
+            let room = try FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY).room()
+            return DiskRoom(freeBytes: room.free, totalBytes: room.total)
+        }
+    }
+
+    package func read(_ name: String) async throws(BlobStoreError) -> [UInt8]? {
+        try await inStore("read \(name) in") { (folder) throws(Errno) in
+            try AtomicFile.read(Array("\(folder)/\(name)".utf8), sizeMax: Self.fileMax)
+        }
+    }
+
+    package func write(_ bytes: [UInt8], as name: String) async throws(BlobStoreError) {
+        try await inStore("write \(name) in") { (folder) throws(Errno) in
+            if let slash = name.firstIndex(of: "/") {
+                try Self.make(String(name[..<slash]), in: .open(Array(folder.utf8), O_RDONLY | O_DIRECTORY))
+            }
+            try AtomicFile.write(bytes, to: Array("\(folder)/\(name)".utf8), permissions: 0o600)
+        }
+    }
+
+    package func remove(_ name: String) async throws(BlobStoreError) {
+        try await inStore("remove \(name) in") { (folder) throws(Errno) in
+            _ = try AtomicFile.remove(Array("\(folder)/\(name)".utf8))
+        }
+    }
+
+    package func names(in subfolder: String) async throws(BlobStoreError) -> [String] {
+        try await inStore("list") { (folder) throws(Errno) in
+            do throws(Errno) {
+                let directory = try FileDescriptor.open(Array("\(folder)/\(subfolder)".utf8), O_RDONLY | O_DIRECTORY)
+                return try directory.names().map { String(decoding: $0, as: UTF8.self) }
+            } catch  where error.code == ENOENT {
+                return []
+            }
+        }
+    }
+
+    package func rest() -> Bool { packs.rest() }
+
+    package func close() { packs.close() }
+
+    /// Looks before and after, so that another disk in the same place is not taken for this one.
+    private func inStore<Value: Sendable>(
+        _ verb: String, _ body: @escaping @Sendable (String) throws(Errno) -> Value
+    ) async throws(BlobStoreError) -> Value {
+        let known = layout.withLock { $0 }
+        let value: Value? = try await run(verb) { [self] () throws(Errno) in
+            guard !packs.isClosed, try isStill(known) else { return nil }
+            let value = try body(folder)
+            return try isStill(known) ? value : nil
+        }
+        guard let value else { throw BlobStoreError(.absent, "the store is no longer in \(place)") }
+        return value
+    }
+
+    private func run<Value: Sendable>(
+        _ verb: String, _ body: @escaping @Sendable () throws(Errno) -> Value
+    ) async throws(BlobStoreError) -> Value {
+        try await pool.run { [place] () throws(BlobStoreError) in
+            do throws(Errno) { return try body() } catch {
+                let kind: BlobStoreError.Kind = error.isFull ? .full : error.code == EFBIG ? .tooLarge : .failed
+                let reason =
+                    error.code == EMEDIUMTYPE ? "its \"format\" file is damaged or from a later version" : "\(error)"
+                throw BlobStoreError(kind, "cannot \(verb) \(place): \(reason)")
+            }
+        }
+    }
+
+    private func isStill(_ known: Layout?) throws(Errno) -> Bool {
+        guard let known else { return true }
+        return try find() == known
+    }
+
+    private func find() throws(Errno) -> Layout? {
+        do throws(Errno) {
+            if let store = try Self.store(in: "\(place)/\(Self.folderName)") { return store }
+            return try Self.export(in: "\(place)/quloud")
+        } catch {
+            // A disk that is pulled out stays mounted.
+            guard BlockDisk.hasVanished(under: place) else { throw error }
+            return nil
+        }
+    }
+
+    private static func store(in folder: String) throws(Errno) -> Layout? {
+        guard let root = try directory(folder), let marker = try BlobMarker.read(in: root) else { return nil }
+        return Layout(
+            folder: folder, packs: folder, marker: marker, node: NodeID(marker.value),
+            mount: try mount(of: root, folder))
+    }
+
+    private static func export(in folder: String) throws(Errno) -> Layout? {
+        guard let root = try directory(folder + "/blobs"), let marker = try BlobMarker.read(in: root),
+            let key = try AtomicFile.read(Array("\(folder)/\(StoreKeyFile.plainName)".utf8), sizeMax: 4096),
+            let secret = StoreKeyFile.secret(inPlain: key), let keys = try? NodeKeys(secret: secret)
+        else { return nil }
+        return Layout(
+            folder: folder, packs: folder + "/blobs", marker: marker, node: keys.id, mount: try mount(of: root, folder))
+    }
+
+    /// exFAT has no lasting inode numbers, but a mount has an id.
+    private static func mount(of root: FileDescriptor, _ folder: String) throws(Errno) -> [UInt64] {
+        let status = try root.status()
+        let kind = try FileSystemKind(of: root)
+        let inode = [.ext4, .xfs, .btrfs, .zfs].contains(kind) ? status.inode : 0
+        return [status.device, inode, UInt64(clamping: BlockDisk.mount(holding: folder)?.id ?? 0)]
+    }
+
+    private static func directory(_ path: String) throws(Errno) -> FileDescriptor? {
+        do { return try .open(Array(path.utf8), O_RDONLY | O_DIRECTORY) } catch
+            where error.code == ENOENT || error.code == ENOTDIR
+        {
+            return nil
+        }
+    }
+
+    private static func make(_ name: String, in parent: FileDescriptor) throws(Errno) {
+        do { try parent.makeDirectory(Array(name.utf8), mode: 0o700) } catch  where error.code == EEXIST { return }
+        try parent.sync()
+    }
+}

@@ -1,0 +1,154 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudDaemon
+import QuloudPresentation
+import QuloudServices
+
+/// `quloud stores add`, `edit` and `convert`.
+struct AddStoreCommand: Command {
+    enum Origin: Sendable, Equatable {
+        case place(String)
+        case known
+        /// With its configuration file, unless that is the packaged one.
+        case bucketNode(String?)
+    }
+
+    var name: String
+    var origin: Origin
+    var options: StoreOptions
+
+    func run(_ session: Session) async throws {
+        let configuration = try session.existingNode().configuration
+        let prepared = try await session.watching { _ in try await prepare(for: configuration, session) }
+        let isKnown = configuration.stores.contains { $0.id == prepared.store.id }
+        let edited: Session.Edited
+        do {
+            edited = try await session.edit { edit in
+                let old = try edit.before(session.paths).stores
+                try edit.put(prepared.store, among: old)
+            }
+        } catch {
+            await prepared.undo()
+            throw error
+        }
+        let status = try await session.perform(StoresRequest()).first { $0.name == name }
+        // The service may see less of the machine than this command does.
+        if let status, prepared.isNew, status.problem != nil || status.state == .unplugged {
+            try await session.removeStore(name)
+            await prepared.undo()
+            throw Failure(
+                .failed, status.problem ?? "the daemon cannot see \(status.place); nothing was changed",
+                hint: status.hint ?? "mount the disk under /mnt, /media or /srv; in a container, make it a volume")
+        }
+        for warning in prepared.warnings { session.output.warning(warning) }
+        guard let status else { return }
+        let lines =
+            [text(prepared, isKnown: isKnown)]
+            + advice(prepared, isKnown: isKnown, edited.configuration)
+        try session.conclude(status, text: lines.joined(separator: "\n"), nil)
+    }
+
+    private func prepare(for configuration: Configuration, _ session: Session) async throws -> StoreSetup.Prepared {
+        let known = configuration.stores.first { $0.name == name }
+        switch origin {
+        case .place(let place):
+            var choice = try options.choice(at: place, from: known, session)
+            try choice.store.set("name", to: name)
+            return try await StoreSetup(choice, for: configuration).prepare()
+        case .known:
+            let old = try configuration.store(named: name)
+            let choice = try options.choice(at: nil, from: old, session)
+            // A disk need not be there for this.
+            guard choice.store.site != old.site || choice.credentials != nil else { return .unchanged(choice.store) }
+            return try await StoreSetup(choice, for: configuration).prepare()
+        case .bucketNode(let given):
+            let file = given.map { session.absolute(RawText($0)).text } ?? ConfigurationPaths.bucketFile
+            let node = try ConfigurationLoader.load(config: file, environment: [:], paths: session.paths).configuration
+            var choice = try options.choice(at: nil, from: try Self.store(of: node.holder, in: file), session)
+            try choice.store.set("name", to: name)
+            choice.credentials =
+                try choice.credentials ?? BoundedFile.read(choice.store.credentialsFile, sizeMax: 64 << 10)
+            return try await StoreSetup(choice, for: configuration).convert(node)
+        }
+    }
+
+    private static func store(of holder: Configuration.Holder, in file: String) throws -> Configuration.Store {
+        guard !holder.store.isEmpty else {
+            throw Failure(
+                .usage, "the node of \(file) has no bucket", hint: "name the bucket node's file with --node-config")
+        }
+        var store = Configuration.Store()
+        (store.place, store.endpoint, store.region) = (holder.store, holder.s3Endpoint, holder.s3Region)
+        (store.credentialsFile, store.counts) = (holder.s3CredentialsFile, true)
+        store.isOffSite = store.isFarAway
+        return store
+    }
+
+    private func text(_ prepared: StoreSetup.Prepared, isKnown: Bool) -> String {
+        let verb = isKnown ? "changed" : prepared.isNew ? "created" : "added the existing"
+        return "\(verb) store \(name) in \(SafeText.line(prepared.store.place))"
+    }
+
+    private func advice(_ prepared: StoreSetup.Prepared, isKnown: Bool, _ configuration: Configuration) -> [String] {
+        let store = prepared.store
+        var lines: [String] = []
+        guard !store.isReadOnly, !isKnown || store.site.isBucket else { return [] }
+        if store.site.isBucket {
+            let forecast = BucketForecast(
+                storedBytes: prepared.sealedBytes, samplePercent: store.samplePercent, lockFor: store.lockFor)
+            lines.append(String(forecast.text.dropLast()))
+            lines.append(
+                store.lockFor > .zero
+                    ? "the bucket refused to delete a locked object, so an intruder on this machine cannot erase the copy"
+                    : "an intruder on this machine could erase the copy; --lock-for prevents that, with Object Lock")
+            lines.append(
+                "write the bucket and its endpoint beside your recovery phrase; `quloud key show` prints the steps")
+        }
+        if case .bucketNode = origin {
+            lines.append(
+                "the bucket node is no longer needed; remove it from the network with `quloud friends remove NAME`")
+        } else if prepared.sealedBytes > 0, !isKnown {
+            lines.append("the running node copies your existing backups there; `quloud heal` does it now")
+        } else if configuration.backups.isEmpty, !isKnown {
+            lines.append("next, run `quloud sets add NAME FOLDER` or `quloud backup FOLDER`")
+        }
+        return lines
+    }
+}
+
+/// `quloud stores remove`
+struct RemoveStoreCommand: Command {
+    var name: String
+    var isForced: Bool
+
+    func run(_ session: Session) async throws {
+        let configuration = try session.existingNode().configuration
+        let store = try configuration.store(named: name)
+        let status = try await session.perform(StoresRequest()).first { $0.name == name }
+        if !isForced, status?.chunks ?? 0 > 0, try await session.perform(IfLostRequest(name)).shortfall != nil {
+            throw Failure(
+                .usage, "the newest backups could not be recovered without store \(name); nothing was changed",
+                hint: "add another store and let it catch up, or add --force")
+        }
+        try await session.removeStore(name)
+        StoreSetup.forgetCredentials(of: store, in: configuration)
+        let text = "removed store \(name), and left its data in \(SafeText.line(store.place))"
+        try session.conclude(status, text: text, nil)
+    }
+}
+
+extension Session {
+    fileprivate func removeStore(_ name: String) async throws {
+        _ = try await edit { edit in
+            guard let index = try edit.before(paths).stores.firstIndex(where: { $0.name == name }) else { return }
+            try edit.remove(ConfigurationKey.store, at: index)
+        }
+    }
+}
+
+extension Configuration {
+    fileprivate func store(named name: String) throws(Failure) -> Store {
+        if let store = stores.first(where: { $0.name == name }) { return store }
+        throw Failure(.notFound, "there is no store named \(name)", hint: "run `quloud stores` to list the stores")
+    }
+}

@@ -1,0 +1,89 @@
+import QuloudCore
+import QuloudPresentation
+import QuloudServices
+
+/// `quloud stores`: lists the own disks and buckets, and parses the actions that change them.
+enum StoresCommand {
+    private static let settings = (StoreOptions.bucket + StoreOptions.own).map(\.name)
+
+    static let definition = CommandDefinition(
+        name: "stores", summary: "back up to your own disk or bucket",
+        options: StoreOptions.bucket + StoreOptions.own + [
+            Option("force"), Option("now"), Option("node-config", value: "FILE"),
+        ],
+        help: """
+            Usage: quloud stores [list]
+                   quloud stores add NAME FOLDER [options]
+                   quloud stores add NAME s3://BUCKET/PREFIX --endpoint URL --credentials FILE [options]
+                   quloud stores edit NAME [options]
+                   quloud stores eject NAME [--now]
+                   quloud stores remove NAME [--force]
+                   quloud stores convert NAME [--node-config FILE] [options]
+
+            An own store is a disk or a bucket that gets a complete, encrypted copy of your backups, in
+            addition to any peers. The recovery phrase and one store are enough for `quloud recover --from`.
+            A disk may be unplugged, and catches up when it is mounted again.
+
+              add         create a store in FOLDER/quloud-store or in the bucket, or take up one of yours
+                          that is already there. Run it again if the store has moved
+              edit        change the options of a store, or replace its credentials
+              eject       bring a disk up to date, and close it so that you can unmount it
+              remove      stop using a store. Its data stays, and you can add it again
+              convert     turn the store of a stopped quloud-bucket node into an own store, without
+                          uploading it again
+
+            Options:
+              --off-site          the store would survive a fire here; for a disk, while it is unplugged
+                                  (default for a bucket outside the local network)
+              --on-site           it would not
+              --away-max DURATION
+                                  how long a disk may be away before status raises an alarm (default: 7d)
+              --read-only         only restore from it, as from a disk that a friend handed back
+              --now               eject: do not let the disk catch up first
+              --force             remove: go on even if the newest backups need the store
+
+            Options for a bucket:
+            \(StoreOptions.bucketHelp)
+              --counts            count its copy towards the quorum, so that peers get one fewer
+              --no-counts         keep its copy in addition to the quorum (default, except for convert)
+              --lock-for DURATION
+                                  keep every object under Object Lock for at least this long, so that an
+                                  intruder on this machine cannot erase it. Nobody can lift these locks
+              --sample-percent N  how much of the bucket checks may download in a month (default: 5)
+              --node-config FILE  convert: the bucket node's configuration (default: /etc/quloud/bucket.toml)
+
+            Examples:
+              quloud stores add usb /mnt/usb
+              quloud stores add cloud s3://backups/nas --endpoint https://s3.example --credentials key.txt
+              quloud stores edit usb --off-site --away-max 30d
+              quloud stores eject usb
+            """
+    ) { arguments throws(UsageError) in
+        let action = try arguments.nextIfAny("ACTION") ?? "list"
+        guard ["list", "add", "edit", "eject", "remove", "convert"].contains(action) else {
+            throw arguments.unknown(action: action)
+        }
+        try arguments.require(["now": ["eject"], "force": ["remove"], "node-config": ["convert"]], for: action)
+        if ["list", "eject", "remove"].contains(action) { try arguments.refuse(settings, with: action) }
+        if action == "list" {
+            return OperationCommand(
+                StoresRequest(), list: { $0.text(.current) },
+                orNote: "no own stores; run `quloud stores add NAME FOLDER` to add one")
+        }
+        let (name, options) = (try arguments.next("NAME"), try StoreOptions(arguments, isOwn: true))
+        switch action {
+        case "eject":
+            let request = EjectStoreRequest(name, isImmediate: arguments.flag("now"))
+            return OperationCommand(request, outcome: { $0.ejection(.current) })
+        case "remove": return RemoveStoreCommand(name: name, isForced: arguments.flag("force"))
+        case "add": return AddStoreCommand(name: name, origin: .place(try arguments.next("FOLDER")), options: options)
+        case "convert":
+            return AddStoreCommand(name: name, origin: .bucketNode(arguments.value("node-config")), options: options)
+        default:
+            guard !options.isEmpty else {
+                throw UsageError("stores edit needs an option that says what to change", hint: arguments.helpHint)
+            }
+            return AddStoreCommand(name: name, origin: .known, options: options)
+        }
+    }
+}

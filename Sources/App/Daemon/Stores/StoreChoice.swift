@@ -1,0 +1,111 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudS3
+import QuloudServices
+import QuloudSystem
+
+/// A disk or bucket as the user has named it, before anything is known of its content.
+package struct StoreChoice: Sendable, Equatable {
+    package var store: Configuration.Store
+    /// The content of a credentials file, of which the node keeps its own copy.
+    package var credentials: [UInt8]?
+
+    package init(_ store: Configuration.Store, credentials: [UInt8]? = nil) {
+        (self.store, self.credentials) = (store, credentials)
+    }
+
+    /// What is there now.
+    struct Content: Sendable {
+        let medium: any StoreMedium
+        /// Nil if there is no store.
+        let id: NodeID?
+        let keyFile: [UInt8]?
+        /// It is a disk from `export` or `holdings export`.
+        let isExport: Bool
+    }
+
+    /// Writes nothing.
+    func look() async throws -> Content {
+        if let complaint = store.complaints.first { throw Failure(.usage, complaint, hint: "see `quloud help stores`") }
+        if !store.site.isBucket { try await DataDirectory.files.run { try requireFolder() } }
+        let medium = try store.site.medium(credentials: credentials)
+        do throws(BlobStoreError) {
+            guard let id = try await medium.identity() else {
+                return Content(medium: medium, id: nil, keyFile: nil, isExport: false)
+            }
+            let keyFile = try await medium.read(StoreKeyFile.name)
+            let plain = keyFile == nil && !store.site.isBucket ? try await medium.read(StoreKeyFile.plainName) : nil
+            return Content(medium: medium, id: id, keyFile: keyFile, isExport: plain != nil)
+        } catch { throw Failure(ofStore: error) }
+    }
+
+    /// The store that is there, for reading it: with its id, and the name that its owner gave it.
+    /// - Parameter keys: refuses a store of any other phrase.
+    func found(for keys: OwnerKeys?) async throws -> Configuration.Store {
+        let content = try await look()
+        guard let id = content.id else { throw await nothing(in: content.medium) }
+        var found = store
+        (found.id, found.name) = (id.description, content.isExport ? "handed-back" : "source")
+        found.isReadOnly = found.isReadOnly || content.isExport
+        guard let keys else { return found }
+        if content.isExport {
+            guard try await StoreHeads(on: content.medium).head(for: keys.headKey) != nil else {
+                throw Failure(
+                    .wrongKey, "the disk in \(store.place) has no catalog head for this recovery phrase",
+                    hint: "check the phrase; or recover from your peers, and then run `quloud restore` with --from")
+            }
+            return found
+        }
+        guard let file = content.keyFile.flatMap(StoreKeyFile.init) else { throw Failure.damagedKey(at: store.site) }
+        guard let key = file.open(with: keys) else {
+            throw file.owner == keys.headKey ? Failure.damagedKey(at: store.site) : Failure.otherPhrase(at: store.site)
+        }
+        if OwnStore.isName(key.name) { found.name = key.name }
+        return found
+    }
+
+    /// Copies the credentials to where the node can read them, and names that file in `store`.
+    func keepCredentials(for store: inout Configuration.Store, in directory: DataDirectory) throws {
+        guard let credentials else { return }
+        try DataDirectory(path: directory.credentials).create()
+        store.credentialsFile = "\(directory.credentials)/\(store.id.prefix(16))"
+        try KeyFile.write(credentials, to: Array(store.credentialsFile.utf8), replacing: true)
+    }
+
+    private func nothing(in medium: any StoreMedium) async -> Failure {
+        if let bucket = medium as? S3Medium, await bucket.hasDeletedStore() {
+            return Failure(
+                .notFound,
+                store.asOf > 0
+                    ? "there was no store in \(store.place) yet at that time"
+                    : "the store in \(store.place) was deleted, but the bucket has its old versions",
+                hint: "use --as-of TIME, with a time after the last good backup and before the damage")
+        }
+        return Failure(
+            .notFound, "there is no store in \(store.place)",
+            hint: store.site.isBucket
+                ? "check the bucket's name and the prefix"
+                : "mount the disk, and name the folder that contains \(DiskMedium.folderName)")
+    }
+
+    private func requireFolder() throws(Failure) {
+        var status = stat()
+        let code = stat(store.place, &status) == 0 ? (status.st_mode & S_IFMT == S_IFDIR ? 0 : ENOTDIR) : errno
+        guard code != 0 else { return }
+        let problem =
+            switch code {
+            case ENOENT: "does not exist"
+            case ENOTDIR: "is not a folder"
+            default: "cannot be read: \(Errno(code, "stat").message)"
+            }
+        throw Failure(.notFound, "\(store.place) \(problem)", hint: "mount the disk, and name its mount point")
+    }
+}
+
+extension DataDirectory {
+    /// The node's copies of its buckets' credentials.
+    var credentials: String { path + "/credentials" }
+}

@@ -1,0 +1,113 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudRuntime
+import QuloudS3
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+extension StorePorts {
+    init(_ environment: NodeEnvironment) {
+        let indexes = StoreIndexes(
+            environment.directory, isBeside: environment.configuration.value.links.isBesideDaemon)
+        self.init(
+            medium: { try $0.medium() }, openIndex: { try await indexes.open($0, log: environment.logger.noting) },
+            keepIndexes: indexes.keep, sharesDisk: { await environment.configuration.value.folder(onDiskOf: $0) != nil }
+        )
+    }
+}
+
+extension StoreSite {
+    /// - Parameter credentials: instead of the content of its file.
+    func medium(credentials given: [UInt8]? = nil) throws -> any StoreMedium {
+        guard isBucket else { return DiskMedium(place) }
+        guard let address = BucketAddress(place), let endpoint = S3Endpoint(endpoint) else {
+            throw Failure(.usage, "\(place) needs an endpoint", hint: "see `quloud help stores`")
+        }
+        var settings = S3Settings(address: address, endpoint: endpoint, region: region)
+        (settings.lockFor, settings.terms) = (.seconds(lockSeconds), .ownStore)
+        return S3Medium(settings, asOf: asOf > 0 ? Timestamp(seconds: asOf) : nil, time: SystemTime()) {
+            [credentialsFile] () async throws(BlobStoreError) in
+            do {
+                let bytes = try await DataDirectory.files.run { try given ?? BoundedFile.readSecret(credentialsFile) }
+                return try S3Credentials(file: bytes)
+            } catch let problem as S3Credentials.Problem {
+                throw BlobStoreError(.absent, "cannot use the credentials in \(credentialsFile): \(problem)")
+            } catch {
+                throw BlobStoreError(.absent, "\(error); set them with `quloud stores edit NAME --credentials FILE`")
+            }
+        }
+    }
+}
+
+extension Configuration {
+    /// The data directory or a path of a backup set that is on the same disk as the store.
+    func folder(onDiskOf site: StoreSite) async -> String? {
+        let folders = backups.flatMap(\.paths) + [node.dataDirectory]
+        // On a thread of its own: a source may be a mount that hangs.
+        let search: @Sendable () async throws -> String? = {
+            try await withoutAwaitingCancellation {
+                await BlockingPool(label: "quloud.store.disk", width: 1).run {
+                    folders.first { BlockDisk.isSame($0, site.place) }
+                }
+            }
+        }
+        return (try? await SystemTime().limit(.seconds(20), search)) ?? nil
+    }
+}
+
+/// The indexes of own stores, each in a folder of the data directory.
+struct StoreIndexes: Sendable {
+    private let root: String
+    /// Beside a daemon, whose indexes are copied instead of rebuilt.
+    private let originals: String?
+
+    init(_ directory: DataDirectory, isBeside: Bool = false) {
+        root = directory.path + "/stores"
+        originals = isBeside ? directory.path + "/../stores" : nil
+    }
+
+    func open(_ id: NodeID, log: @escaping @Sendable (Note) -> Void) async throws -> StoreIndex {
+        let directory = DataDirectory(path: "\(root)/\(id)")
+        try directory.create()
+        if let original = originals.map({ DataDirectory(path: "\($0)/\(id)") }), !directory.hasIndex,
+            original.hasIndex, !original.isRebuilding
+        {
+            try await adopt(original.index, as: id)
+        }
+        let opened = try await IndexOpening(directory: directory, log: log).open()
+        let index = opened.index
+        return StoreIndex(index, directory.isRebuilding ? .new : opened.mayLackRows ? .mayLackRows : .whole) {
+            guard opened.mayLackRows else { return }
+            if try await index.storeID() == nil { try await index.belong(to: StoreID(id.value)) }
+            _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
+        } close: { isWhole in
+            await directory.indexClosed.closing(isWhole: isWhole) { try await index.close() }
+        }
+    }
+
+    /// Makes a copy of another index that of a store. Returns how many members it has chunks of.
+    @discardableResult
+    func adopt(_ original: String, as id: NodeID) async throws -> Int {
+        let directory = DataDirectory(path: "\(root)/\(id)")
+        try directory.create()
+        try await OwnerKeyFile.pool.run { try Database.copy(original, to: directory.index) }
+        let index = try await SQLiteChunkIndex.open(at: directory.index)
+        let members = try await index.usageByMember().values.count { $0.neededBytes > 0 }
+        await directory.indexClosed.closing { try await index.close() }
+        return members
+    }
+
+    /// What cannot be deleted now is tried again at the next start.
+    @Sendable func keep(_ ids: Set<NodeID>) async {
+        await DataDirectory.files.run { [root] in
+            guard let folder = try? FileDescriptor.open(Array(root.utf8), O_RDONLY | O_DIRECTORY) else { return }
+            for name in (try? folder.names()) ?? [] {
+                guard let id = NodeID(hex: String(decoding: name, as: UTF8.self)), !ids.contains(id) else { continue }
+                try? folder.removeTree(name)
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+import QuloudCore
+import QuloudServices
+
+extension [StoreStatus] {
+    package func table(_ time: TimeText) -> String {
+        var table = Table([("store", .left), ("place", .left), ("size", .right), ("free", .right), ("state", .left)])
+        for store in self {
+            table.add([
+                store.name, store.place, store.isReadOnly ? "–" : Wording.bytes(store.sealedBytes),
+                store.freeBytes.map { Wording.bytes($0) } ?? "–", store.summary(time),
+            ])
+        }
+        var facts = Facts()
+        for store in self {
+            if let text = store.bucketChecks(time) { facts.add(SafeText.line(store.name), text) }
+        }
+        return table.text + (contains { $0.bucketChecks(time) != nil } ? "\n" + facts.text : "")
+    }
+
+    /// With what is wrong, and what to do.
+    package func text(_ time: TimeText) -> String {
+        let findings = flatMap { $0.findings(time, hasBackups: false) }
+        return table(time) + (findings.isEmpty ? "" : "\n" + findings.text)
+    }
+
+    /// For the report of some work: "usb is up to date; cloud lacks 3 chunks".
+    var outcome: String {
+        filter { !$0.isReadOnly }.map { "\(SafeText.line($0.name)) \($0.shortState)" }.joined(separator: "; ")
+    }
+
+    /// Of the stores that could not be used. One that is away is no failure.
+    var shortfall: Failure? {
+        let failed = filter { $0.problem != nil && !$0.isReadOnly }
+        let messages = failed.map { ($0.state == .failed ? "store \($0.name): " : "") + ($0.problem ?? "") }
+        return failed.first.map { Failure(.partly, messages, hint: $0.hint) }
+    }
+}
+
+extension StoreStatus {
+    fileprivate var shortState: String {
+        if isAway { return "is \(state.rawValue)" }
+        if problem != nil { return isFull ? "is full" : "has failed" }
+        if lackingChunks > 0 { return "lacks \(HumanText.count(lackingChunks, "chunk"))" }
+        return isCurrent ? "is up to date" : "is behind"
+    }
+
+    func summary(_ time: TimeText) -> String {
+        let age =
+            isCurrent ? "up to date" : currentAt.map { "last up to date \(time.words($0))" } ?? "no complete copy yet"
+        let content = isReadOnly ? "only read" : age
+        switch state {
+        case .failed: return "FAILED; \(content)"
+        case .unplugged: return "unplugged; \(content)"
+        case .ejected: return "ejected, can be unplugged; \(content)"
+        case .opening: return "being opened; \(content)"
+        case .unchecked: return "not looked at; \(content)"
+        case .attached:
+            if problem != nil { return "\(isFull ? "FULL" : "NOT WRITABLE"); \(content)" }
+            if !isCurrent, !isReadOnly { return "catching up, \(HumanText.count(lackingChunks, "chunk")) to go" }
+            guard bucket == nil else { return content }
+            return
+                "\(content); \(mayUnplug ? "can be unmounted and unplugged" : "in use, so eject it before unplugging")"
+        }
+    }
+
+    /// What was checked of a bucket, and what protects it.
+    fileprivate func bucketChecks(_ time: TimeText) -> String? {
+        guard let bucket, !isReadOnly else { return nil }
+        let listed = listedAt.map { "listed \(time.words($0))" } ?? "not listed yet"
+        let sampled =
+            "read back \(HumanText.count(bucket.sampledChunks, "chunk")) (\(Wording.bytes(bucket.sampledBytes))) since "
+            + "\(time.date(bucket.sampledSince)), of at most \(bucket.samplePercent) % a month"
+        let lock = HumanText.duration(.seconds(bucket.lockSeconds))
+        return
+            "\(listed); \(sampled); \(survivesBreakIn ? "locked for at least \(lock)" : "an intruder here could erase it")"
+    }
+
+    /// The result of `quloud stores eject`.
+    package func ejection(_ time: TimeText) -> String {
+        let name = SafeText.line(name)
+        guard state != .unplugged else { return "\(name) is not plugged in" }
+        let age = currentAt.map { "was last up to date \(time.words($0))" } ?? "has no complete copy yet"
+        let content = isReadOnly ? "is closed" : isCurrent ? "is up to date" : age
+        return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
+    }
+}
+
+/// What a bucket will cost in traffic and requests.
+package struct BucketForecast: Sendable {
+    private let bytes: Int64
+    private let samplePercent: Int
+    private let lockFor: Duration
+    private static let objectBytes: Int64 = 10_000_000
+
+    /// - Parameter storedBytes: 0 before the first backup, which gives the figures for a terabyte.
+    package init(storedBytes: Int64, samplePercent: Int, lockFor: Duration) {
+        (bytes, self.samplePercent, self.lockFor) = (storedBytes, samplePercent, lockFor)
+    }
+
+    package var text: String {
+        let size = bytes > 0 ? bytes : 1 << 40
+        let objects = size / Self.objectBytes + 1
+        let sample = size / 100 * Int64(samplePercent)
+        var facts = Facts()
+        facts.add("  upload", "\(Wording.bytes(size)) once, and then what changes")
+        facts.add(
+            "  download", "at most \(Wording.bytes(sample)) a month for checks, plus a monthly drill and your restores")
+        let requests = 9000 + 31 * (objects / 1000 + 10) + sample / 500_000
+        facts.add("  requests", "about \(Wording.number(requests / 1000 * 1000)) a month")
+        if lockFor > .zero {
+            let (lock, twice) = (HumanText.duration(lockFor * 0.9), HumanText.duration(lockFor * 2))
+            facts.add(
+                "  locks",
+                "about \(Wording.number(objects < 1000 ? objects : objects / 1000 * 1000)) more requests every \(lock); pruned data is billed for up to \(twice)"
+            )
+        }
+        return "expected traffic\(bytes > 0 ? "" : " for each TiB"):\n" + facts.text
+    }
+}
+
+extension HandBackReport {
+    package func text(folder: RawText) -> String {
+        let reads =
+            heads > 0
+            ? "`quloud recover --from FOLDER` or `quloud restore --from FOLDER`" : "`quloud restore --from FOLDER`"
+        return
+            "\(folder) has \(HumanText.count(chunks, "chunk")) (\(Wording.bytes(bytes))) of \(SafeText.line(member)), "
+            + "still encrypted. Unmount the disk and hand it over; \(SafeText.line(member)) reads it with \(reads)"
+    }
+
+    package var shortfall: Failure? {
+        if damaged > 0 {
+            return Failure(
+                .partly, "\(HumanText.count(damaged, "chunk is", "chunks are")) damaged here, and not on the disk",
+                hint: "the member needs another holder for those")
+        }
+        guard heads == 0 else { return nil }
+        return Failure(
+            .partly, "this node has no catalog head of \(member), so the disk alone is not enough for a recovery",
+            hint: "the member has to recover its catalog over the network first")
+    }
+}

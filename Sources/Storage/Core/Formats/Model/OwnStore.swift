@@ -1,0 +1,57 @@
+/// How the copies in an own store count.
+package enum StoreRole: Int, Codable, Sendable {
+    /// In addition to the quorum.
+    case extra = 1
+    /// Towards the quorum, like a peer's.
+    case counted = 2
+}
+
+/// Where a store is, and how to reach it.
+package struct StoreSite: Codable, Sendable, Equatable {
+    /// A folder, or "s3://bucket/prefix".
+    package var place: String
+    package var endpoint = ""
+    package var region = "us-east-1"
+    package var credentialsFile = ""
+    /// How long Object Lock protects every object at least; 0 without it.
+    package var lockSeconds: Int64 = 0
+    /// A versioned bucket is read as it was at this time, in seconds since 1970; 0 for the present.
+    package var asOf: Int64 = 0
+
+    package init(_ place: String) { self.place = place }
+
+    package var isBucket: Bool { place.lowercased().hasPrefix("s3://") }
+}
+
+/// A disk or bucket that the owner's node uses directly, as it is configured.
+package struct OwnStore: Sendable, Equatable {
+    package let name: String
+    /// Of the holder that the node runs for it. Its marker has the same bytes.
+    package let id: NodeID
+    package let site: StoreSite
+    /// Nil for one that is only read, and whose copies do not count.
+    package var role: StoreRole? = .extra
+    /// For a disk: while it is unplugged.
+    package var isOffSite = false
+    /// How long a disk may go without catching up.
+    package var awayMax: Duration = .seconds(7 * 86_400)
+    /// How much of a bucket its checks may download in a month, in percent.
+    package var samplePercent = 5
+
+    package init(_ name: String, id: NodeID, at site: StoreSite) {
+        self.name = name
+        self.id = id
+        self.site = site
+    }
+
+    /// Its copies never expire, but receipts and rows need a date.
+    package static let lease: Duration = .seconds(200 * 365 * 86_400)
+
+    /// A name also stands in file names and hints.
+    package static func isName(_ text: String) -> Bool {
+        let isPlain = text.unicodeScalars.allSatisfy {
+            $0.properties.isAlphabetic || ("0"..."9").contains($0) || "-_.".unicodeScalars.contains($0)
+        }
+        return (1...64).contains(text.utf8.count) && isPlain && text.first != "." && text.first != "-"
+    }
+}

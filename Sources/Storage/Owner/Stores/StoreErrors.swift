@@ -1,0 +1,41 @@
+import QuloudCore
+
+/// An own store did not take what it was sent.
+package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
+    package let name: String
+    /// Nil if it is full.
+    package let reason: String?
+
+    /// Nil for an error that is not the store's.
+    init?(_ error: any Error, at store: OwnStore) {
+        name = store.name
+        switch error {
+        case is HoldersFull: reason = nil
+        case let error as FabricError: reason = error.description
+        case is NoHolders: reason = "it is no longer there"
+        default: return nil
+        }
+    }
+
+    package var isFull: Bool { reason == nil }
+
+    package var failure: Failure {
+        guard let reason else {
+            return Failure(
+                .partly, "store \(name) is full",
+                hint: "free space on it, or run `quloud forget` and `quloud prune --unfinished`, or add a larger one")
+        }
+        return Failure(
+            .partly, "cannot write to store \(name): \(reason)",
+            hint: "check it; the node keeps trying, and `quloud heal` tries now")
+    }
+}
+
+extension Failure {
+    static func noStore(_ stores: OwnStores) -> Failure {
+        Failure(
+            .partly,
+            "no store can take data (\(stores.all.map(\.absence).joined(separator: "; "))); nothing was stored",
+            hint: "plug in and mount a disk, or run `quloud stores` to see what to do")
+    }
+}

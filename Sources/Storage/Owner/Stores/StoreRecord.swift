@@ -1,0 +1,81 @@
+import QuloudCore
+import QuloudCrypto
+
+/// What an owner has observed of an own store, and has to know while that is away.
+package struct StoreRecord: Observation, Equatable {
+    package static let kind = ObservationKind.store
+
+    /// When it was first configured on this machine.
+    package var addedAt: Timestamp
+    package var seenAt: Timestamp?
+    /// When it last had the newest head, and all data that could be had.
+    package var currentAt: Timestamp?
+    /// Whose recovery phrase opens it.
+    package var owner: HeadKey?
+    /// Chunks that the last catch-up could get from nowhere.
+    package var outOfReach = 0
+    /// It is on the disk of the data directory, or of a backup set.
+    package var sharesDisk = false
+    package var listedAt: Timestamp?
+    /// When its daily work was last done.
+    package var tendedAt: Timestamp?
+    /// When the locks of all objects were last extended.
+    package var lockedAt: Timestamp?
+    package var traits = BucketTraits()
+    /// What checks have downloaded from a bucket since the current period began.
+    package var sample: Sample
+
+    package struct Sample: Sendable, Equatable {
+        package var since: Timestamp
+        package var chunks = 0
+        package var bytes: Int64 = 0
+
+        package init(since: Timestamp) { self.since = since }
+    }
+
+    package init(addedAt: Timestamp) {
+        self.addedAt = addedAt
+        sample = Sample(since: addedAt)
+    }
+
+    package init(from reader: inout WireReader) throws(WireError) {
+        func moment() throws(WireError) -> Timestamp? {
+            let moment = try reader.timestamp()
+            return moment.milliseconds == 0 ? nil : moment
+        }
+        addedAt = try reader.timestamp()
+        seenAt = try moment()
+        currentAt = try moment()
+        listedAt = try moment()
+        lockedAt = try moment()
+        tendedAt = try moment()
+        let key = try reader.bytes32()
+        owner = key.isZero ? nil : HeadKey(key)
+        outOfReach = Int(try reader.integer(Int64.self))
+        sample = Sample(since: try reader.timestamp())
+        sample.chunks = Int(try reader.integer(Int64.self))
+        sample.bytes = try reader.integer()
+        let flags = try reader.raw(6).map { $0 == 1 }
+        sharesDisk = flags[0]
+        traits.isVersioned = flags[1]
+        traits.expiresOldVersions = flags[2] ? flags[3] : nil
+        traits.expiresObjects = flags[4]
+        traits.isLockProven = flags[5]
+    }
+
+    package func write(to writer: inout WireWriter) {
+        for moment in [addedAt, seenAt, currentAt, listedAt, lockedAt, tendedAt] {
+            writer.put(moment ?? Timestamp(milliseconds: 0))
+        }
+        writer.put(owner?.value ?? Bytes32())
+        writer.put(Int64(outOfReach))
+        writer.put(sample.since)
+        writer.put(Int64(sample.chunks))
+        writer.put(sample.bytes)
+        let flags = [
+            sharesDisk, traits.isVersioned, traits.expiresOldVersions != nil, traits.expiresOldVersions == true,
+            traits.expiresObjects, traits.isLockProven,
+        ]
+        writer.put(raw: flags.map { UInt8($0 ? 1 : 0) })
+    }
+}

@@ -1,0 +1,45 @@
+import QuloudCore
+import QuloudOwner
+
+/// `quloud stores`: the own disks and buckets, as they are now.
+package struct StoresRequest: Operation {
+    package static let name = "stores"
+    package static let fabricNeed = FabricNeed.never
+
+    package init() {}
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [StoreStatus] {
+        let owner = try node.owner()
+        await owner.context.stores.lookAgain.value()
+        return try await owner.storeStatuses() ?? []
+    }
+}
+
+/// `quloud stores eject`: brings a disk up to date, and lets go of it.
+package struct EjectStoreRequest: Operation {
+    package static let name = "eject-store"
+    package static let fabricNeed = FabricNeed.always
+    package var store: String
+    /// Does not let it catch up first.
+    package var isImmediate: Bool
+
+    package init(_ store: String, isImmediate: Bool = false) { (self.store, self.isImmediate) = (store, isImmediate) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StoreStatus {
+        let owner = try node.owner()
+        let (context, known) = (owner.context, try owner.store(named: store))
+        guard !known.store.site.isBucket else {
+            throw Failure(.usage, "\(store) is a bucket, which cannot be ejected", hint: "see `quloud help stores`")
+        }
+        if !isImmediate, known.writable != nil, try await !owner.currentStores().contains(known.id) {
+            try await owner.catchUpStores(observer: OperationEvent.observer(emit))
+        }
+        context.stores.change(known.id) { $0.ejectedAt = context.time.uptime }
+        await context.stores.lookAgain.value()
+        try await context.stores.known.wait { $0.first { $0.id == known.id }?.attached == nil }
+        guard let status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
+            throw Failure(.notFound, "store \(store) was removed meanwhile")
+        }
+        return status
+    }
+}

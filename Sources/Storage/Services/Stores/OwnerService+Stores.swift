@@ -1,0 +1,69 @@
+import QuloudCore
+import QuloudOwner
+import QuloudRuntime
+
+/// What an owner does for its own stores.
+extension OwnerService {
+    /// Gives the attached stores what they lack, then the head, and then lets them release what was pruned.
+    package func catchUpStores(observer: @escaping Observer) async throws {
+        guard !context.stores.writable.isEmpty else { return }
+        let context = await context.makingDoWithStores()
+        try await takingTurns(.healing, observer) { observer, turn in
+            try await history.watching {
+                try await HistoryGuard(context).check()
+                try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
+            }
+        }
+        _ = try await history.watching { try await ReleaseChunks(context).run(at: context.stores.ids) }
+    }
+
+    /// The stores that have the newest head, and all data that can be had.
+    func currentStores() async throws -> Set<NodeID> {
+        guard try await context.catalog.head() != nil else { return context.stores.ids }
+        let (summary, withHead) = (try await context.catalog.summary(), try await context.storesWithNewestHead())
+        let whole = context.stores.all.filter { summary.lacking(at: $0.id) <= $0.record.outOfReach }
+        return withHead.intersection(whole.map(\.id))
+    }
+
+    /// Lists the packs of a store. Returns how many copies were found missing.
+    @discardableResult
+    func list(_ known: KnownStore) async throws -> Int {
+        guard let holder = known.holder else { return 0 }
+        return try await StoreComparison(context, known.store, holder, note: logger.noting).run()
+    }
+
+    /// Refuses work that can only fail without a disk.
+    func requireStore() throws(Failure) {
+        guard context.settings.isAlone, context.stores.attached.isEmpty else { return }
+        throw Failure(
+            .failed, "no store can be read (\(context.stores.all.map(\.absence).joined(separator: "; ")))",
+            hint: "plug in and mount a disk, or run `quloud stores` to see what to do")
+    }
+
+    func requireNetwork(for command: String) throws(Failure) {
+        guard context.settings.isAlone else { return }
+        throw Failure(
+            .usage, "`quloud \(command)` is about copies on peers, and this node has none",
+            hint: "each own store has a complete copy; to add one, run `quloud stores add NAME FOLDER`")
+    }
+
+    /// Whether some of the newest backups can be restored only after a disk has been plugged in.
+    func needsDisk() async throws -> Bool {
+        guard context.stores.all.contains(where: { $0.attached == nil }) else { return false }
+        return try await recoverability().backups.contains { $0.needsDisk == true }
+    }
+
+    package func store(named name: String) throws(Failure) -> KnownStore {
+        if let found = context.stores.all.first(where: { $0.store.name == name }) { return found }
+        throw Failure(.notFound, "there is no store named \(name)", hint: "run `quloud stores` to list the stores")
+    }
+
+    /// Nil without stores.
+    package func storeStatuses() async throws -> [StoreStatus]? {
+        guard !context.stores.isEmpty else { return nil }
+        let (summary, current) = (try await context.catalog.summary(), try await currentStores())
+        return context.stores.all.map { known in
+            StoreStatus(known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey)
+        }
+    }
+}

@@ -1,0 +1,61 @@
+import QuloudCore
+import QuloudHolder
+import QuloudOwner
+
+/// Finds the copies that an own store has lost, without reading its data, and tells the catalog.
+struct StoreComparison: Sendable {
+    private let context: OwnerContext
+    private let store: OwnStore
+    private let listing: StoreListing
+    private let index: any ChunkIndex
+    private let note: @Sendable (Note) -> Void
+
+    init(_ context: OwnerContext, _ store: OwnStore, _ holder: StoreHolder, note: @escaping @Sendable (Note) -> Void) {
+        (self.context, self.store, self.note) = (context, store, note)
+        listing = StoreListing(holder.context)
+        index = holder.context.index
+    }
+
+    /// Compares the index with a listing of the packs. Returns how many copies were found missing.
+    @discardableResult
+    func run(trustingTables: Bool = false) async throws -> Int {
+        var count = 0
+        _ = try await listing.compare(trustingTables: trustingTables) { chunks in
+            let replicas = try await context.catalog.replicas(of: chunks).values.joined()
+            count += try await lose(replicas.filter { $0.node == store.id })
+        }
+        try await context.note(about: store.id) { $0.listedAt = context.time.now }
+        tell(lost: count)
+        return count
+    }
+
+    /// Compares the catalog with the index, if that is new or knows fewer copies.
+    func checkCatalog(always: Bool) async throws {
+        let summary = try await context.catalog.summary().stores.first { $0.holder.node.id == store.id }
+        guard let counted = summary?.holder.replicas.counting else { return }
+        let indexed = try await index.usage().chunks
+        guard always || indexed < counted else { return }
+        var (count, position) = (0, (chunk: ChunkID, node: NodeID)?.none)
+        while case let page = try await context.catalog.replicas(after: position, on: store.id, limit: 1024),
+            let last = page.last
+        {
+            let held = try await listing.held(among: page.map(\.chunk))
+            count += try await lose(page.filter { !held.contains($0.chunk) })
+            position = (last.chunk, last.node)
+        }
+        tell(lost: count)
+    }
+
+    private func lose(_ replicas: [Replica]) async throws -> Int {
+        let changes = replicas.map { ReplicaChange($0, .lose(.admitted, at: context.time.now)) }
+        return changes.isEmpty ? 0 : try await context.catalog.apply(changes).count
+    }
+
+    private func tell(lost count: Int) {
+        guard count > 0 else { return }
+        note(
+            Note(
+                .ownStoreFailed, subject: "store \(store.name)",
+                "\(Wording.count(count, "chunk is", "chunks are")) missing"))
+    }
+}

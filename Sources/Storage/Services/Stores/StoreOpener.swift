@@ -1,0 +1,103 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudHolder
+import QuloudOwner
+
+/// Starts the holder of a store that has appeared: finds its secret, and brings index and catalog in line with its packs.
+struct StoreOpener: Sendable {
+    let context: OwnerContext
+    let ports: StorePorts
+    /// False during a recovery, and beside a running daemon.
+    let mayWrite: Bool
+    let isDaemon: Bool
+    let note: @Sendable (Note) -> Void
+
+    func open(_ store: OwnStore, on medium: any StoreMedium) async throws -> (StoreHolder, StoreIndex) {
+        let (secret, keyOwner) = try await secret(of: store, on: medium)
+        let isWritten = mayWrite && store.role != nil && !context.settings.readsOnly
+        let obstacle = isWritten ? await medium.writeObstacle() : StoreHolder.readOnly
+        let sharesDisk = store.site.isBucket ? false : await ports.sharesDisk(store.site)
+        let index = try await ports.openIndex(store.id)
+        var holder: StoreHolder?
+        do {
+            let new = try StoreHolder(
+                store, secret: secret, on: medium, index: index.index, writeObstacle: obstacle, sharesDisk: sharesDisk,
+                for: context, note: note)
+            holder = new
+            if let role = store.role {
+                try await context.vaults.keep(secret, of: store.id)
+                try await context.catalog.setRole(role, of: new.node)
+            }
+            try await complete(index, of: store, new)
+            try await context.note(about: store.id) { record in
+                record.seenAt = context.time.now
+                record.owner = keyOwner
+                record.sharesDisk = sharesDisk
+            }
+            return (new, index)
+        } catch {
+            await holder?.close()
+            await index.close(false)
+            throw error
+        }
+    }
+
+    private func complete(_ index: StoreIndex, of store: OwnStore, _ holder: StoreHolder) async throws {
+        let comparison = StoreComparison(context, store, holder, note: note)
+        // A disk may be an older clone, and listing it is free.
+        if !store.site.isBucket || index.state != .whole || holder.writeObstacle != nil {
+            try await comparison.run(trustingTables: index.state == .new || holder.writeObstacle != nil)
+        }
+        try await comparison.checkCatalog(always: index.state != .whole)
+        try await index.complete()
+        guard context.settings.readsOnly else { return }
+        // The machine that writes puts its packs there before its head. A failure shows when a chunk is read.
+        holder.heads.onNews.set { [weak holder, context, note] in
+            guard let holder else { return }
+            _ = try? await StoreComparison(context, store, holder, note: note).run(trustingTables: true)
+        }
+    }
+
+    /// With the owner whose phrase opens the key file.
+    private func secret(of store: OwnStore, on medium: any StoreMedium) async throws -> (SecretBytes, HeadKey?) {
+        let file = try await medium.read(StoreKeyFile.name).flatMap(StoreKeyFile.init)
+        var secret = file?.open(with: context.keys)?.secret
+        if secret == nil, store.role == nil {
+            secret = try await medium.read(StoreKeyFile.plainName).flatMap(StoreKeyFile.secret(inPlain:))
+        }
+        if secret == nil { secret = try await context.vaults.all().stores[store.id] }
+        guard let secret, try NodeKeys(secret: secret).id == store.id else {
+            throw file == nil ? Failure.damagedKey(at: store.site) : Failure.otherPhrase(at: store.site)
+        }
+        if let file, file.owner != context.keys.headKey, store.role != nil {
+            try await requireEarlier(file.owner, on: medium, at: store.site)
+        }
+        return (secret, file?.owner)
+    }
+
+    /// A machine with an old phrase must not take a store back from the new one.
+    private func requireEarlier(_ owner: HeadKey, on medium: any StoreMedium, at site: StoreSite) async throws {
+        guard let bytes = try await StoreHeads(on: medium).head(for: owner) else { return }
+        let mark = HeadRecord(sequence: try CatalogHead.verified(bytes).sequence, bytes: bytes).mark
+        guard try await context.catalog.history().contains(mark) else {
+            throw Failure(
+                .wrongKey, "the store in \(site.place) was last used with a newer recovery phrase than this machine's",
+                hint: "recover from it with that phrase, into another --data-dir")
+        }
+    }
+}
+
+extension Failure {
+    package static func otherPhrase(at site: StoreSite) -> Failure {
+        Failure(
+            .wrongKey, "the store in \(site.place) belongs to another recovery phrase",
+            hint: "it is another owner's, or the phrase was replaced; a store opens with the phrase that was current "
+                + "when it was last used")
+    }
+
+    package static func damagedKey(at site: StoreSite) -> Failure {
+        Failure(
+            .wrongKey, "the key file of the store in \(site.place) is missing or damaged",
+            hint: "recover from another store or from peers; the recovered node then repairs the file")
+    }
+}

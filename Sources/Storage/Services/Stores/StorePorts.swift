@@ -1,0 +1,45 @@
+import QuloudCore
+
+/// What running own stores takes from the machine.
+package struct StorePorts: Sendable {
+    /// Touches nothing before its first call.
+    let medium: @Sendable (StoreSite) throws -> any StoreMedium
+    let openIndex: @Sendable (NodeID) async throws -> StoreIndex
+    /// Deletes the indexes of all other stores.
+    let keepIndexes: @Sendable (Set<NodeID>) async -> Void
+    /// Whether a folder is on a disk that it would have to protect.
+    let sharesDisk: @Sendable (StoreSite) async -> Bool
+
+    package init(
+        medium: @escaping @Sendable (StoreSite) throws -> any StoreMedium,
+        openIndex: @escaping @Sendable (NodeID) async throws -> StoreIndex,
+        keepIndexes: @escaping @Sendable (Set<NodeID>) async -> Void,
+        sharesDisk: @escaping @Sendable (StoreSite) async -> Bool
+    ) {
+        self.medium = medium
+        self.openIndex = openIndex
+        self.keepIndexes = keepIndexes
+        self.sharesDisk = sharesDisk
+    }
+}
+
+/// The index of an own store. It is on the owner's machine, and can always be rebuilt from the packs.
+package struct StoreIndex: Sendable {
+    package enum State: Sendable { case whole, mayLackRows, new }
+
+    let index: any ChunkIndex
+    let state: State
+    /// Records that it knows all packs.
+    let complete: @Sendable () async throws -> Void
+    let close: @Sendable (_ isWhole: Bool) async -> Void
+
+    package init(
+        _ index: any ChunkIndex, _ state: State, complete: @escaping @Sendable () async throws -> Void,
+        close: @escaping @Sendable (Bool) async -> Void
+    ) {
+        self.index = index
+        self.state = state
+        self.complete = complete
+        self.close = close
+    }
+}

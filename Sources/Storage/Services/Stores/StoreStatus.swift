@@ -1,0 +1,121 @@
+import QuloudCore
+import QuloudOwner
+
+/// An own disk or bucket.
+package struct StoreStatus: Codable, Sendable, Equatable {
+    package enum State: String, Codable, Sendable, CaseIterable {
+        case unchecked, opening, attached, unplugged, ejected, failed
+    }
+
+    package struct Bucket: Codable, Sendable, Equatable {
+        package var endpoint: String
+        /// The share of the bucket that checks may download in a month.
+        package var samplePercent: Int
+        /// What they have downloaded since `sampledSince`.
+        package var sampledBytes: Int64
+        package var sampledChunks: Int
+        package var sampledSince: Int64
+        /// How long Object Lock is to protect every object; 0 without it.
+        package var lockSeconds: Int64
+        /// When the locks of all objects were last extended.
+        package var lockedAt: Int64?
+        /// What the bucket does with objects; nil until that was tried.
+        package var traits: BucketTraits?
+    }
+
+    package var name: String
+    /// The id of its holder.
+    package var node: String
+    /// A folder, or "s3://bucket/prefix".
+    package var place: String
+    /// "attached", "unplugged", "ejected", "opening", "failed", or "unchecked" if no daemon has looked.
+    package var state: State
+    /// It is only read, and its copies do not count.
+    package var isReadOnly: Bool
+    package var countsTowardsQuorum: Bool
+    package var isOffSite: Bool
+    /// Why it cannot be opened or written to.
+    package var problem: String?
+    /// What to do about that.
+    package var hint: String?
+    package var isFull: Bool
+    package var chunks: Int
+    package var sealedBytes: Int64
+    /// Chunks of any snapshot that it has no copy of.
+    package var lackingChunks: Int
+    /// Copies that were written, and have not been read back yet.
+    package var unprovedChunks: Int
+    /// It has the newest catalog head, and all chunks that could be had when it last caught up.
+    package var isCurrent: Bool
+    /// When that was last so.
+    package var currentAt: Int64?
+    /// By when it has to have caught up again.
+    package var dueAt: Int64
+    /// A disk is current, and none of its files is open.
+    package var mayUnplug: Bool
+    package var freeBytes: Int64?
+    /// When its files were last compared with the catalog.
+    package var listedAt: Int64?
+    /// It has not been written to since the recovery phrase was replaced.
+    package var needsOldPhrase: Bool
+    /// It is on the disk of the data directory, or of a backup set.
+    package var sharesDisk: Bool
+    /// An intruder on this machine could not erase it now.
+    package var survivesBreakIn: Bool
+    package var bucket: Bucket?
+
+    package var isAway: Bool { state == .unplugged || state == .ejected }
+}
+
+extension StoreStatus {
+    init(_ known: KnownStore, _ summary: CatalogSummary, isCurrent: Bool, phrase: HeadKey) {
+        let (store, record) = (known.store, known.record)
+        let held = summary.stores.first { $0.holder.node.id == store.id }
+        let failure = known.failure
+        self.init(
+            name: store.name, node: store.id.description, place: store.site.place, state: State(known.condition),
+            isReadOnly: store.role == nil, countsTowardsQuorum: store.role == .counted, isOffSite: known.isOffSite,
+            problem: failure?.message, hint: failure?.hint, isFull: known.writeFailure?.isFull == true,
+            chunks: held?.wholeChunks ?? 0, sealedBytes: held?.holder.sealedBytes ?? 0,
+            lackingChunks: store.role == nil ? 0 : summary.lacking(at: store.id),
+            unprovedChunks: held?.holder.replicas.unproved ?? 0, isCurrent: isCurrent && store.role != nil,
+            currentAt: record.currentAt?.milliseconds,
+            dueAt: (record.currentAt ?? record.addedAt).advanced(by: store.awayMax).milliseconds,
+            mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
+            freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
+            needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,
+            sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn)
+        guard store.site.isBucket else { return }
+        bucket = Bucket(
+            endpoint: store.site.endpoint, samplePercent: store.samplePercent, sampledBytes: record.sample.bytes,
+            sampledChunks: record.sample.chunks, sampledSince: record.sample.since.milliseconds,
+            lockSeconds: store.site.lockSeconds, lockedAt: record.lockedAt?.milliseconds,
+            traits: record.tendedAt ?? record.lockedAt == nil ? nil : record.traits)
+    }
+}
+
+extension StoreStatus.State {
+    fileprivate init(_ condition: KnownStore.Condition) {
+        self =
+            switch condition {
+            case .unchecked: .unchecked
+            case .opening: .opening
+            case .attached: .attached
+            case .unplugged: .unplugged
+            case .ejected: .ejected
+            case .failed: .failed
+            }
+    }
+}
+
+extension KnownStore {
+    fileprivate var failure: Failure? {
+        if case .failed(let failure) = condition { return failure }
+        guard let obstacle = holder?.faultyObstacle else { return writeFailure?.failure }
+        let command = "sudo quloud stores add \(Wording.argument(store.name)) \(Wording.argument(store.site.place))"
+        return Failure(
+            .failed, "cannot write to store \(store.name): \(obstacle)",
+            hint: "mount it read-write and outside /home, then run `\(command)` to give it to the node's user; "
+                + "mount exFAT and NTFS with `-o uid=quloud`")
+    }
+}

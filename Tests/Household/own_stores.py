@@ -1,0 +1,326 @@
+"""A machine backs up to its own disks. The house burns, and a disk brings everything back."""
+
+import os
+import re
+import time
+from functools import partial
+
+import readme
+from disks import Disk
+from machine import Machine
+from story import eventually, expect
+
+FOLDERS = f"{readme.DOCUMENTS} {readme.PICTURES}"
+
+
+def new_machine(internet, name):
+    machine = Machine(internet.home(), name)
+    # As under systemd, the service sees the disks that are mounted after its start.
+    machine.namespaces.shell("mount --make-shared /mnt")
+    return machine
+
+
+def stores(machine):
+    return {store["name"]: store for store in machine.json("quloud stores")}
+
+
+def findings(machine):
+    return {one.get("name"): one["severity"] for one in machine.json("quloud status", None)[0]["findings"]}
+
+
+def catches_up(machine, name):
+    eventually(f"{name} is up to date", lambda: (store := stores(machine)[name])["isCurrent"] and
+               store["state"] == "attached" and store["lackingChunks"] == 0)
+
+
+def change(machine, size=300_000):
+    machine.path(f"{readme.PICTURES}/{time.monotonic_ns()}.jpg").write_bytes(os.urandom(size))
+
+
+def recover(machine, source, words, status=0):
+    return machine.sudo(f"quloud recover --from {source} --words-file -", status, " ".join(words))
+
+
+def expect_restored(original, machine):
+    machine.sudo("quloud restore --all --to /srv/restored")
+    expect(readme.has_files_of(original, machine), "the files are back")
+
+
+def follow_readme(internet, disk):
+    nas = new_machine(internet, "nas")
+    readme.fill_home(nas)
+    disk.plug(nas)
+    for line in readme.commands(readme.ONE_MACHINE):
+        if "quloud init" in line:
+            nas.words = readme.words_in(nas.sudo(line).text)
+        elif "systemctl start" in line:
+            readme.start(nas)
+        elif "recover" not in line and "restore" not in line:
+            nas.sudo(line)
+    eventually("the set is backed up", lambda: "documents" in nas.sudo("quloud snapshots", None).output and readme.is_green(nas))
+    return nas
+
+
+def pull_in_mid_write(nas, disk):
+    before = len(disk.packs)
+    nas.path("/srv/video").write_bytes(os.urandom(150_000_000))
+    backup = nas.begin("quloud backup /srv/video")
+    while len(disk.packs) < before + 3 and backup.process.poll() is None:
+        time.sleep(0.02)
+    disk.pull()
+    # FUSE may take writes that it cannot flush, so the backup fails either way.
+    backup.ends(3).says("usb")
+    disk.unplug()
+    disk.plug(nas)
+    eventually("the disk is back", lambda: stores(nas)["usb"]["state"] == "attached")
+    expect(not nas.json("quloud audit", None)[-1]["lost"], "no confirmed copy is lost")
+    nas.sudo("quloud backup /srv/video")
+    nas.sudo("quloud restore latest --to /srv/after-pull")
+    expect(nas.path("/srv/after-pull/srv/video").read_bytes() == nas.path("/srv/video").read_bytes(), "the file is whole")
+    for name in "/srv/video", "/srv/after-pull/srv/video":
+        nas.path(name).unlink()
+    nas.sudo(f"quloud forget {nas.json('quloud snapshots')[-1]['id']}")
+    nas.sudo("quloud prune")
+
+
+def burn(internet, nas, disk, name="replacement"):
+    """README's commands on a new machine, with the disk read-only."""
+    disk.unplug()
+    new = new_machine(internet, name)
+    disk.plug(new, mode="ro")
+    for line in readme.commands(readme.ONE_MACHINE)[-2:]:
+        if "recover" in line:
+            new.sudo(f"{line} --words-file -", given=" ".join(nas.words)).says("stores: .*usb")
+        else:
+            new.sudo(line)
+    expect(readme.has_files_of(nas, new, ""), "the files are back in place")
+    return new
+
+
+def file_system(kind, internet):
+    disk = Disk(internet, "usb", kind)
+    nas = follow_readme(internet, disk)
+
+    def pulling_the_disk_loses_nothing_that_was_confirmed():
+        pull_in_mid_write(nas, disk)
+
+    def the_phrase_and_the_disk_are_enough():
+        burn(internet, nas, disk)
+
+    yield pulling_the_disk_loses_nothing_that_was_confirmed
+    yield the_phrase_and_the_disk_are_enough
+
+
+def story(internet):
+    usb, vault = Disk(internet, "usb"), Disk(internet, "vault")
+    nas = follow_readme(internet, usb)
+
+    def one_disk_is_healthy_without_a_broker():
+        expect(findings(nas).get("site_only") == 1, "status notes that no copy is off site")
+        expect("4222" not in (ports := nas.namespaces.shell("ss -Hltn")) and len(ports.splitlines()) == 1, f"only the page listens: {ports}")
+        expect(readme.restores(nas), "the set comes back")
+        nas.sudo("quloud status --if-lost this-machine")
+        for lost in "usb", "this-site", "break-in":
+            nas.sudo(f"quloud status --if-lost {lost}", 3).says("beach.jpg")
+        eventually("status lets the disk go", lambda: "can be unmounted" in nas.sudo("quloud status").text)
+
+    def wrong_places_change_nothing():
+        before = nas.path(nas.configuration).read_text()
+        nas.sudo("quloud stores add other /mnt/nowhere", 10).says("does not exist")
+        nas.path("/mnt/empty").mkdir()
+        nas.write("/etc/fstab", "LABEL=other\t/mnt/empty ext4 nofail 0 0\n")
+        nas.sudo("quloud stores add other /mnt/empty", 10).says("no disk is mounted on /mnt/empty")
+        nas.sudo("quloud stores add other /mnt/usb", 2).says("already contains store usb")
+        nas.sudo("quloud stores add other /home/ada", 1).says("read-only")
+        nas.sudo("quloud stores remove usb", 2).says("could not be recovered without")
+        small = Disk(internet, "small", megabytes=40)
+        small.plug(nas, "/mnt/small")
+        nas.sudo("quloud stores add other /mnt/small", 1).says("is full")
+        expect(not any(nas.path("/mnt/empty").iterdir()) and not nas.path("~/quloud-store").exists(), "no folder was made")
+        expect(nas.path(nas.configuration).read_text().split() == before.split(), "the configuration is as it was")
+        nas.sudo("quloud stores add near /srv").says("on the same disk")
+        nas.sudo("quloud stores remove near")
+
+    def a_missing_pack_is_found_and_replaced():
+        max(usb.packs, key=lambda pack: pack.stat().st_size).unlink()
+        nas.sudo("quloud audit", (0, 4))
+        catches_up(nas, "usb")
+        nas.sudo("quloud audit")
+        expect(readme.restores(nas), "the set comes back")
+
+    def pulling_the_disk_loses_nothing_that_was_confirmed():
+        pull_in_mid_write(nas, usb)
+
+    def an_unplugged_disk_is_normal_for_a_while():
+        nas.sudo("quloud stores eject usb").says("up to date; you can unmount")
+        usb.unplug()
+        eventually("status knows", lambda: stores(nas)["usb"]["state"] == "unplugged")
+        nas.sudo("quloud status")
+        nas.sudo("quloud backup documents", 3).says("usb is unplugged")
+        expect(not any(nas.path("/mnt/usb").iterdir()), "the empty mount point was not written to")
+        nas.sudo("quloud stores edit usb --away-max 1s")
+        eventually("it is overdue", lambda: findings(nas).get("own_store_away") == 2)
+        nas.sudo("quloud stores edit usb --away-max 30d --off-site")
+
+    def two_disks_rotate_on_one_mount_point():
+        vault.plug(nas)
+        nas.sudo("quloud stores add vault /mnt/usb --off-site")
+        change(nas)
+        nas.sudo("quloud backup documents").says("vault (is up to date|lacks)")
+        expect(readme.restores(nas), "the second disk has everything of the newest snapshot")
+        vault.unplug()
+        usb.plug(nas)
+        eventually("the first disk catches up", lambda: stores(nas)["usb"]["isCurrent"])
+        expect(readme.restores(nas) and "site_only" not in findings(nas), "so has the first, and one is off site")
+
+    def a_clone_counts_once_and_an_old_one_catches_up():
+        usb.unplug()
+        clone = Disk(internet, "clone", like=usb)
+        usb.plug(nas)
+        clone.plug(nas, "/mnt/clone")
+        nas.sudo("quloud stores add clone /mnt/clone", 2).says("a copy of store usb")
+        change(nas)
+        nas.sudo("quloud backup documents")
+        for disk in clone, usb:
+            disk.unplug()
+        clone.plug(nas)
+        eventually("the clone is filled", lambda: stores(nas)["usb"]["isCurrent"] and readme.restores(nas))
+        clone.unplug()
+        usb.plug(nas)
+
+    def a_disk_that_missed_a_new_phrase_says_so():
+        eventually("the disk is back", lambda: stores(nas)["usb"]["isCurrent"])
+        nas.stop()
+        rotating = nas.begin("quloud key rotate --root")
+        shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
+        nas.old_words, nas.words = nas.words, readme.words_in(shown)
+        rotating.type(nas.words[int(number) - 1]).ends().says("vault is still under the old one")
+        readme.start(nas)
+        expect(findings(nas).get("own_store_old_phrase") == 2, "status asks for the old phrase")
+        other = new_machine(internet, "other")
+        vault.plug(other, mode="ro")
+        recover(other, "/mnt/usb", nas.words, 12).says("belongs to another recovery phrase")
+        recover(other, "/srv", nas.words, 10).says("there is no store in /srv")
+        expect(not other.path(other.configuration).exists() and not any(other.path("/var/lib/quloud").iterdir()), "nothing was made")
+        other.sudo("quloud init")
+        other.sudo("quloud stores add found /mnt/usb", 12).says("another owner's")
+        vault.unplug()
+        usb.unplug()
+        vault.plug(nas)
+        eventually("the disk has the new phrase", lambda: "own_store_old_phrase" not in findings(nas))
+
+    def the_phrase_and_either_disk_are_enough():
+        nas.sudo("quloud backup documents")
+        new = burn(internet, nas, vault)
+        nas.destroy()
+        vault.unplug()
+        vault.plug(new)
+        readme.start(new)
+        eventually("the service cannot write yet", lambda: "own_store_failed" in findings(new))
+        new.sudo(re.search(r"`(sudo quloud stores add .*?)`", stores(new)["vault"]["hint"])[1])
+        change(new)
+        eventually("the new machine backs up", lambda: new.sudo("quloud backup documents", None).status == 0)
+        expect(readme.restores(new), "and restores")
+
+    yield one_disk_is_healthy_without_a_broker
+    yield wrong_places_change_nothing
+    yield a_missing_pack_is_found_and_replaced
+    yield pulling_the_disk_loses_nothing_that_was_confirmed
+    yield an_unplugged_disk_is_normal_for_a_while
+    yield two_disks_rotate_on_one_mount_point
+    yield a_clone_counts_once_and_an_old_one_catches_up
+    yield a_disk_that_missed_a_new_phrase_says_so
+    yield the_phrase_and_either_disk_are_enough
+
+
+def full_disk(internet):
+    disk = Disk(internet, "usb", megabytes=220)
+    nas = follow_readme(internet, disk)
+
+    def a_full_disk_says_so_and_a_prune_frees_it():
+        for name in "first", "second":
+            nas.path(f"/srv/{name}").write_bytes(os.urandom(80_000_000))
+        nas.sudo("quloud backup /srv/first")
+        first = nas.json("quloud snapshots")[-1]["id"]
+        nas.sudo("quloud backup /srv/second", 3).says("store usb is full")
+        expect(readme.restores(nas), "what it had comes back")
+        nas.sudo(f"quloud forget {first}")
+        nas.sudo("quloud prune")
+        nas.sudo("quloud backup /srv/second")
+
+    yield a_full_disk_says_so_and_a_prune_frees_it
+
+
+def friends(internet):
+    """Two machines start alone, and later become friends."""
+    disks = Disk(internet, "usb"), Disk(internet, "second")
+    hub, garden = new_machine(internet, "hub"), new_machine(internet, "garden")
+    hub.home.forward(4222, hub.address)
+    for machine, disk in zip((hub, garden), disks, strict=True):
+        readme.fill_home(machine)
+        disk.plug(machine)
+        machine.words = readme.words_in(machine.sudo("quloud init --quorum 1").text)
+        machine.sudo("quloud stores add usb /mnt/usb")
+        machine.sudo(f"quloud backup {FOLDERS}")
+        readme.start(machine)
+
+    def new_friends_get_the_history_without_further_steps():
+        hub.sudo("quloud config set broker.listen 0.0.0.0:4222")
+        hub.sudo("quloud status")
+        inviting, code = readme.invite(hub, "garden")
+        garden.sudo(f"quloud join hub.example {code}")
+        inviting.ends()
+        for machine in hub, garden:
+            eventually(f"{machine.name} could lose its disk", lambda machine=machine:
+                       machine.sudo("quloud status --if-lost usb", None).status == 0 and readme.is_green(machine))
+
+    def the_disk_takes_a_backup_while_the_broker_is_away():
+        hub.stop()
+        change(garden)
+        garden.sudo(f"quloud backup {FOLDERS}", 3).says("only in own stores")
+        expect(readme.restores(garden, "latest"), "it comes back from the disk")
+        readme.start(hub)
+        eventually("the friend catches up", lambda: garden.sudo("quloud status --if-lost this-site", None).status == 0)
+
+    def a_friend_hands_the_data_back_on_a_disk():
+        shed = readme.join(hub, "shed")
+        readme.fill_home(shed)
+        shed.sudo(f"quloud backup {FOLDERS}")
+        garden.destroy()
+        parcel = Disk(internet, "parcel")
+        parcel.plug(hub, "/mnt/parcel")
+        hub.sudo("quloud holdings export nobody /mnt/parcel", 10)
+        report = hub.json("quloud holdings export garden /mnt/parcel")[-1]
+        held = next(one for one in hub.json("quloud holdings")[0]["members"] if one.get("name") == "garden")
+        expect(report["chunks"] == held["chunks"], f"the disk has garden's chunks and no others: {report} {held}")
+        key = hub.path("/var/lib/quloud/node.key").read_bytes().split()[-1]
+        expect(not any(key in file.read_bytes() for file in parcel.path.rglob("*") if file.is_file()), "nor the friend's key")
+        parcel.unplug()
+        new = new_machine(internet, "new")
+        parcel.plug(new, "/mnt/parcel", "ro")
+        recover(new, "/mnt/parcel", readme.words_in(shed.printed), 12).says("no catalog head for this recovery phrase")
+        recover(new, "/mnt/parcel", garden.words)
+        expect_restored(garden, new)
+        parcel.unplug()
+        garden.parcel = parcel
+
+    def a_recovered_member_restores_from_that_disk():
+        new = new_machine(internet, "garden")
+        inviting = hub.begin("quloud invite garden --replace")
+        code = inviting.shows(rf"({readme.CODE})\s")[1]
+        new.sudo(f"quloud join hub.example {code} --recover --words-file -", given=" ".join(garden.words))
+        inviting.ends()
+        readme.start(new)
+        hub.stop()
+        garden.parcel.plug(new, "/mnt/parcel", "ro")
+        new.sudo("quloud restore --all --to /srv/restored --from /mnt/parcel")
+        expect(readme.has_files_of(garden, new), "the files come from the disk, with the friend off")
+
+    yield new_friends_get_the_history_without_further_steps
+    yield the_disk_takes_a_backup_while_the_broker_is_away
+    yield a_friend_hands_the_data_back_on_a_disk
+    yield a_recovered_member_restores_from_that_disk
+
+
+STORIES = {"own-disks": story, "disk-friends": friends, "disk-full": full_disk,
+           **{f"disk-{kind}": partial(file_system, kind) for kind in ("btrfs", "exfat", "ntfs")}}
