@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import time
 from functools import partial
 
@@ -35,6 +36,10 @@ def catches_up(machine, name):
 
 def change(machine, size=300_000):
     machine.path(f"{readme.PICTURES}/{time.monotonic_ns()}.jpg").write_bytes(os.urandom(size))
+
+
+def newest_head(store):
+    return max((store / "heads").iterdir(), key=lambda file: [int(number) for number in file.name.split(".")[1:]])
 
 
 def recover(machine, source, words, status=0):
@@ -148,15 +153,44 @@ def story(internet):
         nas.sudo("quloud audit")
         expect(readme.restores(nas), "the set comes back")
 
+    def damaged_small_files_are_written_again():
+        store = nas.path("/mnt/usb/quloud-store")
+        damaged = [newest_head(store), store / "key"]
+        for file in damaged:
+            file.write_bytes(b"rot")
+        nas.sudo("quloud audit", None)
+        eventually("they are whole", lambda: nas.sudo("quloud heal", None) and all(file.stat().st_size > 3 for file in (newest_head(store), store / "key")))
+        catches_up(nas, "usb")
+
+    def no_single_file_locks_the_store():
+        nas.sudo("quloud backup documents")
+        catches_up(nas, "usb")
+        other = new_machine(internet, "finder")
+        store = other.path("/srv/copy")
+        shutil.copytree(nas.path("/mnt/usb/quloud-store"), store)
+        (store / "format").unlink()
+        (store / "key").write_bytes((store / "key").read_bytes()[:-9] + b"AAAAAAAA\n")
+        newest_head(store).write_bytes(b"rot")
+        other.namespaces.shell("chmod -R a+rX /srv/copy")
+        recover(other, "/srv/copy", nas.words, 3).says("newest catalog head in store usb is damaged")
+        expect_restored(nas, other)
+        other.destroy()
+
     def pulling_the_disk_loses_nothing_that_was_confirmed():
         pull_in_mid_write(nas, usb)
 
     def an_unplugged_disk_is_normal_for_a_while():
+        nas.sudo("quloud stores eject usb")
+        nas.sudo("quloud backup documents", 3).says("to use usb again")
+        nas.sudo("quloud stores add usb /mnt/usb")
+        catches_up(nas, "usb")
         nas.sudo("quloud stores eject usb").says("up to date; you can unmount")
         usb.unplug()
         eventually("status knows", lambda: stores(nas)["usb"]["state"] == "unplugged")
         nas.sudo("quloud status")
         nas.sudo("quloud backup documents", 3).says("usb is unplugged")
+        nas.sudo("quloud drill", 1).says("no store can be read")
+        nas.sudo("quloud share latest", 2).says("this node has none")
         expect(not any(nas.path("/mnt/usb").iterdir()), "the empty mount point was not written to")
         nas.sudo("quloud stores edit usb --away-max 1s")
         eventually("it is overdue", lambda: findings(nas).get("own_store_away") == 2)
@@ -168,9 +202,15 @@ def story(internet):
         change(nas)
         nas.sudo("quloud backup documents").says("vault (is up to date|lacks)")
         expect(readme.restores(nas), "the second disk has everything of the newest snapshot")
+        (passing := nas.path(f"{readme.PICTURES}/passing.jpg")).write_bytes(os.urandom(1000))
+        nas.sudo("quloud backup documents")
+        passing.unlink()
+        nas.sudo("quloud backup documents")
         vault.unplug()
         usb.plug(nas)
         eventually("the first disk catches up", lambda: stores(nas)["usb"]["isCurrent"])
+        nas.sudo("quloud stores").says("cannot be restored from store usb alone")
+        nas.sudo("quloud stores remove vault", 2).says("has the only copy of")
         expect(readme.restores(nas) and "site_only" not in findings(nas), "so has the first, and one is off site")
 
     def a_clone_counts_once_and_an_old_one_catches_up():
@@ -225,6 +265,8 @@ def story(internet):
     yield one_disk_is_healthy_without_a_broker
     yield wrong_places_change_nothing
     yield a_missing_pack_is_found_and_replaced
+    yield damaged_small_files_are_written_again
+    yield no_single_file_locks_the_store
     yield pulling_the_disk_loses_nothing_that_was_confirmed
     yield an_unplugged_disk_is_normal_for_a_while
     yield two_disks_rotate_on_one_mount_point

@@ -99,8 +99,9 @@ import Testing
                 """
 
                 Next:
-                  quloud node --config /c                  start the node
-                  quloud sets add NAME FOLDER --config /c  back up a folder every day
+                  quloud node --config /c                    start the node
+                  quloud stores add NAME FOLDER --config /c  use a disk, or invite a friend
+                  quloud sets add NAME FOLDER --config /c    back up a folder every day
 
                 """))
         let holder = NewNode(configuration: "/c", dataDirectory: "/d", words: nil)

@@ -21,6 +21,14 @@ import Testing
         owner.recoverability = Recoverability([], keys: [], keptUntil: Timestamp(milliseconds: 5000), site: "")
         owner.drills = [.init(set: "mail", finishedAt: 3000, files: 20, failed: 1, firstFileSeconds: 1)]
         owner.work = [WorkReport(number: 1, kind: .backup, set: "mail", startedAt: Samples.now)]
+        owner.stores = [
+            StoreStatus(
+                name: "usb", node: Samples.other, place: "/mnt/usb", state: .attached, isReadOnly: false,
+                countsTowardsQuorum: false, isOffSite: false, isFull: false, chunks: 9, sealedBytes: 900,
+                lackingChunks: 0,
+                unprovedChunks: 0, isCurrent: true, currentAt: Samples.now, dueAt: Samples.now + 1, mayUnplug: true,
+                freeBytes: 1 << 30, needsOldPhrase: false, sharesDisk: false, survivesBreakIn: false)
+        ]
         var machine = MachineStatus()
         (machine.freeBytes, machine.totalBytes, machine.isBrokerAway) = (1 << 40, 1 << 41, false)
         machine.certificates = [.init(file: "/c", endsAt: Samples.now + 90 * 86_400_000)]

@@ -8,7 +8,7 @@ import Testing
     private let blob = NamedBlob(name: .numbered(1), bytes: [1, 2, 3])
     private let transient = [
         "503:SlowDown", "500:InternalError", "400:RequestTimeout", "409:OperationAborted", "502:", "200:InternalError",
-        "drop", "cut", "portal",
+        "drop", "cut", "portal", "400:RequestRateLimitExceeded",
     ]
     private let lasting = [
         "403:AccessDenied", "403:InvalidAccessKeyId", "403:RequestTimeTooSkewed", "403:InvalidObjectState",
@@ -36,9 +36,21 @@ import Testing
         }
     }
 
+    @Test func aServerErrorForOneObjectIsNotAnOutage() async throws {
+        try await withStore { server, store in
+            try await server.inject("GET /00/ 99 503:SlowDownRead")
+            let error = await #expect(throws: BlobStoreError.self) { try await store.size(of: blob.name) }
+            #expect(error?.kind == .failed)
+            let ports = try await server.requests().filter { $0.contains("/00/") }.map { $0.prefix { $0 != " " } }
+            #expect(Set(ports).count == ports.count, "each attempt has a new connection")
+            try await server.inject("GET /00/ 99 503:SlowDown\nGET /format 99 503:SlowDown")
+            await expectAbsent { try await store.size(of: blob.name) }
+        }
+    }
+
     @Test func throttlingBacksOffAndHonoursRetryAfter() async throws {
         try await withStore { server, store in
-            try await server.inject("GET /00/ 99 503:SlowDown")
+            try await server.inject("GET /00/ 99 429:SlowDown")
             await expectAbsent(saying: "SlowDown") { try await store.content(of: blob.name) }
             let pauses = server.time.pauses
             #expect(pauses.count == 5 && pauses == pauses.sorted() && pauses[4] > pauses[0] * 8)
@@ -50,7 +62,7 @@ import Testing
 
     @Test func onlyNoSuchKeyInTheRightStoreMeansGone() async throws {
         try await withStore { server, store in
-            for fault in transient + lasting + ["unframed"] {
+            for fault in transient.filter({ !$0.hasPrefix("50") }) + lasting + ["unframed"] {
                 try await server.inject("GET /00/ 99 \(fault)")
                 await expectAbsent { try await store.content(of: blob.name) }
                 if lasting.contains(fault) { #expect(try await server.requests().count == 1, "\(fault)") }

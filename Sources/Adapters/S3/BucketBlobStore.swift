@@ -69,14 +69,19 @@ package struct BucketBlobStore: BlobStore {
 
     private func part(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> S3Part? {
         let key = Self.key(place.pack)
-        if let part = try? await client.get(key, at: place.offset, count: count) { return part }
-        try await requirePresent()
-        // The store may have come back between the two requests.
-        do { return try await client.get(key, at: place.offset, count: count) } catch  where error.kind == .absent {
-            // If the marker can be read before and after, only this object is bad, and must not block the others.
-            try await requirePresent()
-            throw BlobStoreError(.failed, error.description)
+        func attempt() async throws(BlobStoreError) -> S3Part? {
+            do { return try await client.get(key, at: place.offset, count: count) } catch  where error.kind == .failed {
+                // If the marker can be read, only this object is bad, and must not block the others.
+                try await requirePresent()
+                throw error
+            }
         }
+        do {
+            if let part = try await attempt() { return part }
+            try await requirePresent()
+        } catch  where error.kind == .failed {}
+        // The store may have come back between the requests.
+        return try await attempt()
     }
 
     /// Changes several objects at a time. After a failure, it starts no more and waits for those that run.

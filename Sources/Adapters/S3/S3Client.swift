@@ -4,7 +4,8 @@ import Synchronization
 
 /// Operations on the objects below one prefix. Each is idempotent, and is retried after a transient fault.
 ///
-/// A failure is `.absent`, which says nothing about any blob. The one exception is an object that is too large.
+/// A failure is `.absent`, which says nothing about any blob. The exceptions are an object that is too large, and a
+/// server error for a range, which may be about that object alone.
 package final class S3Client: Sendable {
     package let settings: S3Settings
     /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
@@ -155,7 +156,9 @@ package final class S3Client: Sendable {
                 afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))
             guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
                 let explanation = fault.explanation(in: settings.terms, quoting: message)
-                throw BlobStoreError(fault == .tooLarge ? .tooLarge : .absent, "\(failed): \(explanation)")
+                let isOfObject = fault.isServerError && request.headers["range"] != nil
+                let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
+                throw BlobStoreError(kind, "\(failed): \(explanation)")
             }
         }
     }

@@ -34,6 +34,8 @@ enum S3Fault: Error, Sendable, Equatable {
         }
     }
 
+    var isServerError: Bool { if case .refused(500...504, _) = self { true } else { false } }
+
     /// Some services throttle with a status of 400, under codes of their own.
     private static func isThrottling(_ code: String?) -> Bool {
         ["Throttl", "RateLimit", "ConnectionLimit", "RequestLimit", "TooManyRequests", "TemporarilyUnavailable"]
@@ -75,6 +77,7 @@ enum S3Fault: Error, Sendable, Equatable {
         case (_, "AuthorizationHeaderMalformed"), (300..<400, _):
             "check \(terms.region) and \(terms.endpoint.replacing("[holder] ", with: ""))"
         case (401, _), (403, _): "check \(terms.key), its permissions and the bucket's quota"
+        case (501, _): "the service lacks this feature"
         case (429, _), (500..., _): "the service is overloaded or down"
         default: "check \(terms.endpoint) and the bucket's settings"
         }

@@ -101,6 +101,7 @@ enum Reference {
         ("operations", [OperationReport.self]), ("operations pause", [RunningOperation.self]),
         ("operations resume", [RunningOperation.self]), ("operations cancel", [RunningOperation.self]),
         ("migrate", [MigrationReport.self]),
+        ("stores", [StoreStatus.self]), ("holdings export", [HandBackReport.self]),
         ("export", [BackupReport.self]), ("import", [ImportReport.self]), ("doctor", [Finding.self]),
         ("custody log", [CustodyEntryReport.self]), ("custody verify", [CustodyReport.self]),
         ("pointer show", [PointerReport.self]),

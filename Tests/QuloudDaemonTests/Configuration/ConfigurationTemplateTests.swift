@@ -36,7 +36,8 @@ import Testing
         var configuration = try Configuration.resolve(file: file, paths: paths)
         #expect(configuration.backups.map(\.name) == ["documents"])
         #expect(configuration.notifies.map(\.mail) == ["ada@example.org"])
-        (configuration.backups, configuration.notifies) = ([], [])
+        #expect(configuration.stores.map(\.name) == ["usb"])
+        (configuration.backups, configuration.notifies, configuration.stores) = ([], [], [])
         #expect(try configuration == Configuration.resolve(paths: paths))
     }
 
@@ -100,6 +101,7 @@ import Testing
         let texts = [
             "sample", "127.0.0.1:4321", "https://example.org/x", "ada@example.org", "daily 02:30", "2 of 3", "14d",
             "08:00-18:00", "/srv/x", "loss", "http://127.0.0.1:11434", "s3://backups/quloud", "23:30",
+            String(repeating: "ab", count: 32),
         ]
         let candidates: [ConfigurationValue] =
             switch key.kind {

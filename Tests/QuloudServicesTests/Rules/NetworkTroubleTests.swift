@@ -127,7 +127,7 @@ import Testing
     /// These need real files or a real broker, and each is built on a row above.
     private static let builtOnOthers = [
         ImportSnapshotRequest.name, ExportRequest.name, CardAuditRequest.name, AddDelegateRequest.name,
-        RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name,
+        RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name, EjectStoreRequest.name,
     ]
 
     @Test func everyOperationHasARow() {

@@ -241,7 +241,8 @@ import Testing
     /// These need the daemon, a broker, an extension or a second owner, which `Home` lacks. `PrintedCommandTests` checks
     /// only that the commands in their hints exist.
     private static let elsewhere: Set<Finding.Name> = [
-        .snapshotsUnlearnt, .historyForked, .holderClockOff,
+        .ownStoreAway, .ownStoreBehind, .ownStoreFailed, .ownStoreFull, .ownStoreOldPhrase, .ownStoreSameDisk,
+        .bucketRules, .bucketUnlocked, .bucketCostly, .snapshotsUnlearnt, .historyForked, .holderClockOff,
         .holderAvoided,
         .clockOff, .volumeMissing, .brokerAway, .brokerRefuses, .brokerStuck, .brokerOutdated, .brokerTwice,
         .brokerTakeover,

@@ -36,7 +36,9 @@ struct BlobLayout: Sendable {
     static func read(_ path: SystemPath, expecting expected: StoreID) throws -> BlobLayout {
         let root = try find(path, expected)
         func directory(_ name: [UInt8]) throws(Errno) -> FileDescriptor {
-            do { return try root.open(name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) } catch  where error.code == ENOENT {
+            do { return try root.open(name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) } catch
+                where error.code == ENOENT || error.code == ENOTDIR
+            {
                 return root
             }
         }

@@ -7,22 +7,44 @@ import QuloudSystem
 /// without it is none.
 enum BlobMarker {
     static let name = Array("format".utf8)
+    /// Only own stores have it: they must open with nothing but the recovery phrase.
+    static let copyName = Array("format.copy".utf8)
     private static let format = "quloud blobs 2"
     /// Without packs. Older versions must not open a store that has some, or they would quarantine them.
     private static let formerFormat = "quloud blobs 1"
     private static let sizeMax = 256
 
-    static func write(_ id: StoreID, in root: FileDescriptor, at path: SystemPath) throws(Errno) {
+    static func write(_ id: StoreID, in root: FileDescriptor, at path: SystemPath, as name: [UInt8] = name)
+        throws(Errno)
+    {
         let text = "\(format)\nstore \(id)\n"
         try AtomicFile.write(Array(text.utf8), to: path + [UInt8(ascii: "/")] + name, permissions: 0o600)
     }
 
     /// The store that the directory is; `nil` when there is no marker. Throws `EMEDIUMTYPE` when it has another format.
-    static func read(in root: FileDescriptor) throws(Errno) -> StoreID? { try content(in: root)?.id }
+    static func read(in root: FileDescriptor) throws(Errno) -> StoreID? {
+        do {
+            return try content(in: root)?.id ?? copy(in: root)
+        } catch {
+            guard let id = copy(in: root) else { throw error }
+            return id
+        }
+    }
 
-    static func isCurrent(in root: FileDescriptor) throws(Errno) -> Bool { try content(in: root)?.format == format }
+    static func isCurrent(in root: FileDescriptor) throws(Errno) -> Bool {
+        do {
+            return try content(in: root)?.format == format
+        } catch {
+            guard copy(in: root) != nil else { throw error }
+            return false
+        }
+    }
 
-    private static func content(in root: FileDescriptor) throws(Errno) -> (id: StoreID, format: String)? {
+    private static func copy(in root: FileDescriptor) -> StoreID? { (try? content(in: root, of: copyName))?.id }
+
+    private static func content(in root: FileDescriptor, of name: [UInt8] = name) throws(Errno) -> (
+        id: StoreID, format: String
+    )? {
         let bytes: [UInt8]
         do throws(Errno) {
             let file = try root.open(name, O_RDONLY | O_NONBLOCK | O_NOFOLLOW)

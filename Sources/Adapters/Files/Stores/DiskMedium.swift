@@ -69,7 +69,9 @@ package final class DiskMedium: StoreMedium {
             try Self.make(Self.folderName, in: parent)
             let root = try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
             try AtomicFile.write(keyFile, to: Array("\(folder)/\(StoreKeyFile.name)".utf8), permissions: 0o600)
-            try BlobMarker.write(StoreID(id.value), in: root, at: Array(folder.utf8))
+            for name in [BlobMarker.name, BlobMarker.copyName] {
+                try BlobMarker.write(StoreID(id.value), in: root, at: Array(folder.utf8), as: name)
+            }
         }
     }
 
@@ -161,6 +163,10 @@ package final class DiskMedium: StoreMedium {
     private func find() throws(Errno) -> Layout? {
         do throws(Errno) {
             if let store = try Self.store(in: "\(place)/\(Self.folderName)") { return store }
+            // As a bucket that was copied to a disk.
+            if access("\(place)/heads", F_OK) == 0, access("\(place)/\(StoreKeyFile.name)", F_OK) == 0 {
+                return try Self.store(in: place)
+            }
             return try Self.export(in: "\(place)/quloud")
         } catch {
             // A disk that is pulled out stays mounted.

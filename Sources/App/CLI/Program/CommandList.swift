@@ -57,8 +57,13 @@ extension CommandDefinition {
                 ConvertCommand.definition,
             ]
         ),
-        ("Rooms", [ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition]),
-        ("Program", [VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition]),
+        (
+            "Other",
+            [
+                ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition,
+                VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition,
+            ]
+        ),
     ]
 
     /// All commands, in the order of the help.

@@ -85,6 +85,8 @@ package struct DiskNode: Sendable {
         disk.node.label = "disk"
         disk.owner.enabled = false
         disk.holder.capacity = 1 << 60
+        // Nothing else runs on it.
+        disk.holder.reserveFree = 64 << 20
         disk.holder.blobDirectory = directory.path + "/blobs"
         disk.holder.allowUnsafeFilesystem = configuration.holder.allowUnsafeFilesystem
         return disk

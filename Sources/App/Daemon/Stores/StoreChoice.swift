@@ -36,7 +36,7 @@ package struct StoreChoice: Sendable, Equatable {
             guard let id = try await medium.identity() else {
                 return Content(medium: medium, id: nil, keyFile: nil, isExport: false)
             }
-            let keyFile = try await medium.read(StoreKeyFile.name)
+            let keyFile = try await StoreKeyFile.all(on: medium).first?.bytes
             let plain = keyFile == nil && !store.site.isBucket ? try await medium.read(StoreKeyFile.plainName) : nil
             return Content(medium: medium, id: id, keyFile: keyFile, isExport: plain != nil)
         } catch { throw Failure(ofStore: error) }
@@ -60,7 +60,8 @@ package struct StoreChoice: Sendable, Equatable {
             return found
         }
         guard let file = content.keyFile.flatMap(StoreKeyFile.init) else { throw Failure.damagedKey(at: store.site) }
-        guard let key = file.open(with: keys) else {
+        let files = try await StoreKeyFile.all(on: content.medium)
+        guard let key = files.compactMap({ $0.open(with: keys) }).first else {
             throw file.owner == keys.headKey ? Failure.damagedKey(at: store.site) : Failure.otherPhrase(at: store.site)
         }
         if OwnStore.isName(key.name) { found.name = key.name }
@@ -87,7 +88,7 @@ package struct StoreChoice: Sendable, Equatable {
         return Failure(
             .notFound, "there is no store in \(store.place)",
             hint: store.site.isBucket
-                ? "check the bucket's name and the prefix"
+                ? "check the bucket's name and the prefix; in a copy of a disk, that ends in /\(DiskMedium.folderName)"
                 : "mount the disk, and name the folder that contains \(DiskMedium.folderName)")
     }
 

@@ -129,7 +129,9 @@ package struct StoreSetup: Sendable {
         else { return }
         throw Failure(
             .usage, "a store named \(store.name) exists, and it is not in \(store.place)",
-            hint: "choose another name, or run `quloud stores remove \(Wording.argument(store.name))` first")
+            hint:
+                "mount its disk there, or choose another name, or run `quloud stores remove \(Wording.argument(store.name))` first"
+        )
     }
 
     private func adoptExport() async throws -> Prepared {
@@ -200,7 +202,7 @@ package struct StoreSetup: Sendable {
         if let free, free < Self.leastRoom {
             throw Failure(
                 .failed, "the disk in \(store.place) is full: it has \(Wording.bytes(free)) free",
-                hint: "free some space, or use a larger disk")
+                hint: "a store needs at least \(Wording.bytes(Self.leastRoom)); free some space, or use a larger disk")
         }
         return (free, try await examine(medium))
     }

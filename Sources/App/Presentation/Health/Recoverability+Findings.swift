@@ -42,7 +42,8 @@ extension Recoverability {
             canBeFixed
             ? "run `quloud heal` to copy it off site"
             : site.isEmpty
-                ? "add a bucket, a friend, or a disk that you keep elsewhere" : "add a holder at another site"
+                ? "add a bucket or a friend, or unplug a disk that is marked --off-site and keep it elsewhere"
+                : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
             site.isEmpty

@@ -14,7 +14,8 @@ extension StoreStatus {
             add(isReadOnly ? .note : .attention, isFull ? .ownStoreFull : .ownStoreFailed, text, hint ?? "")
         }
         guard !isReadOnly else { return findings }
-        let since = currentAt.map { "was last up to date \(time.words($0))" } ?? "has never had a complete copy"
+        let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete copy"
+        let since = currentAt.map { "was last up to date \(time.words($0))" } ?? never
         if isAway, isOverdue(time) {
             add(
                 .attention, .ownStoreAway, "store \(name) is \(state.rawValue), and \(since)",
@@ -24,10 +25,11 @@ extension StoreStatus {
             add(
                 isOverdue(time) && state == .unchecked ? .attention : .note, .ownStoreBehind,
                 "store \(name) is behind\(lack), and \(since)",
-                "the running node brings it up to date; `quloud heal` does it now")
-        } else if state == .attached, isCurrent, lackingChunks > 0 {
+                (state == .unchecked && bucket == nil ? "plug it in, if it is away; " : "")
+                    + "the running node brings it up to date; `quloud heal` does it now")
+        } else if isCurrent, lackingChunks > 0 {
             add(
-                .note, .ownStoreBehind, "store \(name) has everything within reach\(lack)",
+                .note, .ownStoreBehind, "some snapshots cannot be restored from store \(name) alone\(lack)",
                 "if another disk has that data, plug both in at the same time")
         }
         if needsOldPhrase {

@@ -25,6 +25,7 @@ package struct ShareRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> NewShareReport {
         let owner = try node.owner()
+        try owner.requireNetwork(for: "share")
         let card = try card.map { try ContactCard(text: $0) }
         let chosen = try await SnapshotChoice.making(snapshot, having: paths, from: directory, of: owner)
         try await chosen.warn(owner, emit: emit)

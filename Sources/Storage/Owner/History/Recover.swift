@@ -99,6 +99,7 @@ package struct Recover: Sendable {
             if let list = try? await list(of: found.head, learner: learner) { branches.append((found, list)) }
             try Task.checkCancellation()
         }
+        if branches.isEmpty, let branch = try await earlierBranchInStores(learner: learner) { branches = [branch] }
         // Whatever is signed next tells holders to let go of the heads that it follows, and so of their snapshots.
         if let lost = unread.first, !withoutList {
             throw RecoverError.unreadable(head: lost.head.sequence, readable: branches.first?.found.head.sequence)
@@ -125,6 +126,17 @@ package struct Recover: Sendable {
             heads.append(HeadSurvey.Found(head: head, record: own, nodes: []))
         }
         return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier)
+    }
+
+    /// One store has no other holder beside it that could have an older list.
+    private func earlierBranchInStores(learner: ChunkLearner) async throws -> Branch? {
+        let survey = HeadSurvey(context, wantsEarlier: true)
+        try await survey.askStores(withSources: true)
+        for found in survey.earlier {
+            if let list = try? await list(of: found.head, learner: learner) { return (found, list) }
+            try Task.checkCancellation()
+        }
+        return nil
     }
 
     /// A head names the one before it.

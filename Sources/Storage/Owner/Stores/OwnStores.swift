@@ -61,15 +61,17 @@ package struct KnownStore: Sendable {
         return !isAway || now.since(record.currentAt ?? record.addedAt) <= store.awayMax
     }
 
-    package var isOffSite: Bool { store.isOffSite && (store.site.isBucket || attached == nil) }
+    package var isOffSite: Bool { store.isOffSite && (store.site.isBucket || isUnplugged) }
 
     /// Whether an intruder on this machine could not erase it.
     package var survivesBreakIn: Bool {
-        guard store.site.isBucket else { return !record.sharesDisk && attached == nil && !isEjected }
+        guard store.site.isBucket else { return !record.sharesDisk && isUnplugged }
         return store.site.lockSeconds > 0 && record.traits.isLockProven
     }
 
-    private var isEjected: Bool { if case .ejected = condition { true } else { false } }
+    private var isUnplugged: Bool { if case .unplugged = condition { true } else { false } }
+
+    var isEjected: Bool { if case .ejected = condition { true } else { false } }
 
     /// "usb is unplugged"
     package var absence: String {

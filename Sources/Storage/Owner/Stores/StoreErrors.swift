@@ -23,7 +23,8 @@ package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
         guard let reason else {
             return Failure(
                 .partly, "store \(name) is full",
-                hint: "free space on it, or run `quloud forget` and `quloud prune --unfinished`, or add a larger one")
+                hint: "free space on it, or add a larger one, or run `quloud forget` and `quloud prune --unfinished`, "
+                    + "which need about 8 MiB on it")
         }
         return Failure(
             .partly, "cannot write to store \(name): \(reason)",
@@ -33,9 +34,12 @@ package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
 
 extension Failure {
     static func noStore(_ stores: OwnStores) -> Failure {
-        Failure(
+        let ejected = stores.all.first(where: \.isEjected).map {
+            "to use \($0.store.name) again, run `sudo quloud stores add \(Wording.argument($0.store.name)) \(Wording.argument($0.store.site.place))`"
+        }
+        return Failure(
             .partly,
             "no store can take data (\(stores.all.map(\.absence).joined(separator: "; "))); nothing was stored",
-            hint: "plug in and mount a disk, or run `quloud stores` to see what to do")
+            hint: ejected ?? "plug in and mount a disk, or run `quloud stores` to see what to do")
     }
 }

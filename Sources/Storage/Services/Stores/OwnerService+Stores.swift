@@ -32,6 +32,28 @@ extension OwnerService {
         return try await StoreComparison(context, known.store, holder, note: logger.noting).run()
     }
 
+    /// Checks the files that lead to a store's data.
+    func checkHead(of known: KnownStore) async throws {
+        guard let holder = known.holder else { return }
+        try await StoreComparison(context, known.store, holder, note: logger.noting).checkHead()
+    }
+
+    /// How many chunks have no copy but in this store.
+    func chunks(onlyIn store: KnownStore) async throws -> Int {
+        let summary = try await context.catalog.summary()
+        let others = context.stores.all.filter { $0.id != store.id && $0.store.role != nil }
+        guard !others.contains(where: { summary.lacking(at: $0.id) == 0 }) else { return 0 }
+        var (count, position) = (0, (chunk: ChunkID, node: NodeID)?.none)
+        while case let page = try await context.catalog.replicas(after: position, on: store.id, limit: 1024),
+            let last = page.last
+        {
+            let all = try await context.catalog.replicas(of: page.filter(\.state.counts).map(\.chunk))
+            count += all.values.count { !$0.contains { $0.node != store.id && $0.state.counts } }
+            position = (last.chunk, last.node)
+        }
+        return count
+    }
+
     /// Refuses work that can only fail without a disk.
     func requireStore() throws(Failure) {
         guard context.settings.isAlone, context.stores.attached.isEmpty else { return }
@@ -40,11 +62,20 @@ extension OwnerService {
             hint: "plug in and mount a disk, or run `quloud stores` to see what to do")
     }
 
-    func requireNetwork(for command: String) throws(Failure) {
+    package func requireNetwork(for command: String) throws(Failure) {
         guard context.settings.isAlone else { return }
         throw Failure(
             .usage, "`quloud \(command)` is about copies on peers, and this node has none",
             hint: "each own store has a complete copy; to add one, run `quloud stores add NAME FOLDER`")
+    }
+
+    /// A drill without them would be recorded as a loss.
+    package func requireDisksForDrill() async throws {
+        try requireStore()
+        guard try await needsDisk() else { return }
+        throw Failure(
+            .failed, "cannot run a drill: some data is only on a disk that is away",
+            hint: "plug it in and mount it; `quloud stores` lists the disks")
     }
 
     /// Whether some of the newest backups can be restored only after a disk has been plugged in.

@@ -6,12 +6,14 @@ import QuloudOwner
 struct StoreComparison: Sendable {
     private let context: OwnerContext
     private let store: OwnStore
+    private let holder: StoreHolder
     private let listing: StoreListing
     private let index: any ChunkIndex
     private let note: @Sendable (Note) -> Void
 
     init(_ context: OwnerContext, _ store: OwnStore, _ holder: StoreHolder, note: @escaping @Sendable (Note) -> Void) {
         (self.context, self.store, self.note) = (context, store, note)
+        self.holder = holder
         listing = StoreListing(holder.context)
         index = holder.context.index
     }
@@ -44,6 +46,20 @@ struct StoreComparison: Sendable {
             position = (last.chunk, last.node)
         }
         tell(lost: count)
+    }
+
+    /// A store that has lost its head is behind, and so gets it again. Damaged key files are written again at once.
+    func checkHead() async throws {
+        guard store.role != nil, holder.writeObstacle == nil,
+            let given = try await context.catalog.acknowledgedHeads()[store.id],
+            context.stores[store.id]?.record.owner == context.keys.headKey
+        else { return }
+        if try await holder.heads.readAgain(context.keys.headKey) < given {
+            try await context.catalog.noteHead(given, keptBy: [], notBy: [store.id])
+        } else {
+            // A store that cannot be written to says so with the next head.
+            try? await holder.seal(for: context.keys)
+        }
     }
 
     private func lose(_ replicas: [Replica]) async throws -> Int {

@@ -16,6 +16,7 @@ package final class StoreHeads: HeadStore {
     private let note: @Sendable (String) -> Void
     private let newest = Mutex<(name: String, record: [UInt8])?>(nil)
     private let written = Mutex<Set<String>>([])
+    private let damaged = Mutex<UInt64>(0)
     private let turn = ByteGate(capacity: 1)
     /// Called for a head that another machine has written since this one last looked.
     let onNews = Latest<@Sendable () async -> Void>({})
@@ -68,6 +69,21 @@ package final class StoreHeads: HeadStore {
         return true
     }
 
+    /// The highest sequence number of a file that was found damaged; 0 if there was none.
+    var newestDamaged: UInt64 { damaged.withLock { $0 } }
+
+    /// The sequence number of the newest head that can be read now, whatever was read or written before.
+    func readAgain(_ key: HeadKey) async throws -> UInt64 {
+        try await turn.enter(1)
+        defer { turn.leave(1) }
+        for file in try await files(of: key) where try await record(in: file, of: key) != nil {
+            newest.withLock { if $0?.name != file.name { $0 = nil } }
+            return file.sequence
+        }
+        newest.withLock { $0 = nil }
+        return 0
+    }
+
     /// The two newest stay, and the last of each recent day.
     private static func surplus(among files: [File], at moment: Timestamp) -> [File] {
         let oldest = moment.advanced(by: .zero - Limits.earlierHeadsFor).seconds / 86_400
@@ -98,6 +114,7 @@ package final class StoreHeads: HeadStore {
         {
             return record
         }
+        damaged.withLock { $0 = max($0, file.sequence) }
         note("the file of catalog head \(file.sequence) is damaged; using the one before it")
         return nil
     }

@@ -61,9 +61,11 @@ final class StoreHolder: AttachedStore {
     }
 
     func seal(for keys: OwnerKeys) async throws {
-        let bytes = try await medium.read(StoreKeyFile.name)
-        guard bytes.flatMap(StoreKeyFile.init)?.open(with: keys)?.name != key.name else { return }
-        try await medium.write(StoreKeyFile(key, for: keys).bytes, as: StoreKeyFile.name)
+        for name in StoreKeyFile.names {
+            let bytes = try? await medium.read(name)
+            guard bytes.flatMap(StoreKeyFile.init)?.open(with: keys)?.name != key.name else { continue }
+            try await medium.write(StoreKeyFile(key, for: keys).bytes, as: name)
+        }
     }
 
     static let readOnly = "it is open for reading only"

@@ -49,6 +49,7 @@ struct StoreOpener: Sendable {
             try await comparison.run(trustingTables: index.state == .new || holder.writeObstacle != nil)
         }
         try await comparison.checkCatalog(always: index.state != .whole)
+        try await comparison.checkHead()
         try await index.complete()
         guard context.settings.readsOnly else { return }
         // The machine that writes puts its packs there before its head. A failure shows when a chunk is read.
@@ -60,8 +61,9 @@ struct StoreOpener: Sendable {
 
     /// With the owner whose phrase opens the key file.
     private func secret(of store: OwnStore, on medium: any StoreMedium) async throws -> (SecretBytes, HeadKey?) {
-        let file = try await medium.read(StoreKeyFile.name).flatMap(StoreKeyFile.init)
-        var secret = file?.open(with: context.keys)?.secret
+        let files = try await StoreKeyFile.all(on: medium)
+        let file = files.first
+        var secret = files.compactMap { $0.open(with: context.keys)?.secret }.first
         if secret == nil, store.role == nil {
             secret = try await medium.read(StoreKeyFile.plainName).flatMap(StoreKeyFile.secret(inPlain:))
         }

@@ -143,7 +143,7 @@ extension Failure {
             self.init(explaining: error)
             return
         }
-        self.init(.failed, error.description, hint: "see docs/guide/own-stores.md")
+        self.init(.failed, error.description, hint: "`quloud help stores` explains the settings of a store")
     }
 
     fileprivate static func emptyBucket(at site: StoreSite, hasOther: Bool) -> Failure {

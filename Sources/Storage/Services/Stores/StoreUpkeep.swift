@@ -37,7 +37,10 @@ actor StoreUpkeep {
     static func runDaily(for owner: OwnerService, observer: @escaping Observer) async throws {
         var failure: (any Error)?
         for store in owner.context.stores.writable {
-            do { try await runDaily(store, owner, observer) } catch { failure = Failure(ofStore: error) }
+            do { try await runDaily(store, owner, observer) } catch {
+                // A disk may go at any time.
+                if owner.context.stores[store.id]?.attached === store.attached { failure = Failure(ofStore: error) }
+            }
         }
         if let failure { throw failure }
     }
@@ -53,6 +56,7 @@ actor StoreUpkeep {
             now.since(known.record.tendedAt ?? Timestamp(milliseconds: 0)) >= (context.isQuietTime ? day * 2 : day / 2)
         else { return }
         try await owner.list(known)
+        try await owner.checkHead(of: known)
         try await holder.emptyTrash()
         if let bucket = holder.medium as? any BucketMedium {
             let traits = try await bucket.traits()

@@ -63,7 +63,7 @@ struct RecoverCommand: Command {
             Option("with-forgotten"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
-            Option("from", value: "ADDRESS", isRepeatable: true),
+            Option("from", value: "PLACE", isRepeatable: true),
         ] + BrokerLogin.options + StoreOptions.source,
         help: """
             Usage: quloud recover [options]

@@ -31,7 +31,14 @@ struct AddStoreCommand: Command {
             await prepared.undo()
             throw error
         }
-        let status = try await session.perform(StoresRequest()).first { $0.name == name }
+        let request = StoresRequest(resuming: origin == .known ? nil : name)
+        let status: StoreStatus?
+        do {
+            status = try await session.perform(request).first { $0.name == name }
+        } catch {
+            session.output.warning("the change to store \(name) is saved, but its state could not be read")
+            throw error
+        }
         // The service may see less of the machine than this command does.
         if let status, prepared.isNew, status.problem != nil || status.state == .unplugged {
             try await session.removeStore(name)
@@ -124,11 +131,17 @@ struct RemoveStoreCommand: Command {
     func run(_ session: Session) async throws {
         let configuration = try session.existingNode().configuration
         let store = try configuration.store(named: name)
-        let status = try await session.perform(StoresRequest()).first { $0.name == name }
+        let status = try await session.perform(StoresRequest(weighing: name)).first { $0.name == name }
         if !isForced, status?.chunks ?? 0 > 0, try await session.perform(IfLostRequest(name)).shortfall != nil {
             throw Failure(
                 .usage, "the newest backups could not be recovered without store \(name); nothing was changed",
                 hint: "add another store and let it catch up, or add --force")
+        }
+        if !isForced, let sole = status?.soleChunks, sole > 0 {
+            throw Failure(
+                .usage,
+                "store \(name) has the only copy of \(HumanText.count(sole, "chunk")) of older snapshots; nothing was changed",
+                hint: "plug it in together with another store and run `quloud heal`, or add --force")
         }
         try await session.removeStore(name)
         StoreSetup.forgetCredentials(of: store, in: configuration)

@@ -1,3 +1,4 @@
+import Glibc
 import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
@@ -55,7 +56,10 @@ struct StoreOptions: Sendable, Equatable {
     var isEmpty: Bool { values.isEmpty && credentials == nil }
 
     /// Whether the text names a disk or a bucket, and not a machine.
-    static func isPlace(_ text: String) -> Bool { text.contains("/") || [".", "..", "~"].contains(text) }
+    static func isPlace(_ text: String) -> Bool {
+        if text.contains("/") || [".", "..", "~"].contains(text) { return true }
+        return ["quloud-store", "quloud/node.key"].contains { access("\(text)/\($0)", F_OK) == 0 }
+    }
 
     /// - Parameter known: what the options leave alone stays as it is there.
     func choice(at place: String?, from known: Configuration.Store?, _ session: Session) throws -> StoreChoice {

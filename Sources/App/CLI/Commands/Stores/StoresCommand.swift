@@ -25,7 +25,7 @@ enum StoresCommand {
             A disk may be unplugged, and catches up when it is mounted again.
 
               add         create a store in FOLDER/quloud-store or in the bucket, or take up one of yours
-                          that is already there. Run it again if the store has moved
+                          that is already there. Run it again after a move, or to undo eject
               edit        change the options of a store, or replace its credentials
               eject       bring a disk up to date, and close it so that you can unmount it
               remove      stop using a store. Its data stays, and you can add it again
@@ -40,7 +40,7 @@ enum StoresCommand {
                                   how long a disk may be away before status raises an alarm (default: 7d)
               --read-only         only restore from it, as from a disk that a friend handed back
               --now               eject: do not let the disk catch up first
-              --force             remove: go on even if the newest backups need the store
+              --force             remove: go on even if it has the only copy of some data
 
             Options for a bucket:
             \(StoreOptions.bucketHelp)
@@ -76,7 +76,8 @@ enum StoresCommand {
             let request = EjectStoreRequest(name, isImmediate: arguments.flag("now"))
             return OperationCommand(request, outcome: { $0.ejection(.current) })
         case "remove": return RemoveStoreCommand(name: name, isForced: arguments.flag("force"))
-        case "add": return AddStoreCommand(name: name, origin: .place(try arguments.next("FOLDER")), options: options)
+        case "add":
+            return AddStoreCommand(name: name, origin: .place(try arguments.next("NAME and FOLDER")), options: options)
         case "convert":
             return AddStoreCommand(name: name, origin: .bucketNode(arguments.value("node-config")), options: options)
         default:

@@ -11,7 +11,10 @@ extension PruneReport {
         } else {
             lines.append("nothing more to prune: every remaining chunk is in use")
         }
-        if !isDry, released > 0 { lines.append("peers released \(HumanText.count(released, "copy", "copies"))") }
+        if !isDry, released > 0 {
+            lines.append(
+                "\(isAlone == true ? "stores" : "peers") released \(HumanText.count(released, "copy", "copies"))")
+        }
         if pendingCopies > 0 || chunks > 0 && isDry { lines.append(pending) }
         return lines.joined(separator: "\n") + "\n\n" + table
     }
@@ -19,6 +22,10 @@ extension PruneReport {
     private var pendingCopies: Int { holders.reduce(0) { $0 + $1.pendingCopies } }
 
     private var pending: String {
+        guard isAlone != true else {
+            return
+                "a store keeps pruned data for a week, or until it needs the space; a disk that is away releases it later"
+        }
         let span = HumanText.duration(Duration(reported: guardSeconds))
         return guardSeconds > 0
             ? "peers keep pruned data until its deletion lock of \(span) ends ([owner] guard), and then for some days "
@@ -29,7 +36,8 @@ extension PruneReport {
 
     private var table: String {
         var table = Table([
-            ("peer", .left), ("label", .left), (isDry ? "would prune" : "pruned", .right), ("copies", .right),
+            (isAlone == true ? "store" : "peer", .left), ("label", .left), (isDry ? "would prune" : "pruned", .right),
+            ("copies", .right),
             ("not yet released", .right),
         ])
         for holder in holders {

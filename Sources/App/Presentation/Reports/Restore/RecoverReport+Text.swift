@@ -48,7 +48,21 @@ extension RecoverReport {
                 "\(SafeText.line(Wording.subject(unanswered))) connected, but did not answer, so copies or newer snapshots may be missing",
                 hint: "check the disks there, then run `quloud recover` again")
         }
+        if let damagedStores {
+            return Failure(
+                .partly,
+                "the newest catalog head in store \(SafeText.line(damagedStores.joined(separator: ", "))) is damaged, "
+                    + "so the latest snapshots may be missing",
+                hint: "if you have another store or peers, recover from those before you back up again")
+        }
         guard missingChunks > 0 else { return nil }
+        if settings?.stores?.isEmpty == false {
+            return Failure(
+                .partly,
+                "\(HumanText.count(missingChunks, "chunk")) could not be found in the stores and peers at hand",
+                hint: "plug in your other disks or start your peers, then run `quloud heal`; "
+                    + "`quloud status` shows what can be restored")
+        }
         return Failure(
             .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not on any peer that answered",
             hint: "when more peers are online, run `quloud audit` and `quloud heal`; "

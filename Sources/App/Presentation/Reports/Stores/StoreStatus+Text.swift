@@ -6,7 +6,7 @@ extension [StoreStatus] {
         var table = Table([("store", .left), ("place", .left), ("size", .right), ("free", .right), ("state", .left)])
         for store in self {
             table.add([
-                store.name, store.place, store.isReadOnly ? "–" : Wording.bytes(store.sealedBytes),
+                store.name, store.place, store.isReadOnly || store.isUnseen ? "–" : Wording.bytes(store.sealedBytes),
                 store.freeBytes.map { Wording.bytes($0) } ?? "–", store.summary(time),
             ])
         }
@@ -37,6 +37,13 @@ extension [StoreStatus] {
 }
 
 extension StoreStatus {
+    /// As after a recovery from elsewhere: nothing is known of its content.
+    var isUnseen: Bool { state != .attached && listedAt == nil && currentAt == nil && chunks == 0 }
+
+    private var currentState: String {
+        lackingChunks > 0 ? "caught up, but lacks \(HumanText.count(lackingChunks, "chunk"))" : "up to date"
+    }
+
     fileprivate var shortState: String {
         if isAway { return "is \(state.rawValue)" }
         if problem != nil { return isFull ? "is full" : "has failed" }
@@ -45,8 +52,8 @@ extension StoreStatus {
     }
 
     func summary(_ time: TimeText) -> String {
-        let age =
-            isCurrent ? "up to date" : currentAt.map { "last up to date \(time.words($0))" } ?? "no complete copy yet"
+        let behind = currentAt.map { "last up to date \(time.words($0))" } ?? "no complete copy yet"
+        let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState : behind
         let content = isReadOnly ? "only read" : age
         switch state {
         case .failed: return "FAILED; \(content)"
@@ -80,7 +87,8 @@ extension StoreStatus {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
         let age = currentAt.map { "was last up to date \(time.words($0))" } ?? "has no complete copy yet"
-        let content = isReadOnly ? "is closed" : isCurrent ? "is up to date" : age
+        let content =
+            isReadOnly ? "is closed" : !isCurrent ? age : lackingChunks > 0 ? "has " + currentState : "is up to date"
         return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
     }
 }

@@ -11,6 +11,8 @@ package struct StoreKeyFile: Sendable, Equatable {
     }
 
     package static let name = "key"
+    /// One bad sector must not lock a whole store.
+    package static let names = [name, "key.copy"]
     /// A disk from `export` has its secret in the clear, in this file.
     package static let plainName = "node.key"
     private static let heading = "quloud store key 1"

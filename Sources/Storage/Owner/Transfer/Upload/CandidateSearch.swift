@@ -252,7 +252,8 @@ extension NoHolders: PeerError {
             let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
             return Failure(
                 .partly, "no peer is online to accept data\(who); nothing was stored",
-                hint: "start another node in this network, or check `quloud status` there, then try again")
+                hint: "start another node in this network, or check `quloud status` there, then try again"
+                    + (away.isEmpty ? "; to back up to a disk, run `quloud stores add NAME FOLDER`" : ""))
         }
         var reasons: [String] = []
         var hints: [String] = []

@@ -32,6 +32,7 @@ package struct AuditRequest: Operation {
         }
         let stores = owner.context.stores.all.filter { $0.store.role != nil && (chosen == nil || chosen == $0.id) }
         for store in stores where store.store.site.isBucket { try await owner.list(store) }
+        for store in stores { try await owner.checkHead(of: store) }
         let scope: Audit.Scope = sample.map { .sample($0) } ?? .all(on: chosen)
         let prefix = chunk?.lowercased() ?? ""
         let isWanted: @Sendable (ChunkID) -> Bool = { $0.description.hasPrefix(prefix) }

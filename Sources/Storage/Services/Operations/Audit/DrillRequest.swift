@@ -63,13 +63,7 @@ extension OwnerService {
     }
 
     func drill(_ snapshot: Snapshot, files: Int, observer: @escaping Observer) async throws -> DrillReport {
-        try requireStore()
-        // It would be recorded as a loss.
-        guard try await !needsDisk() else {
-            throw Failure(
-                .failed, "cannot run a drill: some data is only on a disk that is away",
-                hint: "plug it in and mount it; `quloud stores` lists the disks")
-        }
+        try await requireDisksForDrill()
         let (result, took) = try await timed {
             try await board.showing(.drill, snapshot.notes.set, to: observer) { shown in
                 try await Drill(context, tree: tree, observer: shown.observer).run(snapshot, files: files)

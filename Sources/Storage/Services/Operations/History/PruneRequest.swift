@@ -38,7 +38,8 @@ package struct PruneRequest: Operation {
         let pending = try await catalog.pendingReleases()
         let labels = Dictionary(try await catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
         return PruneReport(
-            isDry: isDry, chunks: result.chunks, sealedBytes: result.bytes,
+            isDry: isDry, isAlone: owner.context.settings.isAlone ? true : nil, chunks: result.chunks,
+            sealedBytes: result.bytes,
             holders: Set(result.byNode.keys).union(pending.keys).sorted().map { [friends = node.friends] node in
                 PruneReport.Holder(
                     node: node.description, label: labels[node] ?? "", copies: result.byNode[node]?.copies ?? 0,
@@ -63,6 +64,8 @@ package struct PruneReport: Codable, Sendable, Equatable {
         package var name: String?
     }
     package var isDry: Bool
+    /// True if the node has no peers, and `holders` are its own stores.
+    package var isAlone: Bool?
     package var chunks: Int
     /// The encrypted size of the pruned chunks, for one copy.
     package var sealedBytes: Int64

@@ -52,6 +52,10 @@ package struct RecoverRequest: Operation {
                 if !result.unanswered.isEmpty {
                     report.unanswered = try await node.names(of: result.unanswered.sorted())
                 }
+                let damaged = owner.context.stores.all.filter {
+                    $0.holder?.heads.newestDamaged ?? 0 > report.headSequence
+                }
+                if !damaged.isEmpty { report.damagedStores = damaged.map(\.store.name) }
                 if !result.offline.isEmpty { report.offline = try await node.names(of: result.offline.sorted()) }
                 return report
             } catch let error as RecoverError where error != .replaced {
@@ -166,6 +170,8 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var settings: RestoredSettings?
     /// Holders that were connected, but did not say what they store.
     package var unanswered: [String]?
+    /// Own stores with a newer catalog head than the recovered one, whose file is damaged.
+    package var damagedStores: [String]?
     /// Members that were not connected, or that store nothing for others.
     package var offline: [String]?
 }

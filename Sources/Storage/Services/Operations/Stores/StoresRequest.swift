@@ -6,12 +6,22 @@ package struct StoresRequest: Operation {
     package static let name = "stores"
     package static let fabricNeed = FabricNeed.never
 
-    package init() {}
+    /// A store that is to be used again, although it was ejected.
+    package var resumed: String?
+    /// A store whose `soleChunks` are wanted.
+    package var weighed: String?
+
+    package init(resuming: String? = nil, weighing: String? = nil) { (resumed, weighed) = (resuming, weighing) }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [StoreStatus] {
         let owner = try node.owner()
+        if let known = try? resumed.map(owner.store) { owner.context.stores.change(known.id) { $0.ejectedAt = nil } }
         await owner.context.stores.lookAgain.value()
-        return try await owner.storeStatuses() ?? []
+        var statuses = try await owner.storeStatuses() ?? []
+        if let index = statuses.firstIndex(where: { $0.name == weighed }) {
+            statuses[index].soleChunks = try await owner.chunks(onlyIn: owner.store(named: statuses[index].name))
+        }
+        return statuses
     }
 }
 
