@@ -78,7 +78,7 @@ def story(kind, internet):
 
     def an_audit_lists_and_does_not_download():
         pack = next(key for key in cloud.keys(bucket) if re.fullmatch(r"nas/../\w{64}", key))
-        nas.sudo("quloud pause")
+        nas.sudo("quloud pause 1h")
         cloud.request("DELETE", f"{bucket}/{pack}")
         report = nas.json("quloud audit", 3)[-1]
         expect(report["provenBytes"] == 0 and report["stores"][0]["lackingChunks"] > 0, f"the listing finds the loss: {report}")

@@ -154,7 +154,7 @@ def story(internet):
         expect(readme.restores(nas), "the set comes back")
 
     def damaged_small_files_are_written_again():
-        store = nas.path("/mnt/usb/quloud-store")
+        store = usb.path / "quloud-store"
         damaged = [newest_head(store), store / "key"]
         for file in damaged:
             file.write_bytes(b"rot")
@@ -167,7 +167,7 @@ def story(internet):
         catches_up(nas, "usb")
         other = new_machine(internet, "finder")
         store = other.path("/srv/copy")
-        shutil.copytree(nas.path("/mnt/usb/quloud-store"), store)
+        shutil.copytree(usb.path / "quloud-store", store)
         (store / "format").unlink()
         (store / "key").write_bytes((store / "key").read_bytes()[:-9] + b"AAAAAAAA\n")
         newest_head(store).write_bytes(b"rot")
@@ -183,7 +183,7 @@ def story(internet):
         nas.sudo("quloud stores eject usb")
         nas.sudo("quloud backup documents", 3).says("to use usb again")
         nas.sudo("quloud stores add usb /mnt/usb")
-        catches_up(nas, "usb")
+        nas.sudo("quloud backup documents")
         nas.sudo("quloud stores eject usb").says("up to date; you can unmount")
         usb.unplug()
         eventually("status knows", lambda: stores(nas)["usb"]["state"] == "unplugged")
@@ -334,7 +334,7 @@ def friends(internet):
         hub.sudo("quloud holdings export nobody /mnt/parcel", 10)
         report = hub.json("quloud holdings export garden /mnt/parcel")[-1]
         held = next(one for one in hub.json("quloud holdings")[0]["members"] if one.get("name") == "garden")
-        expect(report["chunks"] == held["chunks"], f"the disk has garden's chunks and no others: {report} {held}")
+        expect(report["bytes"] == held["storedBytes"], f"the disk has garden's chunks and no others: {report} {held}")
         key = hub.path("/var/lib/quloud/node.key").read_bytes().split()[-1]
         expect(not any(key in file.read_bytes() for file in parcel.path.rglob("*") if file.is_file()), "nor the friend's key")
         parcel.unplug()

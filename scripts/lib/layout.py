@@ -38,7 +38,7 @@ IMPORTS = {
     "Sources/Storage/Owner": PURE | modules("Core Runtime"),
     "Sources/Storage/Holder": PURE | modules("Core Runtime"),
     "Sources/Storage/Links": PURE | modules("Core Runtime"),
-    "Sources/Storage/Services": modules("Core Runtime Membership Owner Holder System")
+    "Sources/Storage/Services": modules("Core Crypto Runtime Membership Owner Holder System")
     | {"FoundationEssentials", "Synchronization"},
     "Sources/Extensions/BFV": ADAPTER | modules("Rooms"),
     "Sources/Extensions/Databases": EXTENSION,

@@ -96,7 +96,7 @@ final class BrowserSetup: FirstRun {
     private func makeNode(_ plan: SetupPlan, _ configuration: Configuration) async throws -> [String]? {
         guard let invitation = plan.invitation else {
             guard plan.words == nil else { return nil }
-            if let store = plan.store { try await StoreSetup(store, for: configuration).check() }
+            if let store = plan.store { try await StoreCheck(store).run() }
             return try await QuloudNode.initialise(
                 configuration, overriding: plan.overrides, configurationFile: mode.file, force: false)
         }

@@ -176,7 +176,7 @@ struct NodeSetup: Sendable {
             if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
             if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
-            for source in sources where aside == nil { StoreSetup.forgetCredentials(of: source, in: configuration) }
+            for source in sources where aside == nil { StoreChoice.forgetCredentials(of: source, in: configuration) }
             if gathersFriends { try? directory.state.forgetHosting() }
             try aside?.putBack()
             unlink(directory.recoveryMark)

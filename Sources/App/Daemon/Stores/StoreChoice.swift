@@ -76,6 +76,11 @@ package struct StoreChoice: Sendable, Equatable {
         try KeyFile.write(credentials, to: Array(store.credentialsFile.utf8), replacing: true)
     }
 
+    /// Deletes the node's copy of a store's credentials.
+    package static func forgetCredentials(of store: Configuration.Store, in configuration: Configuration) {
+        if store.credentialsFile.hasPrefix(configuration.directory.credentials + "/") { unlink(store.credentialsFile) }
+    }
+
     private func nothing(in medium: any StoreMedium) async -> Failure {
         if let bucket = medium as? S3Medium, await bucket.hasDeletedStore() {
             return Failure(

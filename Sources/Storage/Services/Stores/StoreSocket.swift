@@ -109,7 +109,7 @@ actor StoreSocket {
         if case .failed = known.condition {} else { context.stores.change(id) { $0.condition = .opening } }
         let opened = try await opener.open(known.store, on: medium)
         open = opened
-        context.stores.change(id) { ($0.condition, $0.ejectedAt) = (.attached(opened.0), nil) }
+        context.stores.change(id) { ($0.condition, $0.ejectedAt, $0.writeFailure) = (.attached(opened.0), nil, nil) }
         if opener.isDaemon { tell(.ownStoreAttached, "found it in \(site.place)") }
     }
 

@@ -13,7 +13,7 @@ struct HandBackCommand: Command {
         let folder = session.absolute(folder)
         // A wrong name must leave the disk as it is.
         _ = try await session.perform(HandBackRequest(member, to: nil))
-        try await StoreSetup.requireMounted(folder.text)
+        try await StoreCheck.requireMounted(folder.text)
         try await DiskNode(folder: folder.text).prepare(besides: session.existingNode().configuration)
         let report = try await session.perform(HandBackRequest(member, to: folder))
         try session.conclude(report, text: report.text(folder: folder), report.shortfall)

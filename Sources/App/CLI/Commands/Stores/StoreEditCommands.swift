@@ -144,7 +144,7 @@ struct RemoveStoreCommand: Command {
                 hint: "plug it in together with another store and run `quloud heal`, or add --force")
         }
         try await session.removeStore(name)
-        StoreSetup.forgetCredentials(of: store, in: configuration)
+        StoreChoice.forgetCredentials(of: store, in: configuration)
         let text = "removed store \(name), and left its data in \(SafeText.line(store.place))"
         try session.conclude(status, text: text, nil)
     }

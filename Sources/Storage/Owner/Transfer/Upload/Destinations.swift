@@ -108,8 +108,11 @@ final class Destinations: Sendable {
     private func run(_ number: Int) async throws -> PlacementSummary? {
         let (placer, store) = (all[number].placer, all[number].store)
         do {
-            guard let holder = store?.attached else { return try await placer.run() }
-            _ = needsLittle ? try await holder.usingReserve(placer.run) : try await placer.run()
+            guard let store, let holder = store.attached else { return try await placer.run() }
+            let summary = needsLittle ? try await holder.usingReserve(placer.run) : try await placer.run()
+            if !needsLittle, summary.replicas > 0, summary.failed == 0 {
+                context.stores.change(store.id) { $0.writeFailure = nil }
+            }
             return nil
         } catch {
             try Task.checkCancellation()

@@ -6,17 +6,6 @@ package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
     /// Nil if it is full.
     package let reason: String?
 
-    /// Nil for an error that is not the store's.
-    init?(_ error: any Error, at store: OwnStore) {
-        name = store.name
-        switch error {
-        case is HoldersFull: reason = nil
-        case let error as FabricError: reason = error.description
-        case is NoHolders: reason = "it is no longer there"
-        default: return nil
-        }
-    }
-
     package var isFull: Bool { reason == nil }
 
     package var failure: Failure {

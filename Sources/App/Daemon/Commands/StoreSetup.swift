@@ -27,17 +27,10 @@ package struct StoreSetup: Sendable {
     private let choice: StoreChoice
     private let configuration: Configuration
     private var store: Configuration.Store { choice.store }
-    private static let leastRoom: Int64 = 96 << 20
+    private var check: StoreCheck { StoreCheck(choice) }
 
     package init(_ choice: StoreChoice, for configuration: Configuration) {
         (self.choice, self.configuration) = (choice, configuration)
-    }
-
-    /// Throws what can be told without a node.
-    package func check() async throws {
-        let content = try await choice.look()
-        guard content.id == nil else { throw Failure.otherPhrase(at: store.site) }
-        _ = try await requireSpace(in: content.medium)
     }
 
     package func prepare() async throws -> Prepared {
@@ -91,23 +84,11 @@ package struct StoreSetup: Sendable {
         }
         var prepared = Prepared(store: store, sealedBytes: key.sealedBytes)
         prepared.store.id = key.id
-        prepared.warnings = try await examine(content.medium)
+        prepared.warnings = try await check.examine(content.medium)
         try choice.keepCredentials(for: &prepared.store, in: configuration.directory)
         // The new marker also keeps the bucket node from ever writing there again.
-        try await explained { try await content.medium.create(id, keyFile: key.keyFile) }
+        try await check.explained { try await content.medium.create(id, keyFile: key.keyFile) }
         return prepared
-    }
-
-    /// Deletes the node's copy of a store's credentials.
-    package static func forgetCredentials(of store: Configuration.Store, in configuration: Configuration) {
-        if store.credentialsFile.hasPrefix(configuration.directory.credentials + "/") { unlink(store.credentialsFile) }
-    }
-
-    package static func requireMounted(_ folder: String) async throws {
-        guard let point = await DataDirectory.files.run({ BlockDisk.unmountedPoint(above: folder) }) else { return }
-        throw Failure(
-            .notFound, "no disk is mounted on \(point)",
-            hint: "mount it first; to use the system's disk on purpose, name another folder")
     }
 
     private func ask(_ purpose: StoreKeyRequest.Purpose) async throws -> StoreKeyReport {
@@ -156,7 +137,7 @@ package struct StoreSetup: Sendable {
         prepared.store.id = id.description
         guard !store.isReadOnly, !configuration.owner.readOnly else { return prepared }
         if let disk = content.medium as? DiskMedium { try await FolderOwnership.take(disk.folder) }
-        prepared.warnings = try await examine(content.medium)
+        prepared.warnings = try await check.examine(content.medium)
         return prepared
     }
 
@@ -164,7 +145,7 @@ package struct StoreSetup: Sendable {
         guard !store.isReadOnly, !configuration.owner.readOnly else {
             throw Failure(.notFound, "there is no store to read in \(store.place)", hint: "check the place")
         }
-        let (free, warnings) = try await requireSpace(in: medium)
+        let (free, warnings) = try await check.requireSpace(in: medium)
         let key = try await ask(.new)
         guard let id = NodeID(hex: key.id) else { throw Failure(.failed, "the daemon gave no id for the store") }
         let disk = medium as? DiskMedium
@@ -173,7 +154,7 @@ package struct StoreSetup: Sendable {
         }
         prepared.store.id = key.id
         do {
-            try await explained { try await medium.create(id, keyFile: key.keyFile) }
+            try await check.explained { try await medium.create(id, keyFile: key.keyFile) }
             if let disk { try requireOwnAccess(to: disk.folder) }
         } catch {
             await prepared.undo()
@@ -184,42 +165,6 @@ package struct StoreSetup: Sendable {
             prepared.warnings.append("\(store.place) has \(has) free, but the backups already take \(needs)")
         }
         return prepared
-    }
-
-    private func requireSpace(in medium: any StoreMedium) async throws -> (free: Int64?, warnings: [String]) {
-        if !store.site.isBucket {
-            try await Self.requireMounted(store.place)
-            guard faccessat(AT_FDCWD, store.place, W_OK | X_OK, AT_EACCESS) == 0 else {
-                throw Failure(
-                    .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
-                    hint: "mount the disk read-write, and run `sudo quloud stores add`")
-            }
-        }
-        let free = try await explained {
-            try await medium.requireEmpty()
-            return try await medium.room()?.freeBytes
-        }
-        if let free, free < Self.leastRoom {
-            throw Failure(
-                .failed, "the disk in \(store.place) is full: it has \(Wording.bytes(free)) free",
-                hint: "a store needs at least \(Wording.bytes(Self.leastRoom)); free some space, or use a larger disk")
-        }
-        return (free, try await examine(medium))
-    }
-
-    /// Tries what a bucket does, and refuses what would lose data or promise too much.
-    private func examine(_ medium: any StoreMedium) async throws -> [String] {
-        guard let bucket = medium as? any BucketMedium else { return [] }
-        let traits = try await explained { try await bucket.traits() }
-        guard store.lockFor == .zero || traits.isLockProven else {
-            throw Failure(
-                .failed, "\(store.place) does not enforce Object Lock: a locked object could be deleted",
-                hint: "create a bucket with Object Lock enabled, or leave out --lock-for")
-        }
-        guard !traits.expiresObjects else {
-            throw Failure(.failed, "\(store.place): \(BucketTraits.expiring)", hint: BucketTraits.expiringHint)
-        }
-        return traits.versionAdvice.map { ["\(store.place): \($0)"] } ?? []
     }
 
     /// exFAT and NTFS give every file the owner and the mode of the mount.
@@ -233,7 +178,4 @@ package struct StoreSetup: Sendable {
             hint: "mount it with `-o uid=\(geteuid())`")
     }
 
-    private func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
-        do { return try await work() } catch { throw Failure(ofStore: error) }
-    }
 }

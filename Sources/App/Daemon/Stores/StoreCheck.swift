@@ -1,0 +1,73 @@
+import Glibc
+import QuloudConfiguration
+import QuloudControl
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudPresentation
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+
+/// Whether a disk or a bucket is fit for a store.
+package struct StoreCheck: Sendable {
+    private let choice: StoreChoice
+    private var store: Configuration.Store { choice.store }
+    private static let leastRoom: Int64 = 96 << 20
+
+    init(_ choice: StoreChoice) { self.choice = choice }
+
+    /// Throws what can be told without a node.
+    package func run() async throws {
+        let content = try await choice.look()
+        guard content.id == nil else { throw Failure.otherPhrase(at: store.site) }
+        _ = try await requireSpace(in: content.medium)
+    }
+
+    package static func requireMounted(_ folder: String) async throws {
+        guard let point = await DataDirectory.files.run({ BlockDisk.unmountedPoint(above: folder) }) else { return }
+        throw Failure(
+            .notFound, "no disk is mounted on \(point)",
+            hint: "mount it first; to use the system's disk on purpose, name another folder")
+    }
+
+    func requireSpace(in medium: any StoreMedium) async throws -> (free: Int64?, warnings: [String]) {
+        if !store.site.isBucket {
+            try await Self.requireMounted(store.place)
+            guard faccessat(AT_FDCWD, store.place, W_OK | X_OK, AT_EACCESS) == 0 else {
+                throw Failure(
+                    .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
+                    hint: "mount the disk read-write, and run `sudo quloud stores add`")
+            }
+        }
+        let free = try await explained {
+            try await medium.requireEmpty()
+            return try await medium.room()?.freeBytes
+        }
+        if let free, free < Self.leastRoom {
+            throw Failure(
+                .failed, "the disk in \(store.place) is full: it has \(Wording.bytes(free)) free",
+                hint: "a store needs at least \(Wording.bytes(Self.leastRoom)); free some space, or use a larger disk")
+        }
+        return (free, try await examine(medium))
+    }
+
+    /// Tries what a bucket does, and refuses what would lose data or promise too much.
+    func examine(_ medium: any StoreMedium) async throws -> [String] {
+        guard let bucket = medium as? any BucketMedium else { return [] }
+        let traits = try await explained { try await bucket.traits() }
+        guard store.lockFor == .zero || traits.isLockProven else {
+            throw Failure(
+                .failed, "\(store.place) does not enforce Object Lock: a locked object could be deleted",
+                hint: "create a bucket with Object Lock enabled, or leave out --lock-for")
+        }
+        guard !traits.expiresObjects else {
+            throw Failure(.failed, "\(store.place): \(BucketTraits.expiring)", hint: BucketTraits.expiringHint)
+        }
+        return traits.versionAdvice.map { ["\(store.place): \($0)"] } ?? []
+    }
+
+    func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
+        do { return try await work() } catch { throw Failure(ofStore: error) }
+    }
+}

@@ -1,0 +1,14 @@
+import QuloudCore
+
+extension StoreWriteFailure {
+    /// Nil for an error that is not the store's.
+    init?(_ error: any Error, at store: OwnStore) {
+        name = store.name
+        switch error {
+        case is HoldersFull: reason = nil
+        case let error as FabricError: reason = error.description
+        case is NoHolders: reason = "it is no longer there"
+        default: return nil
+        }
+    }
+}
