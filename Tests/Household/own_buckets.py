@@ -43,14 +43,13 @@ class Cloud:
         return re.findall(r"<Key>(nas/.*?)</Key>", self.request("GET", f"{bucket}?list-type=2"))
 
 
-def story(kind, internet):
+def story(kind, internet, has_locks=False):
     cloud, nas = Cloud(internet, kind), new_machine(internet, "nas")
     cloud.serve(nas)
     readme.fill_home(nas)
     change(nas, 20_000_000)
     nas.words = readme.words_in(nas.sudo("quloud init").text)
     readme.start(nas)
-    has_locks = kind == "seaweedfs"
     bucket = "locked" if has_locks else BUCKET
     if has_locks:
         cloud.request("PUT", bucket, "-H", "x-amz-bucket-object-lock-enabled: true")
@@ -130,3 +129,5 @@ def story(kind, internet):
 
 
 STORIES = {f"own-{kind}": partial(story, kind) for kind in SERVERS}
+# Only in the long form: SeaweedFS takes about 13 s to create each object in a bucket with Object Lock.
+STORIES["locked-bucket"] = partial(story, "seaweedfs", has_locks=True)
