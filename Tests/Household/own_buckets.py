@@ -79,7 +79,7 @@ def story(kind, internet, has_locks=False):
         pack = next(key for key in cloud.keys(bucket) if re.fullmatch(r"nas/../\w{64}", key))
         nas.sudo("quloud pause 1h")
         cloud.request("DELETE", f"{bucket}/{pack}")
-        report = nas.json("quloud audit", 3)[-1]
+        report = nas.json("quloud audit", 4)[-1]
         expect(report["provenBytes"] == 0 and report["stores"][0]["lackingChunks"] > 0, f"the listing finds the loss: {report}")
         nas.sudo("quloud resume")
         catches_up(nas, "cloud")
