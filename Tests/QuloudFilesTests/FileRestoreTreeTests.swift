@@ -309,6 +309,11 @@ import Testing
                 path: try .of("big"), content: [UInt8](repeating: 1, count: 2 << 20), attributes: plainAttributes())
             #expect(await kind { _ = try await tree.makeFiles([big])[0].get() } == .full)
             #expect(try folder.names("disk").isEmpty)
+            // The space comes back with the last descriptor, of which a child of another test may still have a copy.
+            var room = statvfs()
+            for _ in 0..<600 where statvfs(path, &room) == 0 && room.f_bavail == 0 {
+                try await Task.sleep(for: .milliseconds(50))
+            }
             _ = try await restore("small", in: tree)
         }
     }
