@@ -223,9 +223,12 @@ def story(internet):
         nas.sudo("quloud backup documents")
         for disk in clone, usb:
             disk.unplug()
+        # Quicker than hands, a clone could get the same device and mount id between two looks.
+        eventually("the disk is gone", lambda: stores(nas)["usb"]["state"] == "unplugged")
         clone.plug(nas)
         eventually("the clone is filled", lambda: stores(nas)["usb"]["isCurrent"] and readme.restores(nas))
         clone.unplug()
+        eventually("the clone is gone", lambda: stores(nas)["usb"]["state"] == "unplugged")
         usb.plug(nas)
 
     def a_disk_that_missed_a_new_phrase_says_so():

@@ -70,7 +70,11 @@ struct AddStoreCommand: Command {
             return try await StoreSetup(choice, for: configuration).prepare()
         case .bucketNode(let given):
             let file = given.map { session.absolute(RawText($0)).text } ?? ConfigurationPaths.bucketFile
-            let node = try ConfigurationLoader.load(config: file, environment: [:], paths: session.paths).configuration
+            // The packaged node's data directory is not in its file.
+            let isPackaged = file == ConfigurationPaths.bucketFile
+            let variables = isPackaged ? ["QULOUD_NODE_DATA_DIR": ConfigurationPaths.bucketDataDirectory] : [:]
+            let loaded = try ConfigurationLoader.load(config: file, environment: variables, paths: session.paths)
+            let node = loaded.configuration
             var choice = try options.choice(at: nil, from: try Self.store(of: node.holder, in: file), session)
             try choice.store.set("name", to: name)
             choice.credentials =
