@@ -142,6 +142,10 @@ import Testing
         for group in groups {
             for path in group.keys where values[path] == nil { values[path] = group }
         }
+        // A disk that is away. Adding it changes all of its keys.
+        let id = String(repeating: "ab", count: 32)
+        let store = ["store.name": "'usb'", "store.place": "'\(folder)'", "store.id": "'\(id)'"]
+        for key in ConfigurationList.all.flatMap(\.keys) where key.section == "store" { values[key.path] = store }
         return values
     }
 }

@@ -57,7 +57,7 @@ struct Pair {
         let sections = Dictionary(grouping: paths.sorted()) { String($0.prefix { $0 != "." }) }
         var text = ""
         for (section, paths) in sections.sorted(by: { $0.key < $1.key }) {
-            text += ["backup", "notify"].contains(section) ? "[[\(section)]]\n" : "[\(section)]\n"
+            text += ["backup", "notify", "store"].contains(section) ? "[[\(section)]]\n" : "[\(section)]\n"
             for path in paths { text += "\(path.dropFirst(section.count + 1)) = \(settings[path] ?? "")\n" }
         }
         try text.write(toFile: host.configuration, atomically: true, encoding: .utf8)
