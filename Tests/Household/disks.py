@@ -43,7 +43,7 @@ class Disk:
         transcript(f"{self.image.stem} is mounted on {machine.name}:{point}")
 
     def unplug(self):
-        """Never lazily: the node has to let go of the disk by itself."""
+        """Never lazily: the node has to close its files by itself."""
         command = [*self.machine.namespaces.enter, "umount", self.point]
         eventually("the disk can be unmounted", lambda: subprocess.run(command, capture_output=True, check=False).returncode == 0)
         eventually("the device is gone", lambda: not run("losetup", "--associated", self.image))

@@ -103,7 +103,7 @@ package struct FillStores: Sendable {
         return chunks.filter { !held.contains($0.id) }
     }
 
-    /// A full store may let go of pruned chunks once it has a head that does not lead to them.
+    /// A full store may release pruned chunks once it has a head that does not lead to them.
     private func releaseSpace(at store: KnownStore) async throws {
         guard try await context.catalog.pendingReleases()[store.id] != nil, let head = try await context.catalog.head()
         else { return }

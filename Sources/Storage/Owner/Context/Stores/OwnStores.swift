@@ -32,7 +32,7 @@ package struct KnownStore: Sendable {
     package var record: StoreRecord
     /// Why the last write failed, until one succeeds.
     package var writeFailure: StoreWriteFailure?
-    /// The uptime at which the user asked to let go of it.
+    /// The uptime at which the user asked to eject it.
     package var ejectedAt: Duration?
     /// Of a disk, when it was last looked at.
     package var freeBytes: Int64?
