@@ -68,4 +68,15 @@ import Testing
         let reader = StoreHeads(on: place.medium()) { text in notes.update { $0.append(text) } }
         #expect(try await reader.head(for: keys.headKey) == records[10] && notes.value.count == 1)
     }
+
+    @Test(arguments: [(0, 0, true), (0, 1, false), (2, 1, true), (2, 2, false)])
+    func tooFewPiecesDoNotStandInForAStore(needed: Int, others: Int, depends: Bool) throws {
+        let store = try TokenBench.keys(50).id
+        let peers = try (0..<others).map { (try TokenBench.keys(UInt8($0 + 1)).id, ReplicaState.valid) }
+        let layout =
+            needed == 0
+            ? ChunkLayout(needed: 0, wanted: 1, [peers + [(store, .valid)]])
+            : ChunkLayout(needed: needed, wanted: 4, peers.map { [$0] }, whole: [(store, .valid)])
+        #expect(layout.depends(on: store) == depends)
+    }
 }

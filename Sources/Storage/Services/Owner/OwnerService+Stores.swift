@@ -38,20 +38,16 @@ extension OwnerService {
         try await StoreComparison(context, known.store, holder, note: logger.noting).checkHead()
     }
 
-    /// How many chunks have no copy but in this store.
-    func chunks(onlyIn store: KnownStore) async throws -> Int {
-        let summary = try await context.catalog.summary()
-        let others = context.stores.all.filter { $0.id != store.id && $0.store.role != nil }
-        guard !others.contains(where: { summary.lacking(at: $0.id) == 0 }) else { return 0 }
-        var (count, position) = (0, (chunk: ChunkID, node: NodeID)?.none)
-        while case let page = try await context.catalog.replicas(after: position, on: store.id, limit: 1024),
-            let last = page.last
-        {
-            let all = try await context.catalog.replicas(of: page.filter(\.state.counts).map(\.chunk))
-            count += all.values.count { !$0.contains { $0.node != store.id && $0.state.counts } }
-            position = (last.chunk, last.node)
+    /// Stored bytes that could not be restored without this store.
+    func bytes(onlyIn store: KnownStore) async throws -> Int64 {
+        let all = BitMask(0..<ChunkStretch.length)
+        var bytes: Int64 = 0
+        for stretch in 0...(try await context.catalog.lastChunkNumber() / ChunkStretch.length) {
+            try Task.checkCancellation()
+            let layouts = try await context.catalog.layouts(in: stretch, among: all)
+            bytes += layouts.filter { $0.key.depends(on: store.id) }.values.reduce(0, +)
         }
-        return count
+        return bytes
     }
 
     /// Refuses work that can only fail without a disk.
@@ -69,12 +65,12 @@ extension OwnerService {
             hint: "each own store has a complete copy; to add one, run `quloud stores add NAME FOLDER`")
     }
 
-    /// A drill without them would be recorded as a loss.
-    package func requireDisksForDrill() async throws {
+    /// For work that reads the backups. Without the disks, a drill would record a loss, and a reseal would stop halfway.
+    package func requireDisks(to purpose: String) async throws {
         try requireStore()
         guard try await needsDisk() else { return }
         throw Failure(
-            .failed, "cannot run a drill: some data is only on a disk that is away",
+            .failed, "cannot \(purpose): some data is only on a disk that is away",
             hint: "plug it in and mount it; `quloud stores` lists the disks")
     }
 

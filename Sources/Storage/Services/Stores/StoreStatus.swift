@@ -63,8 +63,8 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     /// An intruder on this machine could not erase it now.
     package var survivesBreakIn: Bool
     package var bucket: Bucket?
-    /// Chunks that have no other copy; only `stores remove` counts them.
-    package var soleChunks: Int?
+    /// Stored bytes that could not be restored without it; only `stores remove` counts them.
+    package var soleBytes: Int64?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }

@@ -141,10 +141,10 @@ struct RemoveStoreCommand: Command {
                 .usage, "the newest backups could not be recovered without store \(name); nothing was changed",
                 hint: "add another store and let it catch up, or add --force")
         }
-        if !isForced, let sole = status?.soleChunks, sole > 0 {
+        if !isForced, let sole = status?.soleBytes, sole > 0 {
             throw Failure(
                 .usage,
-                "store \(name) has the only copy of \(HumanText.count(sole, "chunk")) of older snapshots; nothing was changed",
+                "store \(name) has the only copy of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
                 hint: "plug it in together with another store and run `quloud heal`, or add --force")
         }
         try await session.removeStore(name)

@@ -33,6 +33,16 @@ package struct ChunkLayout: Hashable, Sendable {
         (self.needed, self.wanted, self.copies) = (needed, wanted, copies.sorted { $0.lexicographicallyPrecedes($1) })
     }
 
+    /// Whether there are enough copies with this node, and too few without it.
+    package func depends(on node: NodeID) -> Bool {
+        let hasCopy = (copies.joined() + whole).contains { $0.node == node }
+        return hasCopy && isEnough { _ in true } && !isEnough { $0.node != node && !$0.isSuspect }
+    }
+
+    private func isEnough(among counts: (Copy) -> Bool) -> Bool {
+        whole.contains(where: counts) || copies.count { $0.contains(where: counts) } >= max(needed, 1)
+    }
+
     package func write(to writer: inout WireWriter) {
         for number in [needed, wanted, copies.count] { writer.put(number, as: UInt16.self) }
         for copy in copies + [whole] {

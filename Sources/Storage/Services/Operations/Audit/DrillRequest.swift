@@ -63,7 +63,7 @@ extension OwnerService {
     }
 
     func drill(_ snapshot: Snapshot, files: Int, observer: @escaping Observer) async throws -> DrillReport {
-        try await requireDisksForDrill()
+        try await requireDisks(to: "run a drill")
         let (result, took) = try await timed {
             try await board.showing(.drill, snapshot.notes.set, to: observer) { shown in
                 try await Drill(context, tree: tree, observer: shown.observer).run(snapshot, files: files)

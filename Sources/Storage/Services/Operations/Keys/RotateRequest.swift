@@ -18,6 +18,7 @@ package struct RotateRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RotateReport {
         let owner = try node.owner()
         let observer = OperationEvent.observer(emit)
+        if reseals { try await owner.requireDisks(to: "re-encrypt the backups") }
         try await owner.rotate(vault, takingEarlier: reseals, observer: observer)
         let (moved, took) = try await owner.timed {
             reseals ? try await owner.reseal(vault, observer: observer) : ResealResult()

@@ -8,7 +8,7 @@ package struct StoresRequest: Operation {
 
     /// A store that is to be used again, although it was ejected.
     package var resumed: String?
-    /// A store whose `soleChunks` are wanted.
+    /// A store whose `soleBytes` are wanted.
     package var weighed: String?
 
     package init(resuming: String? = nil, weighing: String? = nil) { (resumed, weighed) = (resuming, weighing) }
@@ -19,7 +19,7 @@ package struct StoresRequest: Operation {
         await owner.context.stores.lookAgain.value()
         var statuses = try await owner.storeStatuses() ?? []
         if let index = statuses.firstIndex(where: { $0.name == weighed }) {
-            statuses[index].soleChunks = try await owner.chunks(onlyIn: owner.store(named: statuses[index].name))
+            statuses[index].soleBytes = try await owner.bytes(onlyIn: owner.store(named: statuses[index].name))
         }
         return statuses
     }
