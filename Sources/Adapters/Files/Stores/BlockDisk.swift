@@ -33,6 +33,14 @@ package enum BlockDisk {
         return disk(of: source) == nil
     }
 
+    /// Changes whenever a medium is attached, even as the same device; nil before Linux 5.15.
+    static func attachment(of source: String) -> UInt64? {
+        guard let disk = disk(of: source),
+            let text = try? AtomicFile.read(Array("\(disk)/diskseq".utf8), sizeMax: 1 << 16)
+        else { return nil }
+        return UInt64(String(decoding: text.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self))
+    }
+
     static func mount(holding folder: String) -> MountTable.Mount? {
         resolved(folder).flatMap { MountTable.mount(holding: Array($0.utf8)) }
     }

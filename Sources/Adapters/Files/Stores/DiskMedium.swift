@@ -191,12 +191,13 @@ package final class DiskMedium: StoreMedium {
             folder: folder, packs: folder + "/blobs", marker: marker, node: keys.id, mount: try mount(of: root, folder))
     }
 
-    /// exFAT has no lasting inode numbers, but a mount has an id.
+    /// exFAT has no lasting inode numbers, and the kernel reuses the ids of devices and mounts.
     private static func mount(of root: FileDescriptor, _ folder: String) throws(Errno) -> [UInt64] {
         let status = try root.status()
         let kind = try FileSystemKind(of: root)
         let inode = [.ext4, .xfs, .btrfs, .zfs].contains(kind) ? status.inode : 0
-        return [status.device, inode, UInt64(clamping: BlockDisk.mount(holding: folder)?.id ?? 0)]
+        guard let mount = BlockDisk.mount(holding: folder) else { return [status.device, inode] }
+        return [status.device, inode, UInt64(clamping: mount.id), BlockDisk.attachment(of: mount.source) ?? 0]
     }
 
     private static func directory(_ path: String) throws(Errno) -> FileDescriptor? {
