@@ -26,6 +26,7 @@ class Disk:
         if not Path("/dev/loop-control").exists() or not shutil.which(MAKE[kind].split()[0]):
             raise Skipped(f"this machine cannot make a disk with {kind}")
         self.image, self.kind, self.machine = internet.folder / f"{name}.img", kind, None
+        internet.disks.append(self)
         if like:
             run("cp", "--sparse=always", like.image, self.image)
         else:
@@ -47,7 +48,15 @@ class Disk:
         command = [*self.machine.namespaces.enter, "umount", self.point]
         eventually("the disk can be unmounted", lambda: subprocess.run(command, capture_output=True, check=False).returncode == 0)
         eventually("the device is gone", lambda: not run("losetup", "--associated", self.image))
+        self.machine = None
         transcript(f"{self.image.stem} is unmounted")
+
+    def release(self):
+        """A FUSE driver that outlives everything else in its namespace waits for itself, and blocks every sync."""
+        if self.machine and self.kind in ("exfat", "ntfs"):
+            if self.machine.node:
+                self.machine.kill()
+            self.unplug()
 
     def pull(self):
         """From now on every access fails, and what the file system had not written is lost."""

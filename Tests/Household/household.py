@@ -63,7 +63,7 @@ STORIES = {
 SHORT_FORM = [
     "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
-    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs",
+    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
@@ -115,6 +115,8 @@ def play(name, folder):
     os.umask(0o022)
     internet = Internet(Path(folder), os.environ["QULOUD"])
     attempt("the story reaches its end with all services running", whole)
+    for disk in internet.disks:
+        disk.release()
 
 
 def report(folder, is_verbose):

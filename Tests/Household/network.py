@@ -94,7 +94,7 @@ class Internet:
     def __init__(self, folder, program):
         expect(not shell("ip route show table all"), "the story has an empty network namespace")
         self.folder, self.program, self.homes, self.machines = folder, program, [], []
-        self.packages, self.names = {}, {}
+        self.packages, self.names, self.disks = {}, {}, []
         # The first three bytes of the routers' public addresses.
         self.prefix = "203.0.113"
         shell(BACKBONE)

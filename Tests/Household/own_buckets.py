@@ -7,7 +7,7 @@ from functools import partial
 
 import readme
 from own_stores import FOLDERS, catches_up, change, expect_restored, findings, new_machine, recover, stores
-from s3_servers import BUCKET, CREDENTIALS, KEY_ID, REGION, SECRET, SERVERS
+from s3_servers import BUCKET, CREDENTIALS, KEY_ID, REGION, SECRET, SERVERS, MinIO
 from story import Skipped, eventually, expect
 
 
@@ -17,7 +17,7 @@ class Cloud:
     def __init__(self, internet, kind):
         if not os.environ.get("QULOUD_TEST_S3"):
             raise Skipped("there are no S3 servers")
-        self.server, self.is_running = SERVERS[kind](internet.folder / "cloud"), False
+        self.server, self.is_running = kind(internet.folder / "cloud"), False
         self.options = f"--endpoint {self.server.endpoint} --region {REGION} --credentials key.txt"
 
     def serve(self, machine):
@@ -128,6 +128,5 @@ def story(kind, internet, has_locks=False):
     cloud.stop()
 
 
-STORIES = {f"own-{kind}": partial(story, kind) for kind in SERVERS}
-# Only in the long form: SeaweedFS takes about 13 s to create each object in a bucket with Object Lock.
-STORIES["locked-bucket"] = partial(story, "seaweedfs", has_locks=True)
+STORIES = {f"own-{name}": partial(story, kind) for name, kind in SERVERS.items()}
+STORIES["locked-bucket"] = partial(story, MinIO, has_locks=True)

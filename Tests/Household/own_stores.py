@@ -172,7 +172,7 @@ def story(internet):
         (store / "key").write_bytes((store / "key").read_bytes()[:-9] + b"AAAAAAAA\n")
         newest_head(store).write_bytes(b"rot")
         other.namespaces.shell("chmod -R a+rX /srv/copy")
-        recover(other, "/srv/copy", nas.words, 3).says("newest catalog head in store usb is damaged")
+        recover(other, "../../srv/copy", nas.words, 3).says("newest catalog head in store usb is damaged")
         expect_restored(nas, other)
         other.destroy()
 
@@ -189,12 +189,24 @@ def story(internet):
         eventually("status knows", lambda: stores(nas)["usb"]["state"] == "unplugged")
         nas.sudo("quloud status")
         nas.sudo("quloud backup documents", 3).says("usb is unplugged")
-        nas.sudo("quloud drill", 1).says("no store can be read")
+        epochs = nas.json("quloud vaults")
+        for line in "drill", "key rotate --reseal":
+            nas.sudo(f"quloud {line}", 1).says("no store can be read")
+        expect(nas.json("quloud vaults") == epochs, "the key was not rotated")
         nas.sudo("quloud share latest", 2).says("this node has none")
         expect(not any(nas.path("/mnt/usb").iterdir()), "the empty mount point was not written to")
         nas.sudo("quloud stores edit usb --away-max 1s")
         eventually("it is overdue", lambda: findings(nas).get("own_store_away") == 2)
         nas.sudo("quloud stores edit usb --away-max 30d --off-site")
+
+    def a_disk_is_off_site_only_while_it_is_seen_to_be_away():
+        nas.sudo("quloud status --if-lost this-site")
+        usb.plug(nas)
+        nas.stop()
+        nas.sudo("quloud status --if-lost this-site", 3)
+        readme.start(nas)
+        catches_up(nas, "usb")
+        usb.unplug()
 
     def two_disks_rotate_on_one_mount_point():
         vault.plug(nas)
@@ -223,8 +235,6 @@ def story(internet):
         nas.sudo("quloud backup documents")
         for disk in clone, usb:
             disk.unplug()
-        # Quicker than hands, a clone could get the same device and mount id between two looks.
-        eventually("the disk is gone", lambda: stores(nas)["usb"]["state"] == "unplugged")
         clone.plug(nas)
         eventually("the clone is filled", lambda: stores(nas)["usb"]["isCurrent"] and readme.restores(nas))
         clone.unplug()
@@ -272,6 +282,7 @@ def story(internet):
     yield no_single_file_locks_the_store
     yield pulling_the_disk_loses_nothing_that_was_confirmed
     yield an_unplugged_disk_is_normal_for_a_while
+    yield a_disk_is_off_site_only_while_it_is_seen_to_be_away
     yield two_disks_rotate_on_one_mount_point
     yield a_clone_counts_once_and_an_old_one_catches_up
     yield a_disk_that_missed_a_new_phrase_says_so
@@ -361,8 +372,19 @@ def friends(internet):
         new.sudo("quloud restore --all --to /srv/restored --from /mnt/parcel")
         expect(readme.has_files_of(garden, new), "the files come from the disk, with the friend off")
 
+    def a_node_that_leaves_is_healthy_with_its_disk():
+        porch, disk = readme.join(hub, "porch"), Disk(internet, "porch")
+        readme.fill_home(porch)
+        disk.plug(porch)
+        porch.sudo("quloud stores add usb /mnt/usb")
+        porch.sudo(f"quloud backup {FOLDERS}")
+        porch.sudo("quloud leave --force")
+        porch.sudo(f"quloud backup {FOLDERS}").says("usb is up to date")
+        eventually("it expects no peers", lambda: porch.sudo("quloud status", None).status == 0)
+
     yield new_friends_get_the_history_without_further_steps
     yield the_disk_takes_a_backup_while_the_broker_is_away
+    yield a_node_that_leaves_is_healthy_with_its_disk
     yield a_friend_hands_the_data_back_on_a_disk
     yield a_recovered_member_restores_from_that_disk
 

@@ -1,4 +1,4 @@
-"""Garage and SeaweedFS on loopback, each with one bucket and one key. The programs come from $QULOUD_TEST_S3.
+"""S3 servers on loopback, each with one bucket and one key. The programs come from $QULOUD_TEST_S3.
 
 Usage: s3_servers.py garage|seaweedfs    prints the endpoint, and serves until standard input ends
 """
@@ -134,6 +134,18 @@ class SeaweedFS(Server):
         # No option moves these sockets.
         for part, port in zip(self.PARTS, self.ports[1::2], strict=True):
             Path(f"/tmp/seaweedfs-{part}-grpc-{port}.sock").unlink(missing_ok=True)
+
+
+class MinIO(Server):
+    """For Object Lock, which Garage lacks. SeaweedFS takes about 13 s to create each locked object."""
+
+    def command(self) -> list[str]:
+        self.environment |= {"MINIO_ROOT_USER": KEY_ID, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_REGION": REGION,
+                             "MINIO_UPDATE": "off", "MINIO_BROWSER": "off", "MINIO_CI_CD": "on"}
+        return [str(self.programs / "minio"), "server", "--quiet", f"--address=127.0.0.1:{self.ports[0]}", "data"]
+
+    def set_up(self) -> None:
+        self.put(BUCKET, "")
 
 
 SERVERS: dict[str, type[Server]] = {"garage": Garage, "seaweedfs": SeaweedFS}
