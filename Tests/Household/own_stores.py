@@ -189,10 +189,10 @@ def story(internet):
         eventually("status knows", lambda: stores(nas)["usb"]["state"] == "unplugged")
         nas.sudo("quloud status")
         nas.sudo("quloud backup documents", 3).says("usb is unplugged")
-        epochs = nas.json("quloud vaults")
+        epochs = nas.json("quloud key list")
         for line in "drill", "key rotate --reseal":
             nas.sudo(f"quloud {line}", 1).says("no store can be read")
-        expect(nas.json("quloud vaults") == epochs, "the key was not rotated")
+        expect(nas.json("quloud key list") == epochs, "the key was not rotated")
         nas.sudo("quloud share latest", 2).says("this node has none")
         expect(not any(nas.path("/mnt/usb").iterdir()), "the empty mount point was not written to")
         nas.sudo("quloud stores edit usb --away-max 1s")
@@ -375,7 +375,9 @@ def friends(internet):
     def a_node_that_leaves_is_healthy_with_its_disk():
         porch, disk = readme.join(hub, "porch"), Disk(internet, "porch")
         readme.fill_home(porch)
+        porch.stop()
         disk.plug(porch)
+        porch.start()
         porch.sudo("quloud stores add usb /mnt/usb")
         porch.sudo(f"quloud backup {FOLDERS}")
         porch.sudo("quloud leave --force")

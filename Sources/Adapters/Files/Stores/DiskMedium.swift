@@ -79,7 +79,7 @@ package final class DiskMedium: StoreMedium {
     package func undoCreation() async {
         await pool.run { [place, folder] in
             guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY),
-                access(folder + "/heads", F_OK) != 0
+                !FileAccess.exists(folder + "/heads")
             else { return }
             try? parent.removeTree(Array(Self.folderName.utf8))
         }
@@ -164,7 +164,7 @@ package final class DiskMedium: StoreMedium {
         do throws(Errno) {
             if let store = try Self.store(in: "\(place)/\(Self.folderName)") { return store }
             // As a bucket that was copied to a disk.
-            if access("\(place)/heads", F_OK) == 0, access("\(place)/\(StoreKeyFile.name)", F_OK) == 0 {
+            if FileAccess.exists("\(place)/heads"), FileAccess.exists("\(place)/\(StoreKeyFile.name)") {
                 return try Self.store(in: place)
             }
             return try Self.export(in: "\(place)/quloud")

@@ -3,6 +3,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudServices
+import QuloudSystem
 
 /// The options that describe a disk or a bucket, for all commands that name one.
 struct StoreOptions: Sendable, Equatable {
@@ -58,7 +59,7 @@ struct StoreOptions: Sendable, Equatable {
     /// Whether the text names a disk or a bucket, and not a machine.
     static func isPlace(_ text: String) -> Bool {
         if text.contains("/") || [".", "..", "~"].contains(text) { return true }
-        return ["quloud-store", "quloud/node.key"].contains { access("\(text)/\($0)", F_OK) == 0 }
+        return ["quloud-store", "quloud/node.key"].contains { FileAccess.exists("\(text)/\($0)") }
     }
 
     /// - Parameter known: what the options leave alone stays as it is there.
