@@ -312,9 +312,8 @@ let package = Package(
         .testTarget(
             name: "QuloudPageTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudOwner", "QuloudPage",
-                "QuloudPresentation",
-                "QuloudServices", "QuloudTestKit",
+                "QuloudArchive", "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudOwner",
+                "QuloudPage", "QuloudPresentation", "QuloudServices", "QuloudTestKit",
             ]),
         .testTarget(
             name: "QuloudDaemonTests",

@@ -5,7 +5,7 @@ import Synchronization
 /// Sends requests by libcurl, one after the other, on a thread of its own.
 package final class WebClient: Sendable {
     private let pool = BlockingPool(label: "quloud.web", width: 1)
-    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
+    static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
     package init() {}
 

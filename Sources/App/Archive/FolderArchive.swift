@@ -2,51 +2,70 @@ import QuloudCore
 import QuloudOwner
 import QuloudSystem
 
-/// Turns the pages of a folder's contents into the members of a tar archive.
+/// Turns the pages of a folder's contents into the members of an archive.
 struct FolderArchive {
-    private let tar: TarStream
+    private let stream: ArchiveStream
     /// The name that all members begin with; empty for the root, which is not a member itself.
     private var name: [UInt8]
     /// For files whose first name lies outside the folder: the member that holds their content.
     private var standIns: [TreePath: [UInt8]] = [:]
     /// Whether the last entry is a member with content.
     private(set) var wantsContent = false
-    /// Sockets that were left out.
-    private(set) var sockets = 0
+    /// Entries that the format cannot represent.
+    private(set) var omitted = 0
+    private var firstOmitted: [String] = []
 
-    init(named name: [UInt8]) throws(Errno) { (tar, self.name) = (try TarStream(), name) }
+    init(_ format: ArchiveFormat, named name: [UInt8]) throws(Errno) {
+        (stream, self.name) = (try ArchiveStream(format), name)
+    }
 
     /// What follows belongs to another file or folder.
     mutating func begin(named name: [UInt8]) { (self.name, standIns) = (name, [:]) }
 
-    mutating func add(_ page: ContentsPage) throws(Errno) {
+    mutating func add(_ page: ContentsPage, _ take: SnapshotDump.Take) async throws {
         for item in page.items {
             switch item {
-            case .entry(let status): try add(status, below: page.top)
-            case .data(let offset, let bytes): if wantsContent { try tar.write(bytes, at: offset) }
+            case .entry(let status):
+                try await skipHole(upTo: nil, take)
+                try add(status, below: page.top)
+            case .data(let offset, let bytes):
+                guard wantsContent else { continue }
+                try await skipHole(upTo: offset, take)
+                try stream.write(bytes, at: offset)
             }
         }
+        try await take(stream.take())
     }
 
-    func finish() throws(Errno) { try tar.finish() }
+    func finish(_ take: SnapshotDump.Take) async throws {
+        try await skipHole(upTo: nil, take)
+        if stream.format == .zip, omitted > 0 {
+            let text = "A zip archive cannot hold pipes, sockets or devices. This one lacks \(omitted), such as:"
+            try stream.add(([text] + firstOmitted + [""]).joined(separator: "\r\n"), named: "quloud-left-out.txt")
+        }
+        try stream.finish()
+        try await take(stream.take())
+    }
 
-    /// What was written since the last call.
-    func take() -> [UInt8] { tar.take() }
+    private func skipHole(upTo offset: Int64?, _ take: SnapshotDump.Take) async throws {
+        while try stream.advance(towards: offset) { try await take(stream.take()) }
+    }
 
     private mutating func add(_ status: EntryStatus, below top: TreePath) throws(Errno) {
         let entry = status.entry
+        let member = member(entry.path, below: top)
         wantsContent = false
-        guard entry.kind != .special(.socket) else {
-            sockets += 1
+        if case .special(let special) = entry.kind, special == .socket || stream.format == .zip {
+            omitted += 1
+            if omitted <= 100 { firstOmitted.append(String(decoding: member, as: UTF8.self)) }
             return
         }
-        let member = member(entry.path, below: top)
         var link: [UInt8]?
-        if let original = entry.original {
+        if stream.format == .tar, let original = entry.original {
             link = top.contains(original) ? self.member(original, below: top) : standIns[original]
             if link == nil { standIns[original] = member }
         }
-        try tar.begin(status, named: member, linkedTo: link)
+        try stream.begin(status, named: member, linkedTo: link)
         wantsContent = entry.kind == .file && link == nil
     }
 

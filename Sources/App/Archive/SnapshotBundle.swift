@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudServices
 
-/// Several files and folders as one tar archive. Members are named from the folder that contains them all.
+/// Several files and folders as one archive. Members are named from the folder that contains them all.
 package struct SnapshotBundle: Sendable {
     private var parts: [(name: [UInt8], dump: SnapshotDump)] = []
 
@@ -16,13 +16,12 @@ package struct SnapshotBundle: Sendable {
         }
     }
 
-    package func write(_ take: SnapshotDump.Take) async throws {
-        var archive = try FolderArchive(named: [])
+    package func write(as format: ArchiveFormat, _ take: SnapshotDump.Take) async throws {
+        var archive = try FolderArchive(format, named: [])
         for (name, dump) in parts {
             archive.begin(named: name)
             try await dump.write(into: &archive, take)
         }
-        try archive.finish()
-        try await take(archive.take())
+        try await archive.finish(take)
     }
 }

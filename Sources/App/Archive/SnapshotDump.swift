@@ -1,16 +1,17 @@
+import FoundationEssentials
 import QuloudCore
 import QuloudOwner
 import QuloudServices
 import QuloudSystem
 
-/// A file of a snapshot as it was, or a folder as a tar archive: read from the node piece by piece, and handed on as it comes.
+/// A file of a snapshot as it was, or a folder as an archive: read from the node piece by piece, and handed on as it comes.
 package struct SnapshotDump: Sendable {
     /// Takes the next bytes, and returns when there is room for more.
     package typealias Take = ([UInt8]) async throws -> Void
 
     private let node: any OperationRunner
     /// The full id: a selector such as "latest" is resolved only once.
-    private let snapshot: String
+    package let snapshot: String
     /// The file or folder that was asked for.
     package let top: EntryReport
     package let caveats: SnapshotCaveats
@@ -37,14 +38,14 @@ package struct SnapshotDump: Sendable {
 
     package var isArchive: Bool { top.kind == .directory }
 
-    /// - Returns: how many sockets were left out, which tar cannot represent.
+    /// - Returns: how many entries were left out, which the format cannot represent.
     @discardableResult
-    package func write(_ take: Take) async throws -> Int {
+    package func write(as format: ArchiveFormat = .tar, _ take: Take) async throws -> Int {
         guard isArchive else {
             try await writeFile(take)
             return 0
         }
-        do { return try await writeArchive(take) } catch let error as Errno {
+        do { return try await writeArchive(format, take) } catch let error as Errno {
             throw Failure(
                 .failed, "cannot write the archive: \(error.message)", hint: "discard the incomplete archive")
         }
@@ -72,21 +73,30 @@ package struct SnapshotDump: Sendable {
         try await fillHole(upTo: top.size)
     }
 
-    private func writeArchive(_ take: Take) async throws -> Int {
+    private func writeArchive(_ format: ArchiveFormat, _ take: Take) async throws -> Int {
         let name = top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? []
-        var archive = try FolderArchive(named: Array(name))
+        var archive = try FolderArchive(format, named: Array(name))
         try await write(into: &archive, take)
-        try archive.finish()
-        try await take(archive.take())
-        return archive.sockets
+        try await archive.finish(take)
+        return archive.omitted
+    }
+
+    /// A part of a file.
+    package func write(_ range: Range<Int64>, _ take: Take) async throws {
+        for offset in stride(from: range.lowerBound, to: range.upperBound, by: ReadRequest.countMax) {
+            let count = Int(min(range.upperBound - offset, Int64(ReadRequest.countMax)))
+            let request = ReadRequest(snapshot: snapshot, path: top.path, offset: offset, count: count)
+            let bytes = Array(try await node.perform(request) { _ in })
+            guard bytes.count == count else { throw Failure(.failed, "\(top.path) ends before its recorded size") }
+            try await take(bytes)
+        }
     }
 
     func write(into archive: inout FolderArchive, _ take: Take) async throws {
         var position: ContentsPage.Position?
         repeat {
             let page = try await page(from: position)
-            try archive.add(page)
-            try await take(archive.take())
+            try await archive.add(page, take)
             position = page.next
             if !archive.wantsContent { position?.offset = nil }
         } while position != nil

@@ -11,6 +11,9 @@ extension BackupSet {
         leavesOut = LeftOut(
             filesAbove: backup.excludeLargerThan > 0 ? Int64(backup.excludeLargerThan) : nil,
             caches: backup.excludeCaches)
+        (excludesIgnoreCase, locations) = (backup.excludeIgnoreCase, backup.readFrom)
+        (takesBtrfsSnapshot, ignoresInodes) = (backup.btrfsSnapshot, backup.ignoreInode)
+        dumps = backup.dumps.compactMap { try? DumpSource($0) }
         oneFileSystem = backup.oneFileSystem
         copiesDatabases = backup.databases
         tags = backup.tags

@@ -18,9 +18,10 @@ package enum BrowserKeys {
         [
             "paths", "schedule", "excludes", "exclude_caches", "exclude_larger_than", "one_file_system", "vault",
             "quorum", "pieces", "up", "keep.last", "keep.hourly", "keep.daily", "keep.weekly", "keep.monthly",
-            "keep.yearly", "keep.within", "keep.tags",
+            "keep.yearly", "keep.within", "keep.tags", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode", "dumps",
         ])
-    package static let channel = keys(ConfigurationKey.notifyKeys, \.name, ["on", "mail"] + webKeys)
+    package static let channel = keys(
+        ConfigurationKey.notifyKeys, \.name, ["on", "mail", "smtp", "smtp_user", "mail_from"] + webKeys)
     /// In the file, these may name a file instead of a URL.
     private static let webKeys = ["webhook", "ntfy", "gotify", "ping"]
 
@@ -65,6 +66,10 @@ package enum BrowserKeys {
     package static func complaint(about text: String, as name: String) -> String? {
         switch name {
         case "keep.within": DurationText.ambiguity(of: text)
+        case "holder.capacity" where text.contains("."), "holder.grant" where text.contains("."),
+            "holder.reserve_free" where text.contains("."),
+            "exclude_larger_than" where text.contains("."):
+            ByteSize.doubt(about: text)
         case "broker.public_host": ConfigurationCheck.publicHost(text).map { "\"\(text.prefix(100))\" \($0)" }
         case "broker.listen" where !text.hasPrefix("0.0.0.0:"):
             "\"\(text.prefix(100))\" is not of the form 0.0.0.0:PORT"

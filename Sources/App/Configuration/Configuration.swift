@@ -183,6 +183,11 @@ package struct Configuration: Sendable, Equatable {
         package var schedule = ""
         package var excludes: [String] = []
         package var excludeFile = ""
+        package var excludeIgnoreCase = false
+        package var readFrom: [String] = []
+        package var btrfsSnapshot = false
+        package var ignoreInode = false
+        package var dumps: [String] = []
         package var excludeCaches = false
         package var excludeLargerThan = 0
         package var oneFileSystem = false
@@ -208,6 +213,9 @@ package struct Configuration: Sendable, Equatable {
         package var remind = Duration.seconds(86_400)
         package var command = ""
         package var mail = ""
+        package var smtp = ""
+        package var smtpUser = ""
+        package var mailFrom = ""
         /// Addresses, or paths of files that hold one.
         package var webhook = ""
         package var ntfy = ""

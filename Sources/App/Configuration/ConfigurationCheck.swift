@@ -32,6 +32,18 @@ package enum ConfigurationCheck {
             + "\(PieceCounts.spareMax) are spare"
     }
 
+    static func dumpSource(_ text: String) -> String? {
+        complaint { () throws(InputProblem) in _ = try DumpSource(text) }
+    }
+
+    static func smtpServer(_ text: String) -> String? {
+        let parts = text.split(separator: "/", omittingEmptySubsequences: false)
+        let isRight =
+            parts.count == 3 && ["smtp:", "smtps:"].contains(parts[0]) && parts[1].isEmpty && !parts[2].contains("@")
+            && HostAndPort(String(parts[2]), defaultPort: 587) != nil
+        return text.isEmpty || isRight ? nil : "is not of the form smtp://HOST:587 or smtps://HOST:465"
+    }
+
     /// Of a `[[notify]]`, which people type.
     static func hookName(_ text: String) -> String? { text.isEmpty ? nil : SnapshotNotes.complaint(aboutName: text) }
 

@@ -21,6 +21,9 @@ extension ConfigurationKey {
             check: ConfigurationCheck.pattern),
         .path(backup, "exclude_file", \.backup.excludeFile, "A file with more exclude patterns, one per line."),
         .flag(
+            backup, "exclude_ignore_case", \.backup.excludeIgnoreCase,
+            "Whether excludes and exclude_file ignore letter case."),
+        .flag(
             backup, "exclude_caches", \.backup.excludeCaches,
             "Whether to exclude the contents of folders that contain a CACHEDIR.TAG file."),
         .bytes(
@@ -36,6 +39,23 @@ extension ConfigurationKey {
             in use. If false, they are read like any other file.
             """
         ),
+        .list(
+            backup, "dumps", \.backup.dumps,
+            """
+            Databases to dump into the snapshot, such as "postgresql://quloud@/shop" for the local server or \
+            "mariadb://backup@db.example:3306/wiki". Set a password with `quloud sets password`.
+            """,
+            check: ConfigurationCheck.dumpSource),
+        .paths(
+            backup, "read_from", \.backup.readFrom,
+            "Where each of the paths is read, in the same order, such as in a ZFS snapshot. The backup keeps the names in paths."
+        ),
+        .flag(
+            backup, "btrfs_snapshot", \.backup.btrfsSnapshot,
+            "Whether to read the folders from a temporary btrfs snapshot."),
+        .flag(
+            backup, "ignore_inode", \.backup.ignoreInode,
+            "Whether size and modification time alone tell that a file is unchanged. For pools such as mergerfs."),
         .list(backup, "tags", \.backup.tags, "Tags to add to the set's snapshots.", check: ConfigurationCheck.setName),
         .text(
             backup, "vault", \.backup.vault, "The vault whose keys encrypt the set; see `quloud help key`.",

@@ -35,7 +35,19 @@ extension ConfigurationKey {
         ),
         .text(
             notify, "mail", \.notify.mail,
-            "One or more email addresses, separated by commas, to notify through this machine's sendmail.",
+            "One or more email addresses, separated by commas. Mail goes through smtp, or else this machine's sendmail.",
+            check: ConfigurationCheck.mailAddress),
+        .text(
+            notify, "smtp", \.notify.smtp,
+            """
+            The mail server: "smtp://HOST:587" for STARTTLS, or "smtps://HOST:465". TLS is required, except on this \
+            machine without a login.
+            """,
+            check: ConfigurationCheck.smtpServer),
+        .text(notify, "smtp_user", \.notify.smtpUser, "The login at that server. Its password is in secret_file."),
+        .text(
+            notify, "mail_from", \.notify.mailFrom,
+            "The sender for smtp. If empty, smtp_user if that is an address, or else the first recipient.",
             check: ConfigurationCheck.mailAddress),
         .text(
             notify, "webhook", \.notify.webhook,
@@ -62,7 +74,8 @@ extension ConfigurationKey {
             "The interval between pings: 1m to 7d."),
         .path(
             notify, "secret_file", \.notify.secretFile,
-            "A file containing the webhook's signing secret, or the ntfy or Gotify token. Mode 0600."),
+            "A file containing the webhook's signing secret, the ntfy or Gotify token, or the SMTP password. Mode 0600."
+        ),
     ]
 
     /// What the example file shows instead of the defaults.

@@ -47,7 +47,10 @@ enum ConfigurationRules {
             } else if !names.insert(set.name).inserted {
                 complain("\(quoted(set.name)): another set has this name")
             }
-            if set.paths.isEmpty { complain("\(quoted(set.name)): needs paths") }
+            if set.paths.isEmpty, set.dumps.isEmpty { complain("\(quoted(set.name)): needs paths") }
+            if !set.readFrom.isEmpty, set.readFrom.count != set.paths.count {
+                complain("\(quoted(set.name)): read_from needs one place for each of the paths")
+            }
             if set.tags.count > SnapshotNotes.tagsMax { complain("\(quoted(set.name)): has more than 16 tags") }
             if !configuration.owner.enabled { complain("\(quoted(set.name)): requires [owner] enabled = true") }
         }
@@ -63,6 +66,10 @@ enum ConfigurationRules {
             case 1:
                 if !names.insert(notify.title).inserted {
                     messages.append("\(quoted(notify.title)): another channel has this name; give each a unique name")
+                }
+                if !notify.smtpUser.isEmpty, notify.smtp.isEmpty || notify.secretFile.isEmpty {
+                    messages.append(
+                        "\(quoted(notify.title)): smtp_user needs smtp, and a secret_file with the password")
                 }
                 if !notify.gotify.isEmpty, notify.secretFile.isEmpty {
                     messages.append(

@@ -8,6 +8,7 @@ extension Hook {
         let channel: any MessageChannel =
             switch way.name {
             case "command": CommandChannel(command: way.target)
+            case "mail" where !notify.smtp.isEmpty: SMTPChannel(notify)
             case "mail": MailChannel(address: way.target)
             default: WebChannel(.init(rawValue: way.name) ?? .webhook, to: way.target, secretFile: notify.secretFile)
             }

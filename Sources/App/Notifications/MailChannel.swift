@@ -23,9 +23,12 @@ struct MailChannel: MessageChannel {
 
     func beat(isWell: Bool, text: String) async throws {}
 
-    func mail(for message: HookMessage) -> String {
+    /// - Parameter isSevenBit: for a server that may not take more.
+    func mail(for message: HookMessage, isSevenBit: Bool = false) -> String {
         let body = message.body(.current)
-        let fits = body.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { $0.count < Self.lineLimit }
+        let fits =
+            body.utf8.split(separator: UInt8(ascii: "\n")).allSatisfy { $0.count < Self.lineLimit }
+            && !(isSevenBit && body.utf8.contains { $0 >= 0x80 })
         return """
             To: \(recipients)
             Subject: \(Self.encoded("[quloud] " + message.title))

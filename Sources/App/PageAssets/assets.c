@@ -18,11 +18,20 @@ static const struct {
     {"backups.js", (text){
 #embed "../Page/Assets/backups.js" suffix(, 0)
     }},
+    {"channels.js", (text){
+#embed "../Page/Assets/channels.js" suffix(, 0)
+    }},
     {"charts.js", (text){
 #embed "../Page/Assets/charts.js" suffix(, 0)
     }},
+    {"compare.js", (text){
+#embed "../Page/Assets/compare.js" suffix(, 0)
+    }},
     {"dialogs.js", (text){
 #embed "../Page/Assets/dialogs.js" suffix(, 0)
+    }},
+    {"disks.js", (text){
+#embed "../Page/Assets/disks.js" suffix(, 0)
     }},
     {"dom.js", (text){
 #embed "../Page/Assets/dom.js" suffix(, 0)
@@ -38,6 +47,9 @@ static const struct {
     }},
     {"friends.js", (text){
 #embed "../Page/Assets/friends.js" suffix(, 0)
+    }},
+    {"help.js", (text){
+#embed "../Page/Assets/help.js" suffix(, 0)
     }},
     {"icons.js", (text){
 #embed "../Page/Assets/icons.js" suffix(, 0)
@@ -63,6 +75,9 @@ static const struct {
     {"restore.js", (text){
 #embed "../Page/Assets/restore.js" suffix(, 0)
     }},
+    {"restoring.js", (text){
+#embed "../Page/Assets/restoring.js" suffix(, 0)
+    }},
     {"rooms.js", (text){
 #embed "../Page/Assets/rooms.js" suffix(, 0)
     }},
@@ -83,6 +98,9 @@ static const struct {
     }},
     {"sharing.js", (text){
 #embed "../Page/Assets/sharing.js" suffix(, 0)
+    }},
+    {"sources.js", (text){
+#embed "../Page/Assets/sources.js" suffix(, 0)
     }},
     {"state.js", (text){
 #embed "../Page/Assets/state.js" suffix(, 0)

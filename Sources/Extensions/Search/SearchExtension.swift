@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudRuntime
 import QuloudServices
 
@@ -15,4 +16,17 @@ package struct SearchExtension: NodeExtension {
     package var openShared: SharedOpener = { vault, _, _ in throw Failure(.notFound, "there is no vault \(vault)") }
 
     package init() {}
+
+    /// An index has the text in the clear, so it must not outlive the file.
+    package func handle(_ event: OwnerEvent, of owner: OwnerService) async throws {
+        guard case .filesRemoved(let isRemoved) = event, let indexes else { return }
+        for vault in Set(try await owner.context.vaults.all().epochs.map(\.name)).sorted() {
+            for name in try await indexes.names(of: vault) where name.owner == nil {
+                try await indexes.open(name).closing { index in
+                    let gone = try await index.stamps().keys.filter { isRemoved(.normalised(PathText.bytes($0) ?? [])) }
+                    try await index.put(gone.map { IndexedFile($0, stamp: "", .removed) })
+                }
+            }
+        }
+    }
 }

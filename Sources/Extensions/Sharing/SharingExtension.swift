@@ -80,7 +80,7 @@ package struct SharingExtension: NodeExtension, TrustWatcher {
             }
         case .rootChanged: try await TrustService(owner).forgetTrustees()
         case .backedUpWithoutDaemon: try await TrustService(owner).tendTrusts()
-        case .setsDrilled: break
+        case .setsDrilled, .filesRemoved: break
         }
     }
 }

@@ -63,17 +63,18 @@ extension FileDescriptor {
         try retrying("remove the folder", name) { Int(unlinkat(number, $0, AT_REMOVEDIR)) }
     }
 
+    /// Removes a file, or a directory with all that is in it.
+    package func remove(_ name: [UInt8]) throws(Errno) {
+        do { try unlink(name) } catch {
+            guard error.code == EISDIR else { throw error }
+            try removeTree(name)
+        }
+    }
+
     /// Removes a directory with all that is in it, never through a link.
     package func removeTree(_ name: [UInt8]) throws(Errno) {
         let tree = try openForReading(name, O_DIRECTORY)
-        for entry in try tree.names() {
-            do throws(Errno) {
-                try tree.unlink(entry)
-            } catch {
-                guard error.code == EISDIR else { throw error }
-                try tree.removeTree(entry)
-            }
-        }
+        for entry in try tree.names() { try tree.remove(entry) }
         try removeDirectory(name)
     }
 

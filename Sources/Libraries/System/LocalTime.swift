@@ -18,6 +18,13 @@ package struct LocalTime: Sendable, Equatable {
         self.init(parts)
     }
 
+    /// This machine's time zone as it is abbreviated at that moment, such as "CET".
+    package static func zone(at seconds: Int64) -> String {
+        var (moment, parts) = (time_t(seconds), tm())
+        localtime_r(&moment, &parts)
+        return parts.tm_zone.map { String(cString: $0) } ?? "UTC"
+    }
+
     private init(_ parts: tm) {
         year = Int(parts.tm_year) + 1900
         month = Int(parts.tm_mon) + 1

@@ -16,6 +16,8 @@ package struct ServerSandbox: Sendable {
     private let user: UInt32?
     /// It may listen below port 1024, if this process may.
     package var bindsLowPorts = false
+    /// False for a client, which needs calls that a server does not.
+    package var filtersCalls = true
 
     /// - Parameter readable: files and folders that it may read and run, if they exist.
     package init(folder: String, writable: String, readable: [String], user: UInt32?) {
@@ -45,7 +47,7 @@ package struct ServerSandbox: Sendable {
                 let plain = quloud_sandbox(
                     folder: strings[0], writable: strings[1], readable: readable.baseAddress, user: sandbox.user ?? 0,
                     binds_low_ports: sandbox.bindsLowPorts ? 1 : 0, uses_landlock: hasLandlock ? 1 : 0,
-                    uses_seccomp: hasSeccomp ? 1 : 0)
+                    uses_seccomp: hasSeccomp && sandbox.filtersCalls ? 1 : 0)
                 return withUnsafePointer(to: plain) { body($0) }
             }
         }

@@ -102,8 +102,12 @@ final class FileRestoreFile: RestoreFile {
         try await pool.run { () throws(TreeError) in try self.finishNow(size: size, attributes: attributes) }
     }
 
+    /// Frees the name of a file that is whole, and of a database also those of its logs. Returns notes.
+    typealias RoomMaker = (_ directory: FileDescriptor, FileStatus, _ isDatabase: Bool) throws(TreeError) -> [String]
+
     /// Blocking.
-    func finishNow(size: Int64, attributes: EntryAttributes) throws(TreeError) -> [String] {
+    func finishNow(size: Int64, attributes: EntryAttributes, makingRoom: RoomMaker? = nil) throws(TreeError) -> [String]
+    {
         guard !isFinished.exchange(true, ordering: .relaxed) else {
             throw TreeError(.failed, "the file was already finished")
         }
@@ -112,9 +116,13 @@ final class FileRestoreFile: RestoreFile {
             var notes = AttributeWriter.apply(attributes, to: .open(file))
             let start = size > 0 ? try? file.read(at: 0, count: DatabaseFormat.headerCount) : nil
             let isDatabase = start.map(DatabaseFormat.isDatabase) ?? false
-            let logs = isDatabase ? folder.logs(of: name, in: directory) : nil
+            let logs = isDatabase && makingRoom == nil ? folder.logs(of: name, in: directory) : nil
+            if temporary != nil { try flush() }
+            if let makingRoom {
+                let status = try TreeError.catching { () throws(Errno) in try file.status() }
+                notes += try makingRoom(directory, status, isDatabase)
+            }
             if let temporary {
-                try flush()
                 try folder.publish(temporary, as: name, in: directory)
             } else {
                 try folder.publish(unnamed: file, as: name, in: directory)
@@ -144,9 +152,9 @@ final class FileRestoreFile: RestoreFile {
     }
 
     /// Blocking.
-    func writeNow(_ bytes: [UInt8]) throws(TreeError) {
-        try TreeError.catching { () throws(Errno) in try file.write(bytes) }
-        note(end: Int64(bytes.count))
+    func writeNow(_ bytes: [UInt8], at offset: Int64 = 0) throws(TreeError) {
+        try TreeError.catching { () throws(Errno) in try file.write(bytes, from: 0, count: bytes.count, at: offset) }
+        if !bytes.isEmpty { note(end: offset + Int64(bytes.count)) }
     }
 
     /// Blocking: everything that is in another file, with its holes.

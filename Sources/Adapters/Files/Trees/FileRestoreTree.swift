@@ -20,7 +20,7 @@ package final class FileRestoreTree: RestoreTree {
 
     /// What a directory has that is not finished: nobody but its owner may enter, and two bits that mean nothing together, so that
     /// nobody else sets them. A restore that goes on tells by it what an interrupted one made.
-    private static let unfinished: UInt16 = 0o5700
+    static let unfinished: UInt16 = 0o5700
 
     package func makeDirectory(_ path: TreePath, isReset: Bool) async throws(TreeError) -> DirectoryOrigin {
         guard path != .base else { return folder.isNew ? .made : .found }
@@ -254,13 +254,13 @@ package final class FileRestoreTree: RestoreTree {
     }
 
     package func sync() async throws(TreeError) {
-        try await pool.tree { [folder] () throws(Errno) in try folder.root.syncFileSystem() }
+        try await pool.tree { [folder] () throws(Errno) in try folder.sync() }
     }
 }
 
 extension FileDescriptor {
     /// Open to its owner alone.
-    fileprivate func make(_ special: SpecialFile, as name: [UInt8]) throws(Errno) {
+    func make(_ special: SpecialFile, as name: [UInt8]) throws(Errno) {
         switch special {
         case .fifo: try makeSpecial(name, .fifo, mode: 0o600)
         case .socket: try makeSpecial(name, .socket, mode: 0o600)

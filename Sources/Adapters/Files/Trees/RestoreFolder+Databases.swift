@@ -65,7 +65,7 @@ extension RestoreFolder {
     static func isLog(_ name: [UInt8]) -> Bool { logEndings.contains { name.hasSuffix($0.utf8) } }
 
     /// Whoever has a database with a write-ahead log open has a lock on its index. (https://www.sqlite.org/walformat.html)
-    private func isInUse(_ index: [UInt8], in directory: FileDescriptor) -> Bool {
+    func isInUse(_ index: [UInt8], in directory: FileDescriptor) -> Bool {
         guard let file = try? directory.open(index, O_RDWR | O_NOFOLLOW | O_NONBLOCK) else { return false }
         return file.isLockedByOthers(at: 128)
     }

@@ -9,6 +9,8 @@ final class RestoreFolder: Sendable {
     private struct Cache {
         var directories: [TreePath: (directory: FileDescriptor, lastUse: UInt64)] = [:]
         var uses: UInt64 = 0
+        /// A folder on each file system that was entered, by device.
+        var volumes: [UInt64: FileDescriptor] = [:]
     }
 
     private static let openMax = 128
@@ -31,8 +33,11 @@ final class RestoreFolder: Sendable {
     private let restoredLogs = Mutex<Set<UInt64>>([])
     /// The folder was made for this restore.
     let isNew: Bool
+    private let keepsOpen: Bool
 
-    init(_ path: SystemPath, overwrite: Bool) throws(Errno) {
+    /// - Parameter keepsOpen: false finds each folder by its path every time, so that nothing follows one that was moved.
+    init(_ path: SystemPath, overwrite: Bool, keepsOpen: Bool = true) throws(Errno) {
+        self.keepsOpen = keepsOpen
         isNew = (try? FileDescriptor.open(path.forSystem, O_RDONLY | O_DIRECTORY)) == nil
         // What is restored into it has its own modes, and its owners must be able to reach it.
         root = try openMakingDirectories(path, mode: 0o755)
@@ -56,10 +61,26 @@ final class RestoreFolder: Sendable {
         try TreeError.catching { () throws(Errno) in
             for path in missing.reversed() {
                 directory = try directory.openDirectory(Array(path.name))
-                keep(directory, at: path)
+                if keepsOpen { keep(directory, at: path) }
             }
+            if !missing.isEmpty { try noteVolume(of: directory) }
         }
         return directory
+    }
+
+    private func noteVolume(of directory: FileDescriptor) throws(Errno) {
+        let device = try directory.status().device
+        cache.withLock { cache in
+            guard cache.volumes[device] == nil else { return }
+            cache.volumes[device] = try? directory.openForReading([UInt8(ascii: ".")], O_DIRECTORY)
+        }
+    }
+
+    /// A restore in place reaches other file systems than that of the root.
+    func sync() throws(Errno) {
+        var volumes = cache.withLock(\.volumes)
+        volumes[try root.status().device] = root
+        for volume in volumes.values { try volume.syncFileSystem() }
     }
 
     /// The directory that is to hold `path`, and the last name.

@@ -21,7 +21,8 @@ extension CommandDefinition {
             [
                 AuditCommand.definition, HealCommand.definition, DrillCommand.definition, ForgetCommand.definition,
                 PruneCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, KeyCommand.definition,
-                PlanCommand.definition, OperationsCommand.definition,
+                PlanCommand.definition, OperationsCommand.definition, RewriteCommand.definition,
+                RestoresCommand.definition,
             ]
         ),
         (

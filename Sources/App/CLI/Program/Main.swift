@@ -11,6 +11,8 @@ struct Main {
         Signals.ignoreBrokenPipes()
         ProcessPriority.silenceDispatch()
         if let status = DatabaseChild.run() { exit(status) }
+        if let status = HelperService.run() { exit(status) }
+        if let status = await StartNotice.run() { exit(status) }
         if let status = await BrokerService.run() { exit(status) }
         exit(await run())
     }

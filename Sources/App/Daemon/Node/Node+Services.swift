@@ -39,6 +39,7 @@ extension Node {
         services.cards = .onDisk
         services.restoreHold = RestoreHold(in: directory.state)
         services.restoreAdvice = Container.restoreAdvice
+        services.helper = directory.helper(isDaemon: environment.isDaemon)
         services.openDisk = { [node = services.node] in
             try await DiskNode(folder: $0.text).openForExport(by: node, besides: configuration, note: $1)
         }

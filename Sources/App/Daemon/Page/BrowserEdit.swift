@@ -19,6 +19,9 @@ struct BrowserEdit {
         switch change {
         case .values(let values):
             for (key, toml) in try BrowserKeys.toml(values, among: BrowserKeys.general) { try edit.set(key, to: toml) }
+            guard values["holder.capacity"]?.isEmpty == false, before.holder.store.isEmpty else { return }
+            let room = MachineDisks.room(at: directory.blobs(before.holder))
+            try MachineDisks.requireCapacity(try edit.after(paths).holder.capacity, within: room?.total, "holds only")
         case .addSet(let name, let values):
             guard !before.backups.contains(where: { $0.name == name }) else {
                 throw Failure(.usage, "a backup set named \(name) already exists", hint: "choose another name")

@@ -16,11 +16,14 @@ struct OwnCertificate {
     private static let lifetime: Int64 = 820 * 86_400
     private static let renewedBefore: Int64 = 30 * 86_400
 
+    /// mDNS, and what home routers append.
+    private static let homeDomains = ["local", "lan", "home", "home.arpa", "internal", "localdomain", "fritz.box"]
+
     /// The names that lead to this machine on a LAN.
     static var names: [String] {
         let name = HostName.current.lowercased()
         guard !name.isEmpty, name.utf8.count < 58, ConfigurationCheck.hostName(name) == nil else { return [] }
-        return name.contains(".") ? [name] : [name, name + ".local"]
+        return name.contains(".") ? [name] : [name] + homeDomains.map { "\(name).\($0)" }
     }
 
     static func isDue(in directory: DataDirectory) -> Bool {

@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudPage
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
 
 /// The web server. Sessions, and the work that was started from the web UI, outlive its restarts.
 struct PageComponent: Component {
@@ -27,6 +28,7 @@ struct PageComponent: Component {
             configuration.page, in: environment.directory, access: access, administration: administration,
             after: last.value, logger: logger)
         last.set(page)
+        await DataDirectory.files.run { StartNotice.remember(configuration.page, in: environment.directory) }
         guard configuration.page.enabled else { return }
         // Reports a damaged file before a program is refused.
         _ = try? TokenFile(environment.directory).read()

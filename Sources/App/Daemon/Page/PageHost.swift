@@ -86,9 +86,11 @@ final class PageHost: Sendable {
     }
 
     /// Begins to answer, with what the node says.
-    /// - Parameter host: what the page calls this machine.
+    /// - Parameters:
+    ///   - isClosed: shows strangers nothing, even on loopback.
+    ///   - host: what the page calls this machine.
     func serve(
-        _ node: any OperationRunner, jobs: PageJobs? = nil, firstRun: (any FirstRun)? = nil,
+        _ node: any OperationRunner, jobs: PageJobs? = nil, firstRun: (any FirstRun)? = nil, isClosed: Bool = false,
         as host: @escaping @Sendable () -> String
     ) throws {
         do {
@@ -107,7 +109,7 @@ final class PageHost: Sendable {
                 var rule = RequestRule(hosts: hosts, allowsNumbers: configuration.isOpenToOthers)
                 rule.allowsAnyName = firstRun != nil && configuration.usesTLS
                 try server.listen(
-                    on: place.listening, at: PageService.Door(rule, isClosed: configuration.isOpenToOthers),
+                    on: place.listening, at: PageService.Door(rule, isClosed: isClosed || configuration.isOpenToOthers),
                     certificate: try certificate())
                 logger.tell(.pageServed, "serving the web UI at \(place.address)", [.address: .string(place.address)])
             }

@@ -28,8 +28,12 @@ struct HolderRole: Sendable {
                 return
             }
             let (directory, place) = (opening.directory, opening.directory.blobs(holder))
+            let move = BlobMove(directory)
+            try await move.complete(at: place)
             let blobs = try await StoreOpening(directory: directory, blobs: place).open(for: opened.index)
-            self = .disk(blobs, SavedHeads(opened.index, in: directory.heads), try DirectoryLock(Array(place.utf8)))
+            let lock = try DirectoryLock(Array(place.utf8))
+            try await move.conclude(at: place) { opening.log(Note(.stateDamaged, $0)) }
+            self = .disk(blobs, SavedHeads(opened.index, in: directory.heads), lock)
         }
 
         var ports: (any BlobStore, any HeadStore, (any RemoteStore)?) {

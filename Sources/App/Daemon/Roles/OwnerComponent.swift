@@ -104,7 +104,9 @@ struct OwnerComponent: Component {
         let all = configuration.backups.map(BackupSet.init)
         let sets = BackupSets(
             all, commands: ShellCommands(), afterCommands: AfterCommands(in: directory.state, for: all),
-            failedFiles: FailedFiles(in: directory.state))
+            failedFiles: FailedFiles(in: directory.state),
+            sources: SetSources(
+                dumps: DumpPrograms(directory), helper: directory.helper(isDaemon: environment.isDaemon)))
         return OwnerService(
             context, tree: tree, folders: await folders(configuration, in: tree), sets: sets,
             plan: .init(configuration),
@@ -155,6 +157,7 @@ struct ScheduleComponent: Component {
         startup.ready()
         await withDiscardingTaskGroup { group in
             group.addTask { await schedule.run() }
+            group.addTask { await environment.directory.tidyHelperDaily() }
             await environment.configuration.follow { _ in
                 await role.current.follow { await RecoveryUpkeep($0, environment)?.run() }
             }

@@ -22,6 +22,9 @@ struct Surroundings: Sendable {
         if configuration.owner.enabled, !directory.hasOwner || directory.isRecovering { status.isOwnerMissing = true }
         let problems = Self.problems(of: configuration.notifies.map(\.secretFile).filter { !$0.isEmpty })
         status.notifierProblems = problems.isEmpty ? nil : problems.map(\.message)
+        if configuration.notifies.contains(where: { !$0.mail.isEmpty && $0.smtp.isEmpty }), !Self.hasSendmail {
+            status.isSendmailMissing = true
+        }
         status.brokerHoles = broker?.holes
         status.foldersOutsideVolumes = Container.foldersOutsideVolumes(configuration)
         status.certificates = certificateFiles.compactMap { file in
@@ -53,6 +56,12 @@ struct Surroundings: Sendable {
                 return error.failure
             }
         }
+    }
+
+    /// The package's own only passes mail on to the machine's.
+    private static var hasSendmail: Bool {
+        ["/usr/sbin/sendmail", "/usr/lib/sendmail"].contains(where: FileAccess.exists)
+            || ConfinedRun.find("sendmail").map { $0.firstRange(of: "/quloud/") == nil } == true
     }
 
     private var isEmbedded: Bool { configuration.fabric.broker == .embedded }

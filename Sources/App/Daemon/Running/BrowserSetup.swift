@@ -36,6 +36,7 @@ final class BrowserSetup: FirstRun {
         var report = progress.withLock { $0.report }
         report.hasJoined = mode.awaitsRecovery
         report.isInContainer = Container.isHere
+        report.freeBytes = MachineDisks.room(at: mode.defaults.node.dataDirectory)?.free
         report.name = Container.isGenerated(name: mode.defaults.node.shownName) ? "" : mode.defaults.node.shownName
         var machine = MachineStatus()
         machine.foldersOutsideVolumes = Container.foldersOutsideVolumes(mode.defaults)
@@ -45,9 +46,17 @@ final class BrowserSetup: FirstRun {
     }
 
     func begin(_ request: SetupRequest) async throws {
-        let plan = try SetupPlan(request, page: page, hasJoined: mode.awaitsRecovery, environment: mode.environment)
+        var plan = try SetupPlan(request, page: page, hasJoined: mode.awaitsRecovery, environment: mode.environment)
+        let wanted = try mode.configuration(plan.overrides)
+        if request.capacity != nil {
+            let room = await DataDirectory.files.run {
+                MachineDisks.room(at: request.friendsDisk ?? wanted.directory.blobs(wanted.holder))
+            }
+            try MachineDisks.requireCapacity(wanted.holder.capacity, within: room?.free, "has room for")
+        }
+        if let disk = request.friendsDisk { plan.keepFriendsData(in: try await BlobMove.folder(on: disk, wanted)) }
         let configuration = try mode.configuration(plan.overrides)
-        let isStarted = progress.withLock { state in
+        let isStarted = progress.withLock { [plan] state in
             guard ![.working, .done].contains(state.report.phase) else { return false }
             state = State()
             state.report.phase = .working
@@ -56,6 +65,8 @@ final class BrowserSetup: FirstRun {
         }
         guard isStarted else { throw Failure(.locked, "the setup has already begun", hint: "reload the page") }
     }
+
+    func disks() async -> [DiskReport] { await MachineDisks.all() }
 
     func cancel() async {
         let task = progress.withLock { $0.task }
@@ -96,7 +107,10 @@ final class BrowserSetup: FirstRun {
     private func makeNode(_ plan: SetupPlan, _ configuration: Configuration) async throws -> [String]? {
         guard let invitation = plan.invitation else {
             guard plan.words == nil else { return nil }
-            if let store = plan.store { try await StoreCheck(store).run() }
+            if let store = plan.store {
+                try await store.makeFolder(with: configuration.directory.helper(isDaemon: true))
+                try await StoreCheck(store).run()
+            }
             return try await QuloudNode.initialise(
                 configuration, overriding: plan.overrides, configurationFile: mode.file, force: false)
         }
@@ -128,7 +142,7 @@ final class BrowserSetup: FirstRun {
             progress.withLock { $0.report.notes = $0.report.notes.suffix(19) + [line] }
         }
         try mode.setAwaitsRecovery(false)
-        report.summary = recovered.text(.current)
+        report.summary = recovered.browserText(.current)
         report.problem = recovered.shortfall.map(SetupReport.Problem.init)
         report.commands = recovered.settings?.commands ?? []
     }

@@ -96,7 +96,7 @@ package struct Daemon: Sendable {
         pageRunner.origin = .page
         let handover = setup?.directory == environment.directory.path ? setup : nil
         let administration = file.map {
-            PageAdministration(file: $0, directory: environment.directory, reloader: runner.reloader)
+            PageAdministration(of: pageRunner, file: $0, directory: environment.directory, reloader: runner.reloader)
         }
         return [
             ProcessComponent(node: node, configure: configureProcess),

@@ -14,18 +14,22 @@ final class PageAdministration: Administration {
         var problem: String?
     }
 
-    private let file: String
-    private let directory: DataDirectory
+    let file: String
+    let directory: DataDirectory
     private let reloader: Reloader
-    private var load: @Sendable () throws -> Configuration { reloader.load }
-    private let paths = ConfigurationPaths.current(environment: Environment.all())
+    var load: @Sendable () throws -> Configuration { reloader.load }
+    let paths = ConfigurationPaths.current(environment: Environment.all())
     private let progress = Mutex(Progress())
+    let isMoving = Atomic(false)
     private let pool = BlockingPool(label: "quloud.page.settings", width: 2)
     /// A folder on a disk that hangs must not block the settings.
-    private let folders = BlockingPool(label: "quloud.page.folders", width: 4)
+    let folders = BlockingPool(label: "quloud.page.folders", width: 4)
     private var editing: BrowserEdit { BrowserEdit(paths: paths, directory: directory) }
 
-    init(file: String, directory: DataDirectory, reloader: Reloader) {
+    let node: any OperationRunner
+
+    init(of node: any OperationRunner, file: String, directory: DataDirectory, reloader: Reloader) {
+        self.node = node
         self.file = file
         self.directory = directory
         self.reloader = reloader
@@ -42,9 +46,13 @@ final class PageAdministration: Administration {
             (report.file, report.revision) = (file, edit.revision)
             report.restoreFolder = MachineFolders.restoreFolder(paths)
             report.restoreUser = MachineFolders.restoreUser
+            report.user = report.restoreUser ?? "root"
+            let holder = try load().holder
+            report.friendsFolder = holder.enabled && holder.store.isEmpty ? directory.blobs(holder) : nil
             return report
         }
         (report.isApplying, report.problem) = (isBusy, problem)
+        report.helperFolders = try? await helper.fence()?.folders
         return report
     }
 
@@ -75,6 +83,20 @@ final class PageAdministration: Administration {
         }
         await reload(undoing: saved, change)
         return try await settings()
+    }
+
+    /// Saves and applies a change that is no plain setting. If the node refuses it, the file is as before.
+    func edit(_ change: @escaping @Sendable (inout ConfigurationEdit) throws -> Void) async throws {
+        while !begin() { try await Task.sleep(for: .milliseconds(200)) }
+        defer { progress.withLock { $0 = Progress() } }
+        let saved = try await pool.run { [self] in
+            var edit = try ConfigurationEdit(file)
+            try change(&edit)
+            _ = try edit.after(paths)
+            try edit.save(paths)
+            return edit
+        }
+        if let problem = await reloadOrUndo(saved) { throw Failure(.failed, problem) }
     }
 
     func reload() async { if begin() { await reload(undoing: nil, nil) } }
@@ -129,6 +151,15 @@ final class PageAdministration: Administration {
     func phrase() async throws -> PhraseReport {
         let configuration = try await pool.run { [load] in try load() }
         return PhraseReport(try await QuloudNode.recoveryWords(configuration), of: configuration, in: file)
+    }
+
+    func join(invitation: String) async throws -> String {
+        let (wanted, configuration) = (try SetupPlan.invitation(invitation), try await pool.run(load))
+        let joined = try await QuloudNode.join(
+            anyOf: wanted.address, with: wanted.code, configuration, overriding: [], configurationFile: file,
+            isForRecovery: false)
+        _ = try await reloader.reload()
+        return joined.welcome.hostName
     }
 
     func folder(at path: String) async throws -> FolderReport {

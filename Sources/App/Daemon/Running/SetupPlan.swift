@@ -38,7 +38,7 @@ struct SetupPlan: Sendable {
             add("owner.quorum", request.copies.map(String.init))
         }
         if let wanted = request.store, !hasJoined, request.action != .join {
-            store = try Self.choice(wanted)
+            store = try StoreChoice(wanted)
         } else if !hasJoined, request.action == .join || request.action == .recover && request.invitation != nil {
             invitation = try Self.invitation(request.invitation ?? "")
         } else if !hasJoined {
@@ -65,17 +65,8 @@ struct SetupPlan: Sendable {
         }
     }
 
-    private static func choice(_ wanted: SetupRequest.Store) throws -> StoreChoice {
-        var store = Configuration.Store()
-        try store.set("place", to: wanted.place.stripped)
-        store.name = store.site.isBucket ? "cloud" : "disk"
-        guard store.site.isBucket else { return StoreChoice(store) }
-        try store.set("endpoint", to: wanted.endpoint?.stripped ?? "")
-        if let region = wanted.region?.stripped, !region.isEmpty { try store.set("region", to: region) }
-        (store.credentialsFile, store.isOffSite) = ("the form", store.isFarAway)
-        let fields = [("aws_access_key_id", wanted.accessKey), ("aws_secret_access_key", wanted.secretKey)]
-        let lines = fields.map { "\($0.0) = \(($0.1 ?? "").stripped.replacing("\n", with: " "))\n" }
-        return StoreChoice(store, credentials: Array(lines.joined().utf8))
+    mutating func keepFriendsData(in folder: String) {
+        overrides.append(ConfigurationOverride(key: "holder.blob_dir", value: folder, flag: "holder.blob_dir"))
     }
 
     /// From what people paste: the whole command, the address and the code, or the code alone.

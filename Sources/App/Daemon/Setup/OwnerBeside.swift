@@ -48,6 +48,7 @@ struct OwnerBeside: Sendable {
         ) {
             var services = $0.services
             services.restoreHold = RestoreHold(in: running.state)
+            services.helper = running.helper(isDaemon: false)
             guard hasDaemon, let context = (try? services.owner())?.context else { return try await body(services) }
             let (faults, earlier) = (
                 context.attendance.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))

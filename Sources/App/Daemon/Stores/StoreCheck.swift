@@ -34,7 +34,11 @@ package struct StoreCheck: Sendable {
     func requireSpace(in medium: any StoreMedium) async throws -> (free: Int64?, warnings: [String]) {
         if !store.site.isBucket {
             try await Self.requireMounted(store.place)
-            guard faccessat(AT_FDCWD, store.place, W_OK | X_OK, AT_EACCESS) == 0 else {
+            guard
+                ["\(store.place)/\(DiskMedium.folderName)", store.place].contains(where: {
+                    FileAccess.permits(W_OK | X_OK, $0)
+                })
+            else {
                 throw Failure(
                     .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
                     hint: "mount the disk read-write, and run `sudo quloud stores add`")

@@ -12,7 +12,7 @@ package final class Access: Sendable {
         case code
         case session(since: Duration)
         /// To fetch one thing, by an address that a browser can open.
-        case download([LookRequest])
+        case download(Download)
     }
     private struct Grant {
         let purpose: Purpose
@@ -30,7 +30,7 @@ package final class Access: Sendable {
     package static let sessionGoodFor: Duration = .seconds(7 * 86_400)
     /// For how long after a link was opened its session may set the password without knowing it.
     package static let resetGoodFor: Duration = .seconds(900)
-    static let downloadGoodFor: Duration = .seconds(60)
+    static let downloadGoodFor: Duration = .seconds(3600)
     private static let grantsMax = 1000
 
     package init(_ time: any TimeSource, _ entropy: any Entropy, login: PasswordLogin? = nil) {
@@ -41,7 +41,7 @@ package final class Access: Sendable {
 
     /// nil for a code that is none, was used, or is too old.
     package func session(for code: String) -> String? {
-        guard case .code = take(code) else { return nil }
+        guard take(code: code) else { return nil }
         return add(.session(since: time.uptime), for: Self.sessionGoodFor)
     }
 
@@ -77,11 +77,14 @@ package final class Access: Sendable {
         try await login.endSessions()
     }
 
-    func ticket(for download: [LookRequest]) -> String { add(.download(download), for: Self.downloadGoodFor) }
+    func ticket(for download: Download) -> String { add(.download(download), for: Self.downloadGoodFor) }
 
-    func download(for ticket: String) -> [LookRequest]? {
-        guard case .download(let requests) = take(ticket) else { return nil }
-        return requests
+    /// A ticket can be used again, so that a browser can resume.
+    func download(for ticket: String) -> Download? {
+        guard let grant = grants.withLock({ $0[Self.hash(ticket)] }), grant.end > time.uptime,
+            case .download(let download) = grant.purpose
+        else { return nil }
+        return download
     }
 
     // MARK: Secrets
@@ -100,14 +103,13 @@ package final class Access: Sendable {
         return secret
     }
 
-    /// What is good once is gone now; a session is none of it.
-    private func take(_ secret: String) -> Purpose? {
-        let key = Self.hash(secret)
+    /// A code is good once.
+    private func take(code: String) -> Bool {
+        let key = Self.hash(code)
         return grants.withLock { grants in
-            guard let grant = grants[key] else { return nil }
-            if case .session = grant.purpose { return nil }
+            guard let grant = grants[key], case .code = grant.purpose else { return false }
             grants[key] = nil
-            return grant.end > time.uptime ? grant.purpose : nil
+            return grant.end > time.uptime
         }
     }
 

@@ -43,10 +43,11 @@ export function workCard(about = () => true) {
   return items.length > 0 && card("Activity", h("ul.list.work", {}, items));
 }
 
-/** @type {(limit: number) => Promise<Child>} */
-async function eventList(limit) {
+/** @type {(limit: number, withAudits: boolean) => Promise<Child>} */
+async function eventList(limit, withAudits) {
   /** @type {NodeEvent[]} */
-  const events = await get("events", { limit: String(limit) });
+  const all = await get("events");
+  const events = all.filter(({ event, severity }) => withAudits || event !== "audit.finished" || ["warning", "error"].includes(severity)).slice(0, limit);
   if (!events.length) return quiet("Nothing has happened yet.");
   return h("ul.list.events", {}, events.map(({ time, severity, text, fields }) => {
     const details = [fields.subject, fields.reason, fields.error].filter((one) => typeof one === "string" && !text.includes(one));
@@ -57,12 +58,14 @@ async function eventList(limit) {
 
 /** @type {() => Child} */
 export function recentEvents() {
-  return card("Recent events", later(() => eventList(5)), h("a", { href: address("overview/events") }, "All events"));
+  return card("Recent events", later(() => eventList(5, false)), h("a", { href: address("overview/events") }, "All events"));
 }
 
 /** @type {View} */
-export function eventsView() {
-  return [heading("Events", "The newest 300 events at this node."), live(() => workCard()), h("section.card", {}, later(() => eventList(300)))];
+export function eventsView(query) {
+  const withAudits = query.has("audits");
+  const toggle = h("a.button", { href: address("overview/events", withAudits ? {} : { audits: "1" }) }, withAudits ? "Hide routine audits" : "Show routine audits");
+  return [heading("Events", "The newest 300 events at this node.", toggle), live(() => workCard()), h("section.card", {}, later(() => eventList(300, withAudits)))];
 }
 
 /** @type {() => Child} */

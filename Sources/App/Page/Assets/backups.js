@@ -2,12 +2,12 @@
 import { databasesAndLogs, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { growthChart } from "./charts.js";
-import { act, ask, button, showOutcome, toast } from "./dialogs.js";
-import { address, badge, card, facts, fill, h, heading, problemBox, quiet, row, table } from "./dom.js";
+import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
+import { address, badge, card, facts, fill, h, heading, more, problemBox, quiet, row, table } from "./dom.js";
 import { backUpButton } from "./findings.js";
 import { bytes, count, date, relative } from "./format.js";
 import { emptyState, icon } from "./icons.js";
-import { access, later, live, overview, redraw } from "./state.js";
+import { access, afterJobs, later, live, overview, redraw } from "./state.js";
 
 /** @type {(set: SetState) => Safety | undefined} */
 function safetyOf(set) {
@@ -35,7 +35,7 @@ function setFacts(set) {
     ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
     spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "friend")}` : "this machine"],
-    ["Schedule, by the node's clock", set.schedule ?? "none"],
+    [`Schedule (${overview.timeZone})`, set.schedule ?? "none"],
     ["Keeps", set.keeps ?? "all snapshots"],
   ]);
 }
@@ -59,7 +59,7 @@ export function backupsView() {
     return [
       workCard((title) => title.startsWith("Back")),
       sets.length ? sets.map(setCard) : emptyState("backups", "No backup sets yet", "Choose the folders that matter, and when to back them up."),
-      others > 0 && access.isSignedIn && quiet(h("a", { href: address("backups/set") }, `${count(others, "snapshot")} outside these sets`)),
+      access.isSignedIn && quiet(h("a", { href: address("backups/set") }, others > 0 ? `${count(others, "snapshot")} outside these sets` : "Forgotten snapshots outside these sets")),
       databasesAndLogs(),
     ];
   })];
@@ -85,8 +85,8 @@ async function forget({ id, createdAt, files }) {
   redraw();
 }
 
-/** @type {(snapshot: Snapshot) => Child[]} */
-function historyRow(snapshot) {
+/** @type {(snapshot: Snapshot, isFirst: boolean) => Child[]} */
+function historyRow(snapshot, isFirst) {
   const { id, createdAt, files, problems, isPinned, label, hold, doubts } = snapshot;
   const when = date(createdAt);
   const pin = () => act("pin", { snapshots: [id], isPinned: !isPinned }).then(redraw);
@@ -95,7 +95,8 @@ function historyRow(snapshot) {
       hold && hold.until > overview.now && badge("note", `Held until ${date(hold.until)}`),
       doubts && badge("attention", "Incomplete"), problems > 0 && badge("attention", count(problems, "problem"))],
     files.toLocaleString("en"), bytes(snapshot.bytes),
-    row(button(isPinned ? "Unpin" : "Pin", pin, { "aria-label": `${isPinned ? "Unpin" : "Pin"} ${when}`, title: "Retention never forgets a pinned snapshot" }),
+    row(!isFirst && h("a.button", { href: address("restore/compare", { to: id }), "aria-label": `Changes of ${when}` }, "Changes"),
+      button(isPinned ? "Unpin" : "Pin", pin, { "aria-label": `${isPinned ? "Unpin" : "Pin"} ${when}`, title: "Retention never forgets a pinned snapshot" }),
       !isPinned && button("Forget", () => forget(snapshot), { "aria-label": `Forget ${when}` })),
   ];
 }
@@ -104,10 +105,19 @@ function historyRow(snapshot) {
 function history(snapshots) {
   const box = h("div.stack");
   /** @type {(limit: number) => void} */
-  const draw = (limit) => fill(box, table(["Snapshot", "Files", "Size", ""], snapshots.slice(-limit).toReversed().map(historyRow)),
+  const draw = (limit) => fill(box, table(["Snapshot", "Files", "Size", ""], snapshots.slice(-limit).toReversed().map((one) => historyRow(one, one === snapshots[0]))),
     snapshots.length > limit && row(button(`Show all ${snapshots.length}`, () => draw(snapshots.length))));
   draw(15);
   return box;
+}
+
+/** @type {(snapshots: Snapshot[]) => Child} */
+function forgotten(snapshots) {
+  const rows = snapshots.toSorted((one, other) => other.createdAt - one.createdAt).map(({ id, createdAt, files, bytes: size }) => [
+    date(createdAt), files.toLocaleString("en"), bytes(size),
+    button("Undelete", () => start("undelete", { snapshot: id }, "the snapshot is being brought back"), { "aria-label": `Undelete ${date(createdAt)}` })]);
+  return rows.length > 0 && h("section.card", {}, more(count(rows.length, "forgotten snapshot"),
+    quiet("They can be brought back for as long as their data is still stored."), table(["Snapshot", "Files", "Size", ""], rows)));
 }
 
 /** @type {View} */
@@ -126,12 +136,15 @@ export function setView(query) {
       return set && [workCard((title) => title.endsWith(` ${set.name}`)), h("section.card", {}, h("div", {}, stateBadge(set)), set.problem && problemBox({ message: set.problem, hint: "" }), setFacts(set))];
     }),
     name && current()?.missed && card("Files that the last backup could not save", later(() => failedFiles(name))),
-    later(async () => {
-      /** @type {Snapshot[]} */
-      const all = await get("snapshots");
-      const own = all.filter((one) => (name ? one.set === name : !sets().some((set) => set.name === one.set)));
-      if (!own.length) return emptyState("restore", "No snapshots yet", "Each backup adds one here.");
-      return [name && own.length > 1 && card("Growth", growthChart(own)), card("History", history(own))];
+    live(() => workCard((title) => title === "Undelete")),
+    afterJobs(async () => {
+      /** @type {Snapshot[][]} */
+      const all = await Promise.all([get("snapshots"), get("forgotten")]);
+      const [own, gone] = all.map((list) => list.filter((one) => (name ? one.set === name : !sets().some((set) => set.name === one.set))));
+      return [
+        name && own.length > 1 && card("Growth", growthChart(own)),
+        own.length ? card("History", history(own)) : emptyState("restore", "No snapshots yet", "Each backup adds one here."), forgotten(gone),
+      ];
     }),
   ];
 }

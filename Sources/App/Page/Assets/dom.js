@@ -113,3 +113,8 @@ export function table(titles, rows) {
 export function more(summary, ...children) {
   return h("details", {}, h("summary", {}, summary), children);
 }
+
+/** @type {(label: string, value: Child, ...controls: Child[]) => HTMLElement} */
+export function settingRow(label, value, ...controls) {
+  return h("li.setting", {}, h("span", {}, label), h("div.quiet", {}, value), row(controls));
+}

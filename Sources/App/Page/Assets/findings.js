@@ -2,6 +2,7 @@
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, h, prose, row } from "./dom.js";
 import { icon } from "./icons.js";
+import { restoreEverythingButton } from "./restoring.js";
 import { applied } from "./saving.js";
 import { access, loadOverview, overview } from "./state.js";
 
@@ -80,7 +81,7 @@ const REMEDIES = [
   ["key_asked", vetoButton],
   ["key_unobtainable key_released", sharing],
   ["configuration_changed", reload],
-  ["paused", resume],
+  ["paused", (set) => (set ? [restoreEverythingButton({ class: "primary" }), backUpButton(set)] : resume())],
 ];
 
 /** @type {[Tone, string][]} */

@@ -72,3 +72,11 @@ export function readable(encoded) {
 export function entryName(entry) {
   return readable(baseName(entry.encodedPath));
 }
+
+/** As file managers sort: by the alphabet of the browser's language, and numbers by their value. */
+export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
+
+/** @type {(snapshot: Snapshot) => string} */
+export function seriesOf({ set, roots }) {
+  return set || roots.join(", ");
+}

@@ -7,7 +7,7 @@ import { address, badge, card, facts, fill, h, heading, more, notice, prose, qui
 import { bytes, date, friendName, relative } from "./format.js";
 import { choice, input, option } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
-import { loadSettings, save } from "./saving.js";
+import { applied, loadSettings, save } from "./saving.js";
 import { access, live, loadOverview, overview, redraw } from "./state.js";
 
 const DAY = 86_400;
@@ -181,6 +181,15 @@ async function startNetwork() {
   redraw();
 }
 
+/** @type {() => Promise<void>} */
+async function joinNetwork() {
+  await ask("Join a friend", [h("p", {}, "This machine keeps its backups and its recovery phrase. Your new friends get copies of those backups."),
+    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Friends, with Invite.")],
+  "Join", (answers) => act("members/join", { invitation: answers.text("invitation") }));
+  await applied();
+  redraw();
+}
+
 /** @type {LoadingView} */
 export async function friendsView() {
   // A node on a broker that is run by hand has no list of members.
@@ -188,7 +197,8 @@ export async function friendsView() {
   const isHost = Boolean(members && !members.isHere);
   const lead = members?.isHere ? "Only the machine that started the network can invite and remove friends." : "The machines that store your backups, and whose backups you store.";
   return [
-    heading("Friends", lead, access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
+    heading("Friends", lead, access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
+      access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
     members && invitations(members),
     live(() => [
       workCard((title) => title.startsWith("Removal")),

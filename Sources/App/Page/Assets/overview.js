@@ -2,13 +2,18 @@
 import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show, start } from "./dialogs.js";
+import { addStoreButtons } from "./disks.js";
 import { address, card, h, more, notice, quiet, row, table } from "./dom.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, friendName } from "./format.js";
 import { icon } from "./icons.js";
 import { changePassword, signInForm } from "./login.js";
 import { showPhrase } from "./phrase.js";
+import { loadSettings } from "./saving.js";
 import { access, later, live, overview } from "./state.js";
+
+/** The node has no notification channel. */
+let isSilent = false;
 
 /** @type {() => Child[]} */
 function nextSteps() {
@@ -20,10 +25,11 @@ function nextSteps() {
       "Without it, a lost machine cannot be recovered.", button("Show the phrase", showPhrase)),
     !access.hasPassword && findingLine("note", "This page has no password yet.",
       "With one, you stay signed in, and need no link from the terminal.", button("Set a password", changePassword)),
-    !friends.length && !status.owner?.stores && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend")),
+    !friends.length && !status.owner?.stores && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend"), addStoreButtons()),
     status.owner?.quorum === 1 && friends.length > 1 && status.owner.chunksInPieces === 0 &&
       findingLine("note", `You have ${friends.length} friends, but keep only one copy of your data.`, null, link("settings", "Raise it in Settings")),
     status.owner && !status.owner.sets.length && findingLine("note", "No backups are scheduled.", null, link("backups/edit", "Choose folders")),
+    isSilent && Boolean(status.owner?.sets.length) && findingLine("note", "Nobody is told when a backup fails.", null, link("settings", "Add a notification")),
   ].filter(Boolean);
 }
 
@@ -105,7 +111,8 @@ function whatIf() {
   ]);
 }
 
-/** @type {View} */
-export function overviewView() {
+/** @type {LoadingView} */
+export async function overviewView() {
+  isSilent = access.isSignedIn && (await loadSettings().catch(() => null))?.channels.length === 0;
   return [live(() => [summary(), workCard(), figures(), ownStores(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
 }

@@ -2,9 +2,11 @@
 import { eventsView } from "./activity.js";
 import { ApiError, keepKey, pause, post, problemOf } from "./api.js";
 import { backupsView, setView } from "./backups.js";
+import { compareView } from "./compare.js";
 import { button, toasts } from "./dialogs.js";
 import { address, card, fill, h, heading, problemBox, quiet, row } from "./dom.js";
 import { friendsView } from "./friends.js";
+import { helpButton } from "./help.js";
 import { icon, mark } from "./icons.js";
 import { gate, signIn, signInAgain, signInForm } from "./login.js";
 import { overviewView } from "./overview.js";
@@ -19,7 +21,7 @@ import { access, loadAccess, loadOverview, overview } from "./state.js";
 /** @type {Map<string, View | LoadingView>} */
 const VIEWS = new Map(Object.entries({
   overview: overviewView, "overview/events": eventsView, backups: backupsView, "backups/set": setView, "backups/edit": setEditor,
-  restore: restoreView, friends: friendsView, sharing: sharingView, "sharing/answer": answerView, "sharing/result": resultView,
+  restore: restoreView, "restore/compare": compareView, friends: friendsView, sharing: sharingView, "sharing/answer": answerView, "sharing/result": resultView,
   settings: settingsView,
 }));
 /** Other users of the node's machine see these, without names of files. */
@@ -83,8 +85,8 @@ function frame() {
   return h("div.frame", {},
     button("Skip to the content", () => main.querySelector("h1")?.focus(), { class: "skip" }),
     h("header.side", {}, mark(), h("nav.sections", { "aria-label": "Sections" }, links),
-      h("div.who", {}, quiet(overview.host), access.isSignedIn && button([icon("leave"), "Sign out"], signOut, { class: "link" }))),
-    h("div.content", {}, outage, main));
+      h("div.who", {}, quiet(overview.host), helpButton(() => location.hash.slice(2).split("?")[0]), access.isSignedIn && button([icon("leave"), "Sign out"], signOut, { class: "link" }))),
+    h("div.content", {}, outage, main, h("footer.help", {}, `Times are in your browser's time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}. Schedules go by the node's, ${overview.timeZone}.`)));
 }
 
 /** @type {() => Promise<Child>} */

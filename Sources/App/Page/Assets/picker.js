@@ -2,12 +2,12 @@
 import { get, problemOf } from "./api.js";
 import { ask } from "./dialogs.js";
 import { fill, h, problemBox, quiet } from "./dom.js";
-import { count } from "./format.js";
+import { byName, count } from "./format.js";
 import { input } from "./forms.js";
 import { icon } from "./icons.js";
 
 /** @type {(path: string) => Promise<Folder>} */
-export function loadFolder(path) {
+function loadFolder(path) {
   return get("folders", { path });
 }
 
@@ -29,7 +29,7 @@ export function pickFolder(start) {
     const up = prefix !== "/" && entry("..", prefix.replace(/\/[^/]*\/$/, "") || "/", "Parent folder");
     const content = await loadFolder(path).then(
       ({ folders, unlisted }) => [
-        folders.map((name) => entry(name, prefix + name)),
+        folders.toSorted((one, other) => Number(one[0] === ".") - Number(other[0] === ".") || byName(one, other)).map((name) => entry(name, prefix + name)),
         !folders.length && quiet("No folders in here."),
         unlisted > 0 && quiet(`${count(unlisted, "more folder")} not listed, but included if you choose this one.`),
       ],

@@ -3,16 +3,12 @@ import { workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show } from "./dialogs.js";
 import { address, badge, fill, h, heading, notice, quiet, row, table } from "./dom.js";
-import { baseName, bytes, count, date, entryName, readable } from "./format.js";
+import { baseName, byName, bytes, count, date, entryName, readable, seriesOf } from "./format.js";
 import { select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
+import { restoreEverythingButton, restoresCard } from "./restoring.js";
 import { download, restore, share } from "./selection.js";
 import { later, live } from "./state.js";
-
-/** @type {(snapshot: Snapshot) => string} */
-function seriesOf({ set, roots }) {
-  return set || roots.join(", ");
-}
 
 /** @type {(entry: Entry, snapshots: Snapshot[]) => Promise<Child>} */
 async function versions({ encodedPath }, snapshots) {
@@ -48,7 +44,7 @@ function selectable(items, snapshots, nameOf) {
     const [name, isFolder] = [nameOf(entry), entry.kind === "directory"];
     const label = isFolder ? h("a", { href: address("restore", { snapshot, path: entry.encodedPath }) }, name) : h("span", {}, name, entry.target && h("span.quiet", {}, ` (link to ${entry.target})`));
     return h("tr", {}, h("td", {}, boxes[index]), h("th", { scope: "row" }, h("div", {}, icon(isFolder ? "folder" : "file"), label)),
-      h("td", {}, entry.kind === "file" ? bytes(entry.size) : ""), h("td", {}, date(entry.modified)),
+      h("td", { "data-folder": isFolder && entry.encodedPath }, entry.kind === "file" ? bytes(entry.size) : ""), h("td", {}, date(entry.modified)),
       h("td", {}, !isFolder && button("Versions", () => show(`Versions of ${entryName(entry)}`, later(() => versions(entry, snapshots))), { class: "link", "aria-label": `Versions of ${name}` })));
   });
   const heads = [all, "Name", "Size", "Modified", h("span.spoken", {}, "Versions")].map((title) => h("th", { scope: "col" }, title));
@@ -73,6 +69,18 @@ function wholeFolder(snapshot, path, shown) {
     row(button("Restore the whole folder…", () => restore(items)), button("Download the whole folder", () => download(items))));
 }
 
+/**
+ * Adding up a large folder takes a while, so the list does not wait for it.
+ * @type {(list: HTMLElement, answer: Promise<{ encodedPath: string, files: number, bytes: number }[]>) => Promise<void>}
+ */
+async function showSizes(list, answer) {
+  const sizes = new Map((await answer.catch(() => [])).map((size) => [size.encodedPath, size]));
+  for (const cell of list.querySelectorAll("td")) {
+    const size = sizes.get(cell.dataset.folder ?? "");
+    if (size) fill(cell, h("span", { title: count(size.files, "file") }, bytes(size.bytes)));
+  }
+}
+
 /** @type {(snapshot: Snapshot, query: URLSearchParams, snapshots: Snapshot[]) => Promise<Child>} */
 async function folder({ id }, query, snapshots) {
   const [path, after] = [query.get("path"), query.get("after")];
@@ -81,10 +89,12 @@ async function folder({ id }, query, snapshots) {
   /** @type {{ entries: Entry[], next?: string }} */
   const { entries, next } = await get(`snapshots/${id}/entries?${parameters.join("&")}`);
   if (!entries.length) return quiet("This folder is empty.");
-  const sorted = entries.toSorted((one, other) => Number(other.kind === "directory") - Number(one.kind === "directory"));
+  const sorted = entries.toSorted((one, other) => Number(other.kind === "directory") - Number(one.kind === "directory") || byName(entryName(one), entryName(other)));
+  const list = selectable(sorted.map((entry) => ({ snapshot: id, entry })), snapshots, (entry) => (path ? entryName(entry) : readable(entry.encodedPath)));
+  if (sorted[0].kind === "directory") showSizes(list, get(`snapshots/${id}/sizes?${parameters.join("&")}`));
   return [
     path && (next || after) && wholeFolder(id, path, entries.length),
-    selectable(sorted.map((entry) => ({ snapshot: id, entry })), snapshots, (entry) => (path ? entryName(entry) : readable(entry.encodedPath))),
+    list,
     path && (next || after) && row(after && h("a.button", { href: address("restore", { snapshot: id, path }) }, "First page"),
       next && h("a.button", { href: address("restore", { snapshot: id, path, after: entries[entries.length - 1].encodedPath }) }, "Next page")),
   ];
@@ -146,7 +156,8 @@ export async function restoreView(query) {
   else {
     fill(content, h("div.columns", {}, timeFields(snapshot, snapshots, path)),
       snapshot.problems > 0 && h("p", {}, badge("attention", `${count(snapshot.problems, "file")} could not be saved in this snapshot`)),
-      breadcrumbs(snapshot, path ?? ""), later(() => folder(snapshot, query, snapshots)));
+      h("header", {}, breadcrumbs(snapshot, path ?? ""), snapshots.length > 1 && h("a", { href: address("restore/compare", { to: snapshot.id }) }, "Compare with another snapshot")),
+      later(() => folder(snapshot, query, snapshots)));
   }
-  return [heading("Restore", null, searchField(pattern ?? "")), live(() => workCard((title) => title.startsWith("Restor"))), content];
+  return [heading("Restore", null, restoreEverythingButton(), searchField(pattern ?? "")), live(() => workCard((title) => title.startsWith("Restor"))), content, restoresCard()];
 }

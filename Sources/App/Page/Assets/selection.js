@@ -1,12 +1,10 @@
 // What can be done with files that were selected in a snapshot.
 import { pause, post } from "./api.js";
-import { act, ask, button, copyable, show, toast } from "./dialogs.js";
-import { h, more, notice, quiet } from "./dom.js";
+import { act, ask, copyable, show } from "./dialogs.js";
+import { h, notice, quiet } from "./dom.js";
 import { count, entryName } from "./format.js";
-import { choice, input, onlyIf, option, textArea } from "./forms.js";
-import { loadFolder, pickFolder } from "./picker.js";
-import { loadSettings } from "./saving.js";
-import { loadOverview } from "./state.js";
+import { choice, input, option, textArea } from "./forms.js";
+import { restoreSelections } from "./restoring.js";
 
 /**
  * Search results may come from several snapshots.
@@ -25,64 +23,20 @@ function nameOf(items) {
 
 /** @type {(items: Item[]) => Promise<void>} */
 export async function download(items) {
+  const formats = [["zip", "Zip", "Opens on Windows and macOS."], ["tar", "Tar", "Keeps owners, permissions and hard links."]];
+  const isFile = items.length === 1 && ["file", "hardLink"].includes(items[0].entry.kind);
+  const format = isFile ? undefined : await ask(`Download ${nameOf(items)}`, choice("Archive", "format", formats), "Download", (answers) => answers.text("format"));
   for (const selection of bySnapshot(items)) {
     /** @type {{ address: string }} */
-    const { address } = await post("download", selection);
+    const { address } = await post("download", { ...selection, format });
     h("a", { href: `.${address}`, download: "" }).click();
     await pause(200);
   }
 }
 
-/**
- * Whether the node may write to a folder, or to the nearest one above it that exists.
- * @type {(path: string) => Promise<boolean>}
- */
-async function isWritable(path) {
-  return loadFolder(path).then((folder) => folder.isWritable, () => path !== "/" && isWritable(parentOf(path)));
-}
-
-/** @type {(folders: Set<string>) => Promise<boolean>} */
-async function everyWritable(folders) {
-  for (const folder of folders) if (!folder.startsWith("/") || !(await isWritable(folder))) return false;
-  return true;
-}
-
-/** @type {(path: string) => string} */
-function parentOf(path) {
-  return path.replace(/\/+[^/]*\/*$/, "") || "/";
-}
-
 /** @type {(items: Item[]) => Promise<void>} */
-export async function restore(items) {
-  const { restoreFolder, restoreUser } = await loadSettings();
-  const places = new Set(items.map(({ entry }) => (entry.kind === "directory" ? entry.path : parentOf(entry.path))));
-  const field = input("Folder on the node's machine", "target", { value: restoreFolder, required: true, pattern: "/.*" }, "The files keep their full paths below it.");
-  const target = /** @type {HTMLInputElement} */ (field.querySelector("input"));
-  const quoted = (/** @type {string} */ text) => `'${text.replaceAll("'", "'\\''")}'`;
-  const commands = bySnapshot(items).map(({ snapshot }) => {
-    const paths = items.filter((item) => item.snapshot === snapshot).map((item) => quoted(item.entry.path));
-    return `sudo quloud restore ${snapshot.slice(0, 12)} ${paths.join(" ")} --to / --overwrite`;
-  });
-  const browse = h("div", {}, button("Browse…", async () => (target.value = await pickFolder(target.value))));
-  const mayReturn = await everyWritable(places);
-  await ask(`Restore ${nameOf(items)}`, [
-    mayReturn && choice("Where to?", "where", [["folder", "Another folder"], ["original", "The original place"]]),
-    mayReturn ? onlyIf("where", ["folder"], field, browse) : [field, browse],
-    choice("If a file is already there", "existing", [
-      ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Overwrite it", "Changes made since the backup are lost. This needs your password."]]),
-    restoreUser && notice("note", `The restored files will belong to the user ${restoreUser}, as whom the node runs. So will those that you overwrite, and their present owners may lose access to them. `,
-      more(mayReturn ? "Restoring with the original owners" : "Restoring to the original place",
-        quiet(`The node writes only to folders that ${restoreUser} may change. To put the files back in place with their owners, replacing those that are there, run this on its machine:`),
-        copyable(commands.join("\n")))),
-  ], "Restore", async (answers) => {
-    const folder = answers.text("where") === "original" ? "/" : answers.exact("target");
-    if (folder !== "/" && !(await isWritable(folder))) throw new Error(`the node may not write to ${folder}; choose another folder, such as ${restoreFolder}`);
-    for (const selection of bySnapshot(items)) await act("restore", { ...selection, target: folder, overwrite: answers.text("existing") === "overwrite" });
-  });
-  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-  toast("the restore has started");
-  await loadOverview();
-  scrollTo(0, 0);
+export function restore(items) {
+  return restoreSelections(nameOf(items), bySnapshot(items));
 }
 
 /** @type {(items: Item[]) => Promise<void>} */
@@ -98,5 +52,5 @@ export async function share(items) {
     act("shares/create", { ...selection, recipient: answers.text("recipient"), card: answers.text("card") || undefined, reseal: answers.has("reseal") }));
   await show("The share is ready", copyable(report.sealed ?? report.words?.join(" ") ?? ""),
     notice("attention", report.sealed ? `Compare the card's words by phone: ${report.cardWords?.join(" ")}.` : "Anyone in your network who has these words can read the files."),
-    quiet("The code is shown only once. The recipient opens it with ", h("code", {}, "quloud open"), ". You can end the share under Sharing."));
+    quiet("The code is shown only once. The recipient opens it under Sharing, where you can also end the share."));
 }

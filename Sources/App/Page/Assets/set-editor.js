@@ -7,6 +7,7 @@ import { answersOf, form, input, onlyIf, option, select, textArea } from "./form
 import { icon } from "./icons.js";
 import { pickFolder } from "./picker.js";
 import { differences, loadSettings, save } from "./saving.js";
+import { databaseList, excludePreview } from "./sources.js";
 import { overview } from "./state.js";
 
 /** @typedef {import("./forms.js").Answers} Answers */
@@ -20,8 +21,10 @@ const DAYS = ["daily", "weekdays", "monday", "tuesday", "wednesday", "thursday",
 const DEFAULTS = {
   ...Object.fromEntries(KEEP.map((key) => [`keep.${key}`, ["0"]])), "keep.within": ["0s"], quorum: ["0"], vault: ["default"],
   exclude_caches: ["false"], one_file_system: ["false"], exclude_larger_than: ["0 B"],
+  exclude_ignore_case: ["false"], btrfs_snapshot: ["false"], ignore_inode: ["false"],
 };
-const SUGGESTED = { schedule: ["daily 02:30"], "keep.within": ["7d"], "keep.daily": ["7"], "keep.weekly": ["4"], "keep.monthly": ["12"] };
+const FLAGS = ["exclude_caches", "one_file_system", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode"];
+const SUGGESTED = { exclude_ignore_case: ["true"], schedule: ["daily 02:30"], "keep.within": ["7d"], "keep.daily": ["7"], "keep.weekly": ["4"], "keep.monthly": ["12"] };
 
 /** @type {(paths: string[], nameField: HTMLInputElement | null) => Child} */
 function folderList(paths, nameField) {
@@ -48,23 +51,31 @@ function scheduleFields(schedule) {
   const names = ["Every day", "Monday to Friday", ...DAYS.slice(2, -1).map((one) => `Every ${one[0].toUpperCase()}${one.slice(1)}`), "On the first of each month"];
   const options = [...DAYS.map((one, index) => [one, names[index]]), ["hours", "Every few hours"], ["custom", "Custom"], ["none", "Only on demand"]];
   return h("div.columns", {}, select("Back up", "when", options, kind),
-    onlyIf("when", DAYS, input("At", "time", { type: "time", value: time ?? "02:30", required: true }, "By the node's clock.")),
+    onlyIf("when", DAYS, input("At", "time", { type: "time", value: time ?? "02:30", required: true }, `By the node's clock, in ${overview.timeZone}.`)),
     onlyIf("when", ["hours"], input("Hours between backups", "hours", { type: "number", min: 1, value: hours ?? 6, required: true })),
     onlyIf("when", ["custom"], input("Schedule", "custom", { value: schedule, required: true }, "Such as “every 30min”, or a crontab line.")));
+}
+
+/**
+ * Spaces are part of a pattern.
+ * @type {(answers: Answers) => string[]}
+ */
+function patternsOf(answers) {
+  return answers.exact("excludes").split(/\r?\n/).filter((line) => line.trim());
 }
 
 /** @type {(answers: Answers, paths: string[]) => Values} */
 function valuesOf(answers, paths) {
   const when = answers.text("when");
   const schedule = { hours: `every ${answers.text("hours")}h`, custom: answers.text("custom"), none: "" }[when] ?? `${when} ${answers.text("time")}`;
+  if (answers.text("pieces").toLowerCase() === "off") answers.set("pieces", "none");
   const typed = ["quorum", "pieces", "vault", "keep.within", ...KEEP.map((key) => `keep.${key}`)];
   return {
     ...Object.fromEntries(typed.map((key) => [key, answers.text(key) ? [answers.text(key)] : DEFAULTS[key] ?? []])),
     paths, schedule: lines(schedule), exclude_larger_than: [answers.size("exclude_larger_than") || "0 B"],
-    // Spaces are part of a pattern.
-    excludes: answers.exact("excludes").split(/\r?\n/).filter((line) => line.trim()),
+    excludes: patternsOf(answers),
     "keep.tags": lines(answers.exact("keep.tags").replaceAll(",", "\n")),
-    exclude_caches: [String(answers.has("exclude_caches"))], one_file_system: [String(answers.has("one_file_system"))],
+    ...Object.fromEntries(FLAGS.map((key) => [key, [String(answers.has(key))]])),
   };
 }
 
@@ -126,28 +137,35 @@ export async function setEditor(query) {
   /** @type {Values} */
   const old = set?.values ?? { ...DEFAULTS, ...SUGGESTED };
   const shown = (/** @type {string} */ key) => (old[key][0] === DEFAULTS[key][0] ? "" : old[key][0]);
-  const paths = [...(old.paths ?? [])];
+  const [paths, dumps] = [[...(old.paths ?? [])], [...(old.dumps ?? [])]];
+  /** @type {(label: string, key: string, help?: string) => HTMLElement} */
+  const flag = (label, key, help) => option(label, key, { checked: Boolean(shown(key)) }, help);
+  const reading = more("How they are read",
+    flag("From a btrfs snapshot", "btrfs_snapshot", "Freezes the folders for each backup, so that files that are in use fit together."),
+    flag("Ignore inode numbers", "ignore_inode", "For pools such as mergerfs, where they change although the files do not."));
+  reading.toggleAttribute("open", ["btrfs_snapshot", "ignore_inode"].some(shown));
   const nameField = !set && input("Name", "name", { required: true }, "It cannot be changed later.");
-  const preview = h("div", { role: "status" });
+  const [preview, matches] = [h("div", { role: "status" }), h("div.stack", { role: "status" })];
   const keep = h("div.stack", {}, quiet("How many snapshots to keep, besides pinned ones. “All within” takes a time, such as 14d. Leave all empty to keep everything."), h("div.columns.narrow", {},
     KEEP.map((key) => input(key === "last" ? "Newest" : key[0].toUpperCase() + key.slice(1), `keep.${key}`, { type: "number", min: 0, value: shown(`keep.${key}`) })),
     input("All within", "keep.within", { value: shown("keep.within") }),
     input("Tagged", "keep.tags", { value: old["keep.tags"]?.join(", ") })), preview);
   const filters = more("More filters", input("Files larger than", "exclude_larger_than", { value: shown("exclude_larger_than"), placeholder: "No limit" }, "Such as 2 GB."),
-    option("Caches", "exclude_caches", { checked: Boolean(shown("exclude_caches")) }, "Folders with a CACHEDIR.TAG file."),
-    option("Other disks mounted inside these folders", "one_file_system", { checked: Boolean(shown("one_file_system")) }));
+    flag("Caches", "exclude_caches", "Folders with a CACHEDIR.TAG file."),
+    flag("Other disks mounted inside these folders", "one_file_system"));
   filters.toggleAttribute("open", ["exclude_larger_than", "exclude_caches", "one_file_system"].some(shown));
   const element = form([
     set?.hasCommands && notice("note", `This set runs shell commands before or after each backup. They can be changed only in ${settings.file}.`),
-    card("Folders", [folderList(paths, nameField ? nameField.querySelector("input") : null), nameField]),
+    card("Folders", [folderList(paths, nameField ? nameField.querySelector("input") : null), nameField, reading]),
+    card("Databases", databaseList(dumps, settings.user)),
     card("Schedule", scheduleFields(old.schedule[0] ?? "")),
     card("Leave out", [
       textArea("Patterns, one per line", "excludes", (old.excludes ?? []).join("\n"), {}, "As in a .gitignore file, such as *.tmp or node_modules/"),
-      filters]),
+      flag("Ignore upper and lower case", "exclude_ignore_case"), matches, filters]),
     card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)),
   ], "Save", async (answers) => {
-    if (!paths.length) throw new Error("add at least one folder");
-    const values = differences(valuesOf(answers, paths), set ? old : DEFAULTS);
+    if (!paths.length && !dumps.length) throw new Error("add at least one folder or database");
+    const values = differences({ ...valuesOf(answers, paths), dumps }, set ? old : DEFAULTS);
     await save(set ? "sets/edit" : "sets/add", { name: name ?? answers.text("name"), values }, settings);
     location.hash = address("backups");
   }, h("a.button", { href: address("backups") }, "Cancel"), set && removeButton(set.name, settings));
@@ -158,7 +176,20 @@ export async function setEditor(query) {
     const content = await judge(answersOf(element)).catch((error) => problemBox(problemOf(error)));
     if (mine === turn) fill(preview, content);
   };
-  element.addEventListener("change", update);
-  update();
+  let asked = "";
+  const match = async () => {
+    const answers = answersOf(element);
+    /** @type {[string[], string[], boolean]} */
+    const question = [paths, patternsOf(answers), answers.has("exclude_ignore_case")];
+    const mine = JSON.stringify(question);
+    if (mine === asked) return;
+    asked = mine;
+    const content = await excludePreview(...question).catch((error) => problemBox(problemOf(error)));
+    if (mine === asked) fill(matches, content);
+  };
+  for (const follow of [update, match]) {
+    element.addEventListener("change", follow);
+    follow();
+  }
   return [heading(set ? `Edit ${set.name}` : "Add a backup set", null), element];
 }

@@ -1,13 +1,15 @@
 // Notifications, limits, and access to this page.
-import { post } from "./api.js";
-import { ask, button, show, toast } from "./dialogs.js";
-import { card, h, heading, notice, problemBox, prose, quiet, row, table } from "./dom.js";
+import { workCard } from "./activity.js";
+import { channelsCard } from "./channels.js";
+import { ask, button, show } from "./dialogs.js";
+import { addStoreButtons, moveFriendsData } from "./disks.js";
+import { card, h, heading, notice, prose, quiet, settingRow, table } from "./dom.js";
 import { friendName, lines } from "./format.js";
-import { input, onlyIf, option, select, textArea } from "./forms.js";
+import { input, option, textArea } from "./forms.js";
 import { changePassword } from "./login.js";
 import { showPhrase } from "./phrase.js";
 import { differences, loadSettings, save, submit } from "./saving.js";
-import { access, overview, redraw } from "./state.js";
+import { access, afterJobs, live, overview, redraw } from "./state.js";
 
 /** @typedef {{ key: string, label: string, help: string, none?: string, kind?: "list" | "flag" | "size" }} Setting */
 
@@ -34,20 +36,16 @@ const GROUPS = {
     { key: "page.hosts", label: "Other names of this page", help: "One per line, such as the name of a reverse proxy. Without its name, you cannot open this page there.", none: "none", kind: "list" },
   ],
 };
-const KINDS = [["ntfy", "ntfy"], ["mail", "Email"], ["gotify", "Gotify"], ["webhook", "Webhook"], ["ping", "Health check ping"]];
-
-/** @type {(label: string, value: Child, ...controls: Child[]) => HTMLElement} */
-function line(label, value, ...controls) {
-  return h("li.setting", {}, h("span", {}, label), h("span.quiet", {}, value), row(controls));
-}
 
 /** @type {(setting: Setting) => Promise<void>} */
-async function change({ key, label, help, kind }) {
+async function change({ key, label, help, none, kind }) {
   const settings = await loadSettings();
   const old = settings.values[key];
   const field = kind === "flag" ? option(label, "value", { checked: old[0] === "true" }, help)
     : kind === "list" ? textArea(label, "value", old.join("\n"), {}, help) : input(label, "value", { value: old[0] }, help);
   await ask(label, field, "Save", (answers) => {
+    // What the list shows for an empty value may be typed.
+    if (answers.text("value").toLowerCase() === none) answers.set("value", "");
     const words = kind === "flag" ? [String(answers.has("value"))] : lines(kind === "size" ? answers.size("value") : answers.exact("value"));
     return save("settings", { values: differences({ [key]: words }, settings.values) }, settings);
   });
@@ -58,43 +56,8 @@ async function change({ key, label, help, kind }) {
 function settingLine(setting, { values, overridden }) {
   const { key, label, none, kind } = setting;
   const text = kind === "flag" ? (values[key][0] === "true" ? "on" : "off") : values[key].join(", ");
-  return line(label, (none && text === "0 B" ? "" : text) || none,
+  return settingRow(label, (none && text === "0 B" ? "" : text) || none,
     overridden.includes(key) ? quiet("Set by the environment") : button("Change", () => change(setting), { "aria-label": `Change: ${label}` }));
-}
-
-/** @type {() => Promise<void>} */
-async function addChannel() {
-  const settings = await loadSettings();
-  await ask("Add a notification", [
-    select("Kind", "kind", KINDS, "ntfy"),
-    onlyIf("kind", ["mail"], input("Email address", "target", { required: true, type: "email", multiple: true }, "Sent through this machine's sendmail, which has to be set up.")),
-    onlyIf("kind", ["ntfy", "gotify", "webhook", "ping"], input("URL", "target", { required: true, type: "url", placeholder: "https://" })),
-    onlyIf("kind", ["ntfy", "gotify", "webhook"], input("Token or signing secret", "secret", { type: "password", autocomplete: "new-password" }, "Gotify needs one; for the others it is optional.")),
-    input("Name (optional)", "name"),
-    onlyIf("kind", ["ntfy", "mail", "gotify", "webhook"], option("Also report each finished backup", "backups", {}, "Problems, and their end, are always reported.")),
-  ], "Add", (answers) => {
-    const kind = answers.text("kind");
-    const values = { [kind]: [answers.text("target")], ...(answers.has("backups") && { on: ["attention", "loss", "recovered", "backup.finished"] }) };
-    return save("channels/add", { name: answers.text("name") || kind, values, secret: answers.text("secret") || undefined }, settings);
-  });
-  redraw();
-}
-
-/** @type {(channel: Section) => HTMLElement} */
-function channelLine({ name, values, hasCommands }) {
-  const test = async () => {
-    /** @type {{ problem?: string, hint?: string }[]} */
-    const [{ problem, hint = "" }] = await post("channels/test", { name });
-    if (problem) show("The test failed", problemBox({ message: problem, hint }));
-    else toast(`the test message was sent through ${name}`);
-  };
-  const remove = async () => {
-    const settings = await loadSettings();
-    await ask(`Remove ${name}?`, h("p", {}, "You will get no more messages through it."), "Remove", () => save("channels/remove", { name }, settings));
-    redraw();
-  };
-  return line(name, hasCommands ? "a shell command" : KINDS.flatMap(([kind]) => values[kind]).join(),
-    button("Test", test, { "aria-label": `Test ${name}` }), button("Remove", remove, { "aria-label": `Remove ${name}` }));
 }
 
 /** @type {(settings: Settings) => HTMLElement} */
@@ -110,7 +73,7 @@ function lanLine({ values, overridden }) {
       async () => submit("settings", { values: changes }, await loadSettings()));
     await show("This page is moving", h("p", {}, "Sign in again at ", h("a", { href: next }, next), isOpen ? "." : ", or use the machine's address instead of its name."));
   };
-  return line("Access from the local network", isOpen ? "on" : "off",
+  return settingRow("Access from the local network", isOpen ? "on" : "off",
     overridden.includes("page.listen") ? quiet("Set by the environment") : button(isOpen ? "Turn off" : "Turn on", toggle));
 }
 
@@ -129,12 +92,16 @@ export async function settingsView() {
   return [
     heading("Settings", ["Changes are saved to ", h("code", {}, settings.file), ", which has many more options."]),
     settings.warnings.map((warning) => notice("attention", prose(warning))),
-    card("Notifications", settings.channels.length ? h("ul.list", {}, settings.channels.map(channelLine))
-      : quiet("Nobody is told when a backup fails or a friend's disk dies. Add a way to reach you."), button("Add a notification", addChannel)),
+    live(() => workCard((title) => title.startsWith("Move"))),
+    channelsCard(settings.channels),
+    card("Disks and buckets", h("ul.list", {},
+      overview.status.owner?.stores?.map((store) => settingRow(`Your store ${store.name}`, store.place)),
+      settings.friendsFolder && overview.status.holder && settingRow("Your friends' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move your friends' data" }))),
+    overview.status.owner && addStoreButtons()),
     Object.entries(GROUPS).map(([title, group]) => card(title, h("ul.list", {}, group.map((setting) => settingLine(setting, settings))))),
     card("Security", h("ul.list", {},
-      line("Password", access.hasPassword ? "set" : "none", button(access.hasPassword ? "Change the password" : "Set a password", changePassword)),
-      overview.status.owner && line("Recovery phrase", "24 words", button("Show the phrase", showPhrase)),
+      settingRow("Password", access.hasPassword ? "set" : "none", button(access.hasPassword ? "Change the password" : "Set a password", changePassword)),
+      overview.status.owner && settingRow("Recovery phrase", "24 words", button("Show the phrase", showPhrase)),
       lanLine(settings))),
     card("Versions", versions()),
   ];

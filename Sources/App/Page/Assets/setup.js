@@ -1,23 +1,27 @@
 // The first run: a password, and then a disk, a bucket, a network, or a recovery.
 import { ApiError, get, pause, post } from "./api.js";
 import { button } from "./dialogs.js";
+import { bucketFields, bucketTraffic, diskField, diskOf, loadDisks, storeOf } from "./disks.js";
 import { fill, h, more, notice, problemBox, prose, quiet, row } from "./dom.js";
 import { choice, form, input, onlyIf, option, select, textArea } from "./forms.js";
+import { helpButton } from "./help.js";
 import { icon } from "./icons.js";
 import { gate, passwordFields, setPassword } from "./login.js";
 import { phraseCheck, phraseView, printButton } from "./phrase.js";
 import { access, loadAccess } from "./state.js";
 
 const root = h("div");
-/** @type {Pick<Setup, "name" | "isInContainer" | "warning">} */
+/** @type {Pick<Setup, "name" | "isInContainer" | "warning" | "freeBytes">} */
 let machine = { name: "", isInContainer: false };
+/** @type {Disk[]} */
+let disks = [];
 
 // The browser's Back button does what the one in the form does, unless the setup is running.
 addEventListener("popstate", () => root.querySelector("progress") || /** @type {HTMLElement?} */ (root.querySelector(".back"))?.click());
 
 /** @type {(title: string, ...content: Child[]) => void} */
 function step(title, ...content) {
-  fill(root, gate(title, content));
+  fill(root, gate(title, content, row(helpButton(() => "setup"))));
   root.querySelector("h1")?.focus();
 }
 
@@ -32,6 +36,7 @@ export async function setupWizard() {
   /** @type {Setup} */
   const setup = await get("setup");
   machine = setup;
+  disks = await loadDisks();
   if (!access.hasPassword) passwordStep();
   else if (setup.phase === "working" || setup.phase === "done") resume();
   else if (setup.hasJoined) recoverStep(true);
@@ -75,9 +80,12 @@ function machineFields() {
 /** @type {() => Child} */
 function storageFields() {
   const copies = [["1", "1 copy: I have one other machine"], ["2", "2 copies: I have two"], ["3", "3 copies: I have three or more"]];
+  const usable = disks.filter((disk) => disk.suitsFriends && !disk.isSystem);
+  const gigabytes = Math.max(1, Math.min(100, Math.floor((machine.freeBytes ?? Infinity) / 2e9)));
   return [
     select("Copies of your data", "copies", copies, "1", "Each copy is on a different machine. Raise this under Settings as friends join."),
-    input("Space for your friends' backups", "capacity", { value: "100 GB", required: true }),
+    usable.length > 0 && diskField("Disk for your friends' backups", usable, ["own", "Beside the node's own data", "You can move them later, under Settings."]),
+    input("Space for your friends' backups", "capacity", { value: `${gigabytes} GB`, required: true }),
   ];
 }
 
@@ -100,32 +108,16 @@ function invitationField(help) {
   return input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, help);
 }
 
-/** @type {(help: string) => Child} */
-function diskFields(help) {
-  return input("Folder", "place", { required: true, placeholder: "/mnt/usb" }, help);
-}
-
-/** @type {() => Child} */
-function bucketFields() {
-  return [
-    input("Bucket and prefix", "bucket", { required: true, placeholder: "s3://backups/nas" }),
-    input("Endpoint", "endpoint", { required: true, placeholder: "https://s3.example" }, "The address of the service, without the bucket's name."),
-    input("Region (optional)", "region", { placeholder: "us-east-1" }),
-    input("Access key ID", "accessKey", { required: true, autocomplete: "off" }),
-    input("Secret access key", "secretKey", { required: true, type: "password", autocomplete: "new-password" }),
-  ];
-}
-
 /** @type {() => void} */
 function diskStep() {
   setupForm("Back up to a disk", "create", "Start", [
-    diskFields("Where the disk is mounted. The node's user must be able to write there."), machineFields(), lanField()]);
+    diskField("Disk", disks.filter((disk) => !disk.isSystem)), machineFields(), lanField()]);
 }
 
 /** @type {() => void} */
 function bucketStep() {
   setupForm("Back up to a bucket", "create", "Start", [
-    bucketFields(), quiet("Each month, checks download at most 5 % of what is stored: 50 GB for every terabyte."), machineFields(), lanField()]);
+    bucketFields(), bucketTraffic(), machineFields(), lanField()]);
 }
 
 /** @type {() => void} */
@@ -150,7 +142,7 @@ function recoverStep(hasJoined) {
       ["host", "It started the network", "This machine needs the address that the lost one had, so that your friends find it."],
       ["disk", "It backed up to a disk", "Your own, or one that a friend has handed back. Nothing is written to it."],
       ["bucket", "It backed up to a bucket", "You need an access key for it."]]),
-    onlyIf("role", ["disk"], diskFields("Where the disk is mounted.")),
+    onlyIf("role", ["disk"], diskField("Disk", disks.filter((disk) => !disk.isSystem))),
     onlyIf("role", ["bucket"], bucketFields()),
     onlyIf("role", ["member"], invitationField("The address and the code of the new invitation.")),
     onlyIf("role", ["host"], input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })),
@@ -166,9 +158,9 @@ function setupForm(title, action, label, fields) {
   step(title, form([fields, progress], label, async (answers) => {
     const text = (/** @type {string} */ name) => answers.text(name) || undefined;
     const number = (/** @type {string} */ name) => Number(answers.text(name)) || undefined;
-    const place = text("place") ?? text("bucket");
+    // A form either offers space to friends, or names a store.
     await post("setup", {
-      store: place && { place, endpoint: text("endpoint"), region: text("region"), accessKey: text("accessKey"), secretKey: text("secretKey") },
+      ...(answers.has("capacity") ? { friendsDisk: diskOf(answers) } : { store: storeOf(answers) }),
       action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
       publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
       name: text("name"), address: text("address"), pageHost: location.hostname,

@@ -1,10 +1,12 @@
 // What others may read: shares, the keys of vaults, and answers from attested jobs.
+import { workCard } from "./activity.js";
 import { get, problemOf } from "./api.js";
 import { act, ask, button, copyable, show, showOutcome } from "./dialogs.js";
 import { address, card, fill, h, heading, notice, problemBox, prose, quiet, row, table } from "./dom.js";
 import { findingLine, vetoButton } from "./findings.js";
 import { bytes, count, date, day, relative } from "./format.js";
 import { group, input, option, textArea } from "./forms.js";
+import { openShare } from "./restoring.js";
 import { roomsCard } from "./rooms.js";
 import { later, live, overview, redraw } from "./state.js";
 
@@ -126,8 +128,8 @@ export function sharingView() {
     "Create", (answers) => act("vaults/create", { vault: answers.text("vault") })).then(redraw);
   return [
     heading("Sharing", "What others may read or ask.", button("My contact card", showCard)),
-    live(keyRequests),
-    card("Shares", later(shares), h("a.button", { href: address("restore") }, "Share files")),
+    live(() => [keyRequests(), workCard((title) => title.startsWith("Share"))]),
+    card("Shares", later(shares), button("Open a share", openShare), h("a.button", { href: address("restore") }, "Share files")),
     card("Vaults", later(vaults), button("New vault", create)),
     roomsCard(),
     card("Attested jobs", later(() => jobs(false)), button("Ask the trustees", () => show("Attested jobs", later(() => jobs(true)))), button("Verify a proof", verifyProof)),

@@ -74,3 +74,21 @@ export function later(render) {
     });
   return box;
 }
+
+/**
+ * A part with answers of its own, which are asked for again whenever a job ends.
+ * @type {(render: () => Promise<Child>) => HTMLElement}
+ */
+export function afterJobs(render) {
+  const box = h("div.stack");
+  /** @type {string | undefined} */
+  let known;
+  const draw = () => {
+    const done = overview.jobs.filter((job) => job.isDone).map((job) => job.job).join();
+    if (done !== known) fill(box, later(render));
+    known = done;
+  };
+  draw();
+  followers.set(box, draw);
+  return box;
+}

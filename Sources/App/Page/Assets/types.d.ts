@@ -57,7 +57,7 @@ interface Job {
   finishedAt?: number; hasProgress: boolean; isPartial: boolean; isCancelled: boolean;
 }
 interface Overview {
-  headline: string; tone: Tone; host: string; version: string; now: number; status: Status; friends: Friend[];
+  headline: string; tone: Tone; host: string; version: string; now: number; timeZone: string; status: Status; friends: Friend[];
   work: { title: string; text: string; share?: number; operation?: RunningOperation }[]; jobs: Job[];
   databases: { path: string; takenAt: number; bytes: number; drilledAt?: number; problem?: string }[];
   logs: { name: string; events: number; waiting: number }[];
@@ -67,7 +67,7 @@ interface IfLost {
   backups: { name: string; createdAt: number; isIndexLost: boolean; lostFiles: number; lostBytes: number; paths: string[] }[];
   keys: { vault: string; person: string }[];
 }
-interface NodeEvent { time: number; severity: string; text: string; fields: Record<string, unknown> }
+interface NodeEvent { event: string; time: number; severity: string; text: string; fields: Record<string, unknown> }
 
 interface Snapshot {
   id: string; createdAt: number; label: string; roots: string[]; files: number; bytes: number; problems: number;
@@ -75,22 +75,29 @@ interface Snapshot {
 }
 interface Entry {
   kind: string; path: string; encodedPath: string; size: number; modified: number; firstSnapshot?: string;
-  lastSnapshot?: string; snapshots?: number; target?: string;
+  lastSnapshot?: string; snapshots?: number; target?: string; change?: string;
 }
 /** A path in a snapshot. */
 interface Item { snapshot: string; entry: Entry }
 interface Folder { path: string; folders: string[]; unlisted: number; isWritable: boolean }
+interface Disk { path: string; fileSystem: string; freeBytes: number; totalBytes: number; isSystem: boolean; suitsFriends: boolean }
+interface ChangeGroup { count: number; bytes: number; paths: string[] }
+interface Changes extends Record<"added" | "replaced" | "kept" | "unchanged" | "refused", ChangeGroup> {
+  disks: { mount: string; neededBytes: number; freeBytes: number }[]; rootCommand?: string;
+}
+interface PastRestore { id: string; title: string; startedAt: number; keptUntil: number; setAside?: number; setAsideBytes?: number; isUndone: boolean }
 
 interface Section { name: string; values: Values; hasCommands: boolean }
 interface Settings {
   file: string; revision: string; values: Values; overridden: string[]; sets: Section[]; channels: Section[];
   warnings: string[]; isApplying: boolean; problem?: string; restoreFolder: string; restoreUser?: string;
+  helperFolders?: string[]; user: string; friendsFolder?: string;
 }
 interface Phrase { words: string[]; host: string; steps: string[]; commands: string; qr: string[] }
 interface Setup {
   phase: "waiting" | "working" | "done" | "failed"; notes: string[]; problem?: Problem; phrase?: Phrase;
   summary?: string; commands: string[]; hasJoined: boolean; nextAddress?: string;
-  name: string; isInContainer: boolean; warning?: Problem;
+  name: string; isInContainer: boolean; warning?: Problem; freeBytes?: number;
 }
 
 interface Members {

@@ -4,6 +4,7 @@ import QuloudEventLogs
 import QuloudPresentation
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
 
 /// `GET /api/v1/overview`: what the web UI shows at a glance, in one answer.
 struct OverviewState: Encodable {
@@ -14,6 +15,8 @@ struct OverviewState: Encodable {
     let version: String
     /// The node's clock.
     let now: Int64
+    /// The abbreviation of the time zone that schedules go by.
+    let timeZone: String
     let status: StatusReport
     let friends: [FriendOverview]
     var work: [WorkLine]
@@ -26,6 +29,7 @@ struct OverviewState: Encodable {
     init(_ report: OverviewReport, host: String, version: String, _ time: TimeText) {
         (status, friends, databases, logs) = (report.status, report.friends, report.databases, report.logs)
         (headline, now, self.host, self.version) = (status.headline(time), time.now, host, version)
+        timeZone = LocalTime.zone(at: time.now / 1000)
         work = (status.owner?.work ?? []).map(WorkLine.init)
         tone =
             switch status.findings.worst {

@@ -6,6 +6,10 @@ import Synchronization
 
 /// What somebody had the node do from the page. It goes on when the browser is closed, and ends with the node.
 package final class PageJobs: Sendable {
+    /// What came of it, in one sentence.
+    typealias Result = (String, shortfall: Failure?)
+    typealias Work = @Sendable (@escaping Emit) async throws -> Result
+
     struct Job: Sendable {
         let number: Int
         let title: String
@@ -38,18 +42,20 @@ package final class PageJobs: Sendable {
     var all: [Job] { state.withLock { $0.jobs } }
 
     /// Has the node do it, and returns at once.
-    /// - Parameter text: what came of it, in one sentence.
     func begin<Wanted: Operation>(
-        _ title: String, _ operation: Wanted,
-        text: @escaping @Sendable (Wanted.Report) async throws -> (String, shortfall: Failure?)
+        _ title: String, _ operation: Wanted, text: @escaping @Sendable (Wanted.Report) async throws -> Result
     ) throws(Failure) -> Int {
+        try begin(title) { [node] in try await text(try await node.perform(operation, emit: $0)) }
+    }
+
+    func begin(_ title: String, _ work: @escaping Work) throws(Failure) -> Int {
         let number: Int? = state.withLock { state in
             guard state.jobs.count(where: { $0.outcome == nil }) < Self.runningMax else { return nil }
             let number = state.next
             state.next += 1
             state.jobs.append(Job(number: number, title: title))
             Task { [self] in
-                let outcome = await outcome(of: operation, number, text)
+                let outcome = await outcome(of: work, number)
                 end(number, outcome)
             }
             return number
@@ -60,12 +66,9 @@ package final class PageJobs: Sendable {
         return number
     }
 
-    private func outcome<Wanted: Operation>(
-        of operation: Wanted, _ number: Int, _ text: (Wanted.Report) async throws -> (String, shortfall: Failure?)
-    ) async -> Outcome {
+    private func outcome(of work: Work, _ number: Int) async -> Outcome {
         do {
-            let report = try await node.perform(operation) { [self] in hear($0, of: number) }
-            let (text, shortfall) = try await text(report)
+            let (text, shortfall) = try await work { [self] in hear($0, of: number) }
             guard let shortfall else { return Outcome(at: TimeText.current.now, text: text) }
             return Outcome(
                 at: TimeText.current.now, text: "\(text); \(shortfall.message)", hint: shortfall.hint ?? "",

@@ -20,6 +20,21 @@ package protocol Administration: Sendable {
     func ownPlaces() async throws -> [SystemPath]
     /// `path` with the symbolic links resolved in as much of it as exists.
     func resolve(_ path: SystemPath) async -> SystemPath
+    var helper: any RestoreHelper { get }
+    /// The folder that restores go to when the node may write nowhere else.
+    func staging() async throws -> StagingReport
+    func clearStaging() async throws
+    func disks() async -> [DiskReport]
+    /// - Returns: warnings.
+    func add(_ store: SetupRequest.Store, named name: String) async throws -> [String]
+    /// - Returns: the folder that has the data now.
+    func moveFriendsData(to disk: String, progress: @escaping @Sendable (Int64, Int64) -> Void) async throws -> String
+    /// Leaves the node's own network, which must have no other members, for a friend's.
+    /// - Returns: the name of its host.
+    func join(invitation: String) async throws -> String
+    /// Tries a dump of the schema, and saves the password if that works.
+    /// - Parameter password: nil tries the saved one.
+    func connect(toDatabase url: String, password: String?) async throws
 }
 
 /// Values by key, as words of a command line: one for each element of a list. None stands for the default.
@@ -65,6 +80,12 @@ package struct SettingsReport: Encodable, Sendable {
     package var restoreFolder = ""
     /// The user that restored files will belong to; nil if they get their own owners back.
     package var restoreUser: String?
+    /// The folders in which the restore helper may write; nil where there is none.
+    package var helperFolders: [RawText]?
+    /// The user as whom the node runs.
+    package var user = ""
+    /// The folder with the friends' data; nil if it is in a bucket.
+    package var friendsFolder: String?
 
     package init() {}
 }

@@ -6,6 +6,7 @@ package protocol FirstRun: Sendable {
     func state() -> SetupReport
     /// Checks the request, and carries it out in the background.
     func begin(_ request: SetupRequest) async throws
+    func disks() async -> [DiskReport]
     func cancel() async
     /// Starts the node that was made.
     func finish() throws
@@ -21,6 +22,8 @@ package struct SetupRequest: Decodable, Sendable {
     package var copies: Int?
     /// How much this node stores for others, such as "500 GB".
     package var capacity: String?
+    /// A folder on the disk for that; nil for the data directory.
+    package var friendsDisk: String?
     /// The name or address at which others reach a new broker.
     package var publicHost: String?
     package var mapsPorts: Bool?
@@ -74,6 +77,8 @@ package struct SetupReport: Encodable, Sendable {
     /// A proposal for the machine's name; empty if there is no good one.
     package var name = ""
     package var isInContainer = false
+    /// On the disk of the data directory.
+    package var freeBytes: Int64?
     /// What should be put right before the setup.
     package var warning: Problem?
 

@@ -51,6 +51,7 @@ final class HTTPServer: Sendable {
             Exchange.handle(exchange, connection, method, body, size)
         }
         http.completed = { _, connection, exchange, _ in Exchange.end(exchange, connection) }
+        http.greet = { PlainRequest.redirect(on: $0) }
         http.listening = dup(listening.number)
         _ = fcntl(http.listening, F_SETFD, FD_CLOEXEC)
         daemon = Self.start(&http, tls)

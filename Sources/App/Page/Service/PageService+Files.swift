@@ -1,4 +1,3 @@
-import QuloudArchive
 import QuloudCore
 import QuloudPresentation
 import QuloudServices
@@ -54,19 +53,18 @@ extension PageService {
         .html
     }
 
-    /// What somebody typed may be anywhere in a name.
     func find(_ text: String, atMost limit: Int) async throws -> ([EntryReport], FindReport) {
-        let literal = "*\(text.replacing("\\", with: "\\\\").replacing("[", with: "\\["))*"
-        // Brackets are as often part of a name as of a pattern.
-        let patterns = text.contains { "*?".contains($0) } ? [text] : text.contains("[") ? [text, literal] : [literal]
-        let found = Mutex<[EntryReport]>([])
-        var request = FindRequest(patterns: patterns.map { RawText($0) })
+        let search = TypedSearch(text)
+        let found = Mutex<(first: [EntryReport], count: Int)>(([], 0))
+        var request = FindRequest(patterns: search.patterns)
         request.ignoresCase = true
-        let report = try await node.perform(request) { event in
-            guard case .entries(let more) = event else { return }
-            found.withLock { $0 += more.prefix(limit - $0.count) }
+        var report = try await node.perform(request) { event in
+            guard case .entries(let entries) = event else { return }
+            let more = entries.filter { search.accepts($0.path) }
+            found.withLock { $0 = ($0.first + more.prefix(limit - $0.first.count), $0.count + more.count) }
         }
-        return (found.withLock { $0 }, report)
+        report.entries = found.withLock { $0.count }
+        return (found.withLock { $0.first }, report)
     }
 
     /// Each version of one path, the oldest first.
@@ -82,29 +80,4 @@ extension PageService {
         return found.withLock { $0 }
     }
 
-    /// A file as it was, or anything else as a tar archive, always to be saved and never to be shown: it may be a web page.
-    func download(_ ticket: String) async throws -> HTTPResponse {
-        guard let requests = access.download(for: ticket), let request = requests.first else {
-            throw Failure(
-                .notFound, "this download link has expired or was already used",
-                hint: "click Download again in the web UI")
-        }
-        let kind = try await node.perform(request) { _ in }.entry.kind
-        guard requests.count == 1, [.file, .directory].contains(kind) else {
-            let bundle = try await SnapshotBundle(requests, of: node)
-            return HTTPResponse(
-                "application/x-tar",
-                .stream(size: nil) { stream in try await bundle.write { try await stream.write($0) } },
-                headers: ["Content-Disposition": "attachment; filename=restored.tar"])
-        }
-        let dump = try await SnapshotDump(request, of: node)
-        let last = Array(dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...])
-        // Browsers ignore a name that is not UTF-8.
-        let name = (String(decoding: last, as: UTF8.self) + (dump.isArchive ? ".tar" : "")).utf8
-        return HTTPResponse(
-            dump.isArchive ? "application/x-tar" : "application/octet-stream",
-            .stream(size: dump.isArchive ? nil : dump.top.size) { stream in
-                try await dump.write { try await stream.write($0) }
-            }, headers: ["Content-Disposition": "attachment; filename*=UTF-8''\(PercentText.text(name))"])
-    }
 }

@@ -90,8 +90,10 @@ package struct PageService: Sendable {
             return try await SignIn.state(call, isClosed: door.isClosed)
         }
         if firstRun != nil, place.isEmpty { return .html(PageFrame.closed) }
-        // Whoever has the address got it a moment ago, from somebody who was let in.
-        if request.method == .get, place.first == "download", place.count == 2 { return try await download(place[1]) }
+        // Whoever has the address got it within the last hour, from somebody who was let in.
+        if request.method != .post, place.first == "download", place.count == 2 {
+            return try await download(place[1], request)
+        }
         let isLetIn = hasFullAccess(request)
         let notLetIn = request.token.map(Self.tooLimited) ?? Self.notLetIn
         if door.isClosed, !isLetIn {

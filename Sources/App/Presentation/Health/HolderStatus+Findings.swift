@@ -19,8 +19,9 @@ extension HolderStatus {
                 Finding(
                     .note, .storeFull, "this node has no space left for its peers' backups",
                     hint: bucket != nil
-                        ? "raise [holder] capacity"
-                        : "free some disk space, or change [holder] capacity or reserve_free"))
+                        ? "raise the capacity under Settings, or [holder] capacity in the file"
+                        : "free some disk space, or change [holder] capacity or reserve_free, which are also under Settings"
+                ))
         }
         if bucket != nil, problem == nil, unreadable > 0 {
             findings.append(

@@ -58,6 +58,11 @@ extension MachineStatus {
         )
     }
 
+    private static let noSendmail = Finding(
+        .attention, .messagesStuck, of: "sendmail",
+        "cannot send mail: the channel has no SMTP server, and sendmail is not installed",
+        hint: "add the channel again with an SMTP server, or install a sendmail")
+
     private var notifiers: [Finding] {
         (notifierProblems ?? []).enumerated().map { number, problem in
             Finding(
@@ -65,7 +70,7 @@ extension MachineStatus {
                 "cannot send notifications: \(SafeText.line(problem))",
                 hint: "make sure that the file exists, has mode 0600 and belongs to the node's user; "
                     + "then run `quloud notify test`")
-        }
+        } + (isSendmailMissing == true ? [Self.noSendmail] : [])
     }
 
     private func finding(of certificate: Certificate, _ time: TimeText) -> Finding? {

@@ -12,6 +12,8 @@ package struct OpenShareRequest: Operation {
     /// Absolute.
     package var target: RawText
     package var overwrite: Bool
+    /// Through the restore helper, which gives the files to the owner of the target.
+    package var isUndoable: Bool?
 
     package init(code: String, target: RawText, overwrite: Bool = false) {
         (self.code, self.target, self.overwrite) = (code, target, overwrite)
@@ -21,6 +23,17 @@ package struct OpenShareRequest: Operation {
         let owner = try node.owner()
         let code = try read(with: owner.context.keys.contact)
         let reading = try ReadShare(owner.context, code, over: try await node.openCatalog())
+        guard isUndoable == true else { return try await restore(reading, in: node, emit: emit) }
+        let folder = await owner.tree.resolvePresent(target.bytes)
+        let plan = UndoablePlan(
+            title: "Download of a share to \(target)", target: folder, overwrites: overwrite, tops: [folder])
+        return try await node.undoably(plan) { node, _ in try await restore(reading, in: node, emit: emit) }
+    }
+
+    private func restore(_ reading: ReadShare, in node: NodeServices, emit: @escaping Emit) async throws
+        -> RestoreReport
+    {
+        let owner = try node.owner()
         let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
         let observer = OperationEvent.observer(emit)
         let ((snapshot, done), took) = try await owner.timed {

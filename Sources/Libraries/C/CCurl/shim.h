@@ -14,6 +14,9 @@ static inline CURLcode quloud_curl_pointer(CURL *handle, CURLoption option, void
 static inline CURLcode quloud_curl_on_data(CURL *handle, size_t (*body)(char *, size_t, size_t, void *)) {
     return (curl_easy_setopt)(handle, CURLOPT_WRITEFUNCTION, body);
 }
+static inline CURLcode quloud_curl_on_upload(CURL *handle, size_t (*body)(char *, size_t, size_t, void *)) {
+    return (curl_easy_setopt)(handle, CURLOPT_READFUNCTION, body);
+}
 static inline CURLcode quloud_curl_on_progress(CURL *handle, int (*body)(void *, curl_off_t, curl_off_t, curl_off_t, curl_off_t)) {
     return (curl_easy_setopt)(handle, CURLOPT_XFERINFOFUNCTION, body);
 }

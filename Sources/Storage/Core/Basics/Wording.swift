@@ -74,3 +74,11 @@ package enum Wording {
         "\(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are")"
     }
 }
+
+extension Wording {
+    /// The same for a path, which need not be UTF-8.
+    package static func argument(bytes: [UInt8]) -> String {
+        if let text = String(validating: bytes, as: UTF8.self) { return argument(text) }
+        return "$'" + bytes.map { "\\x" + String(Int($0) + 256, radix: 16).dropFirst() }.joined() + "'"
+    }
+}

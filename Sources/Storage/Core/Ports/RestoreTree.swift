@@ -45,7 +45,7 @@ package protocol RestoreTree: Sendable {
 }
 
 /// How a directory came to be there.
-package enum DirectoryOrigin: Sendable, Equatable {
+package enum DirectoryOrigin: String, Codable, Sendable {
     /// This restore made it: nothing else is in it.
     case made
     /// A restore that was interrupted made it, and did not finish it.
@@ -101,32 +101,4 @@ package protocol RestoreFile: Sendable {
     func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) async throws(TreeError)
     /// Sets size and attributes, then gives the file its name. Returns notes on what the system did not permit.
     func finish(size: Int64, attributes: EntryAttributes) async throws(TreeError) -> [String]
-}
-
-/// Names of what a restore works at. One that is killed may leave them: the next restore uses or removes them, and no backup
-/// takes them for anybody's data.
-package enum RestoreLeftover {
-    package static let prefix = Array(".quloud-restore-".utf8)
-    /// Then comes the name of the file that it is a part of.
-    package static let partPrefix = Array(".quloud-part-".utf8)
-
-    /// The mode of a file that a restore is still writing.
-    package static let unfinishedMode: UInt16 = 0o1600
-
-    /// Whether a restore could have chosen this name.
-    package static func isOne(_ name: [UInt8]) -> Bool { isTemporary(name) || name.starts(with: partPrefix) }
-
-    /// A prefix alone is no evidence, since users choose names too: the random digits or the mode must be there as well.
-    package static func isOne(_ name: [UInt8], isFile: Bool, mode: UInt16) -> Bool {
-        isTemporary(name) || (name.starts(with: partPrefix) && isFile && mode == unfinishedMode)
-    }
-
-    package static func includes(_ entry: SourceEntry) -> Bool {
-        isOne(entry.name, isFile: entry.kind == .file, mode: entry.attributes.mode)
-    }
-
-    private static func isTemporary(_ name: [UInt8]) -> Bool {
-        name.count == prefix.count + 16 && name.starts(with: prefix)
-            && name.suffix(16).allSatisfy("0123456789abcdef".utf8.contains)
-    }
 }

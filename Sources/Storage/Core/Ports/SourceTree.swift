@@ -1,6 +1,8 @@
-package struct TreeError: Error, Sendable, Equatable, CustomStringConvertible {
-    package enum Kind: Sendable, Equatable {
+package struct TreeError: Error, Codable, Sendable, Equatable, CustomStringConvertible {
+    package enum Kind: String, Codable, Sendable {
         case vanished, denied, changed, exists, full, failed
+        /// The process that does the writing is gone.
+        case unreachable
     }
     package let kind: Kind
     /// The operation and what the system says; the path is added by whoever reports it.

@@ -120,7 +120,9 @@ package actor HubService {
         guard !isTaken(name, besides: replaced) else {
             throw Failure(
                 .usage, "there is already a member named \(name)",
-                hint: "choose another name, or add --replace if the new machine replaces that member's lost one")
+                hint:
+                    "choose another name; if that member's machine is lost, use Replace machine in the web UI, or add --replace"
+            )
         }
         // A roster has no room for more, and the other members would never hear of them.
         let expected = door.invitations.count { $0.name != name && $0.replaces == nil }

@@ -36,6 +36,12 @@ package struct BackupTask: Sendable {
     package var leavesOut = LeftOut()
     /// Directories that are never read, by whatever path they are reached: this node's own data.
     package var own: [SystemPath] = []
+    /// Paths whose content is read elsewhere.
+    package var places: [SourcePlace] = []
+    /// Each is among the paths, too.
+    package var streams: [SourceStream] = []
+    /// Size and modification time alone tell whether a file has changed.
+    package var ignoresInodes = false
     /// Reads every file, whatever the cache says.
     package var forcesReading = false
     /// SQLite databases are taken from a copy of one moment, where this owner can make one.
@@ -94,7 +100,8 @@ package struct Backup: Sendable {
         let exceptions = TreeWalk.Exceptions(
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
             forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases,
-            usesCache: task.importedFrom == nil, suspects: try await suspects())
+            usesCache: task.importedFrom == nil, suspects: try await suspects(), ignoresInodes: task.ignoresInodes,
+            places: task.places, streams: Set(task.streams.map(\.path)))
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let checkpoints = try await Checkpoints(
             context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn)

@@ -30,11 +30,11 @@ package struct Estimate: Sendable {
         for missing in survey.unreadable { observer(.note(missing.note)) }
         let exceptions = TreeWalk.Exceptions(
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
-            forcesReading: task.forcesReading)
+            forcesReading: task.forcesReading, ignoresInodes: task.ignoresInodes)
         var look = LookAhead(
             tree: tree, survey: survey, exceptions: exceptions, oneFileSystem: context.settings.oneFileSystem)
         let effective = Mutex<Set<Int>>([])
-        look.deciding = { pattern in effective.withLock { _ = $0.insert(pattern) } }
+        look.deciding = { pattern, _ in effective.withLock { _ = $0.insert(pattern) } }
         var result = EstimateResult()
         var volumes = VolumeTable()
         var lastFolder: SystemPath?

@@ -39,6 +39,8 @@ struct FileIntake: Sendable {
     /// Files up to this many bytes are bundled.
     let bundledMax: Int
     let progress: ProgressMeter<BackupProgress>
+    /// For what reads a file without the tree.
+    var places: [SourcePlace] = []
 
     /// - Parameter content: read ahead, with the stamp of the entry before and after.
     func small(_ entry: SourceEntry, _ content: Result<[UInt8], TreeError>, at path: SystemPath, _ breaks: FileBreak)

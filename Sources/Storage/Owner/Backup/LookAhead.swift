@@ -9,7 +9,7 @@ struct LookAhead: Sendable {
     let oneFileSystem: Bool
     private let named: NamedPaths
     /// Called with the number of each exclude pattern that decides about a path.
-    var deciding: @Sendable (Int) -> Void = { _ in }
+    var deciding: @Sendable (Int, SystemPath) -> Void = { _, _ in }
 
     init(tree: any SourceTree, survey: BackupSurvey.Result, exceptions: TreeWalk.Exceptions, oneFileSystem: Bool) {
         self.tree = tree
@@ -69,7 +69,7 @@ struct LookAhead: Sendable {
             return []
         }
         return looked.compactMap { try? $0.get() }.filter {
-            exceptions.leavesOut.takes($0) && !RestoreLeftover.includes($0)
+            exceptions.leavesOut.takes($0) && !RestoreLeftover.includes($0) && !RestoreLeftover.isAside($0)
                 && isKept($0.name, isDirectory: $0.kind == .directory, in: folder)
         }
     }
@@ -78,7 +78,7 @@ struct LookAhead: Sendable {
         guard !exceptions.rules.isEmpty else { return true }
         let path = TreeWalk.join(folder.system, name)
         let (verdict, pattern) = exceptions.rules.verdict(on: path, in: folder.root, isDirectory: isDirectory)
-        if let pattern { deciding(pattern) }
+        if let pattern { deciding(pattern, path) }
         return verdict != .leaveOut
     }
 

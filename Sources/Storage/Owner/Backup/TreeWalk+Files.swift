@@ -61,6 +61,12 @@ extension TreeWalk {
             }
             return isDatabase
         } catch let error as TreeError {
+            if exceptions.streams.contains(system), let cached = file.cached,
+                let segments = try await storedSegments(of: cached)
+            {
+                keep(segments, of: file, "\(error.description); the snapshot has the last good dump")
+                return false
+            }
             progress.update { $0.countedBytes -= size }
             // Programs delete their temporary files all the time.
             if error.kind == .vanished, !named.contains(system), await isGone(system) {
@@ -221,8 +227,8 @@ extension TreeWalk {
     private func cacheTarget(_ taken: TakenFile, of file: File) -> ManifestWriter.CacheTarget? {
         guard exceptions.usesCache, let stamp = taken.stamp else { return nil }
         let isSettled = taken.hasTrueSize && isSettled(stamp, of: file)
-        // The pages of a database are worth remembering all the same.
-        guard isSettled || taken.database != nil else { return nil }
+        // The pages of a database are worth remembering all the same, and so is the last good dump.
+        guard isSettled || taken.database != nil || exceptions.streams.contains(file.system) else { return nil }
         let same = file.cached.flatMap {
             $0.database == nil && volumes[stamp].isUnchanged(stamp, since: $0.stamp) ? $0 : nil
         }

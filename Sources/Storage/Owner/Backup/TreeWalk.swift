@@ -25,13 +25,19 @@ actor TreeWalk {
         var usesCache = true
         /// Files in which a drill found other content than was saved.
         var suspects: Set<SystemPath> = []
+        /// Size and modification time alone tell whether a file has changed.
+        var ignoresInodes = false
+        var places: [SourcePlace] = []
+        /// Files that programs write. If one fails, the snapshot keeps the last good version.
+        var streams: Set<SystemPath> = []
 
         func isUnchanged(_ entry: SourceEntry, in folder: SystemPath, _ cached: CachedFile?, on volumes: VolumeTable)
             -> Bool
         {
             guard let cached, !forcesReading else { return false }
             guard suspects.isEmpty || !suspects.contains(TreeWalk.join(folder, entry.name)) else { return false }
-            return volumes[entry.stamp].isUnchanged(entry.stamp, since: cached.stamp)
+            guard ignoresInodes else { return volumes[entry.stamp].isUnchanged(entry.stamp, since: cached.stamp) }
+            return entry.stamp.size > 0 && entry.stamp.looksLike(cached.stamp)
         }
     }
 
@@ -96,7 +102,7 @@ actor TreeWalk {
         intake = FileIntake(
             tree: tree, stage: stage, bundle: bundle,
             cutter: Cutter(context.settings.cutting, gear: gear, sizes: sizes), bundledMax: sizes.bundled,
-            progress: progress)
+            progress: progress, places: exceptions.places)
     }
 
     /// Backs up the roots.
@@ -286,6 +292,8 @@ actor TreeWalk {
                     note(
                         Note(.fileLeftOut, subject: Self.text(system), "excluded: leftover from an interrupted restore")
                     )
+                } else if RestoreLeftover.isAside(entry), !named.contains(system) {
+                    progress.update { $0.excluded += 1 }
                 } else if exceptions.own.contains(entry) {
                     note(Note(.fileLeftOut, subject: Self.text(system), "excluded: this node's own data"))
                 } else {
@@ -399,6 +407,7 @@ actor TreeWalk {
     static func join(_ directory: SystemPath, _ name: [UInt8]) -> SystemPath {
         directory + [UInt8(ascii: "/")] + name
     }
+    static func name(of path: SystemPath) -> [UInt8] { Array(path.dropFirst(parent(of: path).count + 1)) }
     static func parent(of path: SystemPath) -> SystemPath {
         guard let slash = path.lastIndex(of: UInt8(ascii: "/")) else { return [] }
         return Array(path[..<slash])

@@ -13,6 +13,8 @@ package struct HistoryWriter: Sendable {
         case bringBack(Snapshot)
         /// Gives a snapshot another manifest, unless it is forgotten meanwhile.
         case reseal(SnapshotID, manifest: ChunkRef)
+        /// The same, with fewer entries.
+        case rewrite(SnapshotID, manifest: ChunkRef, roots: [TreePath], RemovedEntries)
         /// Edits the notes that snapshots have by the time it is written.
         case annotate(Set<SnapshotID>, @Sendable (inout SnapshotNotes) -> Void)
         /// Only what else is in the list: the key ring.
@@ -84,6 +86,8 @@ package struct HistoryWriter: Sendable {
             }
         case .bringBack(let snapshot): adding = [snapshot]
         case .reseal(let id, let manifest): adding = snapshots.filter { $0.id == id }.map { $0.led(by: manifest) }
+        case .rewrite(let id, let manifest, let roots, let removed):
+            adding = snapshots.filter { $0.id == id }.map { $0.rewritten(as: manifest, roots: roots, without: removed) }
         case .annotate(let ids, let edit):
             adding = snapshots.filter { ids.contains($0.id) }
             for index in adding.indices { edit(&adding[index].notes) }
@@ -113,6 +117,10 @@ package struct HistoryWriter: Sendable {
         case .reseal(let id, let manifest):
             snapshots.filter { $0.id == id && $0.manifest != manifest }.map {
                 .snapshotResealed(SnapshotRecord($0.led(by: manifest)))
+            }
+        case .rewrite(let id, let manifest, let roots, let removed):
+            snapshots.filter { $0.id == id }.map {
+                .snapshotResealed(SnapshotRecord($0.rewritten(as: manifest, roots: roots, without: removed)))
             }
         case .forget(let ids):
             snapshots.filter { ids.contains($0.id) && !$0.notes.isPinned }.map {

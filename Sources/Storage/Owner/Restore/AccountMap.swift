@@ -31,6 +31,10 @@ package struct AccountMap: Sendable, Equatable {
         }
     }
 
+    package func apply(to attributes: EntryAttributes) -> EntryAttributes {
+        numbers.isEmpty ? attributes : attributes.mappingAccounts { numbers[$1]?[$0] ?? $0 }
+    }
+
     func apply(to records: [ManifestRecord]) -> [ManifestRecord] {
         numbers.isEmpty ? records : records.map { $0.mappingAccounts { numbers[$1]?[$0] ?? $0 } }
     }

@@ -1,7 +1,7 @@
 import QuloudCore
 import Synchronization
 
-/// Nothing more can be written: the disk is full.
+/// Nothing more can be written: the disk is full, or the helper is gone.
 package struct RestoreStopped: Error, Sendable, Equatable {
     /// What could not be completed.
     package let path: TreePath
@@ -324,7 +324,9 @@ actor RestoreWriter {
     /// - Parameter isKept: what was written of it waits for the next restore.
     nonisolated func report(_ path: TreePath, _ error: any Error, isKept: Bool = false) throws {
         if error is CancellationError { throw error }
-        if let error = error as? TreeError, error.kind == .full { throw RestoreStopped(path: path, reason: error) }
+        if let error = error as? TreeError, [.full, .unreachable].contains(error.kind) {
+            throw RestoreStopped(path: path, reason: error)
+        }
         missing.insert(path)
         let isTaken = error as? TreeError == .taken
         progress.update {

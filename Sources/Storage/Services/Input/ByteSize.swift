@@ -37,6 +37,10 @@ package enum ByteSize {
 
     /// A warning for a small number without a unit, which was probably not meant as bytes.
     package static func doubt(about text: String) -> String? {
+        let groups = text.stripped.prefix { $0.isNumber || $0 == "." }.split(separator: ".")
+        if groups.count == 2, groups[0].count <= 3, groups[0].first != "0", groups[1].count == 3 {
+            return "the point in \(text.stripped) is a decimal point; if you mean \(groups.joined()), leave it out"
+        }
         guard let bytes = text.stripped.digitsValue, (1..<1_000_000).contains(bytes) else { return nil }
         return "\(bytes) without a unit means \(bytes) bytes; write \"\(bytes) B\" or, for example, \"\(bytes) GiB\""
     }

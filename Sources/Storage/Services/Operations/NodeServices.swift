@@ -48,6 +48,8 @@ package struct NodeServices: Sendable {
     package var restoreHold: RestoreHold?
     /// A warning about a restore into this folder, given whether some files failed; nil for none.
     package var restoreAdvice: @Sendable (_ target: RawText, _ hasFailed: Bool) -> String? = { _, _ in nil }
+    /// nil where restores cannot be undone.
+    package var helper: (any RestoreHelper)?
     /// Opens the holder in a folder that `quloud export` has prepared.
     package var openDisk:
         @Sendable (RawText, _ note: @escaping @Sendable (Note) -> Void) async throws
@@ -67,7 +69,7 @@ package struct NodeServices: Sendable {
     /// The admitted nodes, each with the end of its admission.
     package var guests: (@Sendable () -> [NodeID: Timestamp])?
     /// Opens a folder to restore into, made where it is missing; true: what is there is replaced.
-    package let openTarget: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree
+    package var openTarget: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreTree
     /// A folder beside the place of a file that is to be restored there; true: what is there is replaced.
     package let openScratch: @Sendable (SystemPath, Bool) throws(TreeError) -> any RestoreScratch
     /// A tree with what comes through a pipe.
@@ -106,6 +108,13 @@ package struct NodeServices: Sendable {
     package var holder: HolderService? { try? roles.holder() }
     package var hub: HubService? { try? roles.hub() }
     package var hosting: Hosting? { try? roles.hosting() }
+
+    package func requiredHelper() throws(Failure) -> any RestoreHelper {
+        guard let helper else {
+            throw Failure(.failed, "this node cannot keep replaced files", hint: "use a plain `quloud restore`")
+        }
+        return helper
+    }
 
     func with(_ owner: OwnerService) -> NodeServices {
         var services = self

@@ -4,12 +4,13 @@ package enum StorageOperations {
         // Backup
         BackupRequest.self, EstimateRequest.self, AcceptRequest.self, PlanRequest.self, ExportRequest.self,
         ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
-        FailedFilesRequest.self,
+        FailedFilesRequest.self, ExcludePreviewRequest.self,
         // Restore
         RestoreRequest.self, FilteredRestoreRequest.self, RestorePreviewRequest.self, ListRequest.self,
         FindRequest.self, CompareRequest.self, LookRequest.self,
         FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
-        RetrievalFaultsRequest.self, NoteRestoresRequest.self,
+        RetrievalFaultsRequest.self, NoteRestoresRequest.self, UndoableRestoreRequest.self, RestoreChangesRequest.self,
+        FolderSizesRequest.self,
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self,
@@ -17,6 +18,7 @@ package enum StorageOperations {
         SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
         ApplyPolicyRequest.self, PinRequest.self,
         PruneRequest.self, UndeleteRequest.self, CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
+        RewriteRequest.self,
         // Keys
         VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self, ConversionRequest.self,
         // Members

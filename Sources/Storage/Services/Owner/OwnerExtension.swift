@@ -34,6 +34,8 @@ package enum OwnerEvent: Sendable {
     case rootChanged
     /// A command has backed up, and no daemon runs the periodic tasks that would follow.
     case backedUpWithoutDaemon
+    /// `quloud rewrite` has removed the files for whose paths this is true.
+    case filesRemoved(@Sendable (SystemPath) -> Bool)
     /// The schedule has drilled the backup sets that were due.
     case setsDrilled(Observer)
 }

@@ -45,9 +45,11 @@ extension OwnerService {
         var (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
         task.dump = dump
         let failed = Mutex(FailedFilesReport())
-        var report = try await backUp(task, with: settings) { event in
-            failed.withLock { $0.add(event) }
-            emit(event)
+        var report = try await frozen(task, of: set) { [settings] task in
+            try await backUp(task, with: settings) { event in
+                failed.withLock { $0.add(event) }
+                emit(event)
+            }
         }
         do { try sets.failedFiles.record(failed.withLock { $0 }, of: set.name) } catch {
             emit(.note(NoteReport(isWarning: true, text: "cannot keep the list of files that failed: \(error)")))
@@ -66,7 +68,12 @@ extension OwnerService {
         of set: BackupSet, forcesReading: Bool, label: String
     ) async throws -> (BackupTask, OwnerSettings) {
         let patterns = try await set.excludes.map { Array($0.utf8) } + patterns(in: set.excludeFile)
-        var task = await task(backingUp: set.paths.map { Array($0.utf8) }, without: patterns)
+        let (paths, ignoresCase) = (set.paths.map { Array($0.utf8) }, set.excludesIgnoreCase)
+        var task = await task(
+            backingUp: paths, without: ignoresCase ? [] : patterns, orAnyCaseOf: ignoresCase ? patterns : [])
+        if !set.locations.isEmpty { await read(set.locations.map { Array($0.utf8) }, as: paths, in: &task) }
+        addDumps(of: set, to: &task)
+        task.ignoresInodes = set.ignoresInodes
         task.label = label
         task.forcesReading = forcesReading
         task.vault = set.vault

@@ -83,7 +83,7 @@ package struct OwnerService: Sendable {
         _ task: BackupTask, from source: (any SourceTree)? = nil, with settings: OwnerSettings? = nil,
         observer: @escaping Observer
     ) async throws -> BackupResult {
-        let tree = source ?? tree
+        let tree = source ?? task.view(of: tree)
         let context = await (settings.map(context.with) ?? context).makingDoWithStores()
 
         var task = task
@@ -410,7 +410,10 @@ package struct OwnerService: Sendable {
     /// - Parameters:
     ///   - paths: as somebody named them: absolute.
     ///   - patterns: besides those of the configuration.
-    func task(backingUp paths: [[UInt8]], without patterns: [[UInt8]]) async -> BackupTask {
+    ///   - caseless: further patterns, which ignore letter case.
+    func task(backingUp paths: [[UInt8]], without patterns: [[UInt8]], orAnyCaseOf caseless: [[UInt8]] = []) async
+        -> BackupTask
+    {
         var task = BackupTask([])
         for path in paths {
             do throws(TreeError) {
@@ -419,8 +422,9 @@ package struct OwnerService: Sendable {
                 task.unreadable.append(RootUnreadable(path: path, error: error))
             }
         }
-        for source in folders.excludes.map({ Array($0.utf8) }) + patterns {
-            var pattern = ExcludePattern(folders.home.expanding(pattern: source))
+        let exact = folders.excludes.map { Array($0.utf8) } + patterns
+        for (index, source) in (exact + caseless).enumerated() {
+            var pattern = ExcludePattern(folders.home.expanding(pattern: source), ignoresCase: index >= exact.count)
             // Folders are named by the places that their links lead to: so are patterns.
             if let folder = pattern.absoluteFolder {
                 pattern = pattern.leading(to: await tree.resolvePresent(folder.isEmpty ? [UInt8(ascii: "/")] : folder))

@@ -17,6 +17,8 @@ package struct SnapshotReport: Codable, Sendable, Equatable {
     package var isPinned = false
     /// True if it has only what an unfinished backup had read so far; otherwise absent.
     package var isPartial: Bool?
+    /// True if `quloud rewrite` has removed entries from it.
+    package var isRewritten: Bool?
     /// Retention keeps it until then, because unusually much of its content is missing from the next snapshot.
     package var hold: Held?
     /// Why it may lack files, or good versions of them, that an earlier snapshot has; nil if nothing suggests that.
@@ -40,6 +42,7 @@ extension SnapshotReport {
             problems: snapshot.problems, set: snapshot.notes.storedSet, tags: snapshot.notes.shownTags,
             isPinned: snapshot.notes.isPinned)
         isPartial = snapshot.notes.isPartial ? true : nil
+        isRewritten = snapshot.notes.isRewritten ? true : nil
         hold = snapshot.notes.hold.map { Held(until: $0.until.milliseconds, files: $0.files, bytes: $0.bytes) }
         doubts = snapshot.notes.shrinkMarks.isEmpty ? nil : snapshot.notes.shrinkMarks.map(\.cause)
     }

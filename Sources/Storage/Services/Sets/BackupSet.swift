@@ -12,6 +12,13 @@ package struct BackupSet: Sendable, Equatable {
     package var excludes: [String] = []
     /// A file with more of them, one in each line; empty for none.
     package var excludeFile = ""
+    /// Of this set's own patterns.
+    package var excludesIgnoreCase = false
+    /// Where each of the paths is read; empty for the paths themselves.
+    package var locations: [String] = []
+    package var takesBtrfsSnapshot = false
+    package var ignoresInodes = false
+    package var dumps: [DumpSource] = []
     package var leavesOut = LeftOut()
     package var oneFileSystem = false
     /// SQLite databases are taken as they are at one moment.

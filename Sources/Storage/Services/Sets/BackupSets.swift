@@ -13,14 +13,16 @@ package final class BackupSets: Sendable {
 
     private let configured: Latest<[BackupSet]>
     package let commands: any CommandRunner
+    let sources: SetSources
     let afterCommands: AfterCommands
     let failedFiles: FailedFiles
     private let records = Mutex<[String: Record]>([:])
 
     package init(
         _ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands(),
-        failedFiles: FailedFiles = FailedFiles()
+        failedFiles: FailedFiles = FailedFiles(), sources: SetSources = SetSources()
     ) {
+        self.sources = sources
         self.failedFiles = failedFiles
         self.afterCommands = afterCommands
         configured = Latest(all)

@@ -14,6 +14,10 @@ struct BackupCommand: Command {
     var label: String?
     var excludes: [RawText] = []
     var excludeFiles: [RawText] = []
+    var caselessExcludes: [RawText] = []
+    /// What the one path is called in the snapshot.
+    var savedAs: RawText?
+    var ignoresInodes = false
     /// nil: as configured.
     var chunking: ChunkingMethod?
     var forcesReading = false
@@ -41,7 +45,9 @@ struct BackupCommand: Command {
             Option("label", value: "TEXT"),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude-file", value: "FILE", isRepeatable: true, isRaw: true, alias: "exclude-from"),
-            Option("chunking", value: "METHOD"), Option("force-read"),
+            Option("chunking", value: "METHOD"), Option("force-read"), Option("ignore-inode"),
+            Option("as", value: "NAME", isRaw: true),
+            Option("iexclude", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("vault", value: "NAME"), Option("tag", value: "WORD", isRepeatable: true), Option("all"),
             Option("dry-run", letter: "n"), Option("files-from", value: "FILE", isRaw: true),
             Option("stdin", value: "NAME", isRaw: true), Option("stdin-from-command"),
@@ -71,6 +77,10 @@ struct BackupCommand: Command {
               --exclude PATTERN, -e   exclude matching files, in addition to [owner] excludes; may be repeated
               --exclude-file FILE   read exclude patterns from FILE, one per line; may be repeated
                                   (alias: --exclude-from)
+              --iexclude PATTERN   the same as --exclude, ignoring letter case
+              --as NAME           save the one PATH under the path NAME, so that each new file system
+                                  snapshot continues one history and unchanged files are not read
+              --ignore-inode      judge files by size and modification time alone, for pools such as mergerfs
               --chunking METHOD   "content" or "fixed" (default: as configured)
               --force-read        read every file, even if its size and times are unchanged
               --vault NAME        encrypt with this vault's keys (default: "default"); the vault is created
@@ -102,6 +112,8 @@ struct BackupCommand: Command {
             forcesReading: arguments.flag("force-read"), vault: arguments.value("vault"),
             tags: arguments.values("tag"), list: arguments.values("files-from").first,
             stream: arguments.values("stdin").first, isDry: arguments.flag("dry-run"))
+        (command.caselessExcludes, command.savedAs) = (arguments.values("iexclude"), arguments.values("as").first)
+        command.ignoresInodes = arguments.flag("ignore-inode")
         try command.takeProducer(from: &arguments)
         let hasOthers = command.areAll || command.list != nil || command.stream != nil
         if !hasOthers { command.paths = [try arguments.nextPath("a backup set, a PATH or --all")] }
@@ -110,6 +122,9 @@ struct BackupCommand: Command {
             throw UsageError(
                 "--all cannot be combined with set names, paths or --files-from",
                 hint: "remove --all, or back up the paths with a separate command")
+        }
+        if command.savedAs != nil, command.paths.count != 1 || hasOthers {
+            throw UsageError("--as needs exactly one PATH", hint: "for several, use a set with read_from")
         }
         let isPiped = command.stream != nil
         if isPiped, command.isDry {
@@ -176,6 +191,8 @@ extension BackupCommand {
             forcesReading: forcesReading, vault: vault ?? KeyRing.usual)
         request.tags = tags.map(\.text)
         request.inCopies = inCopies
+        request.caselessExcludes = caselessExcludes.isEmpty ? nil : caselessExcludes.map(session.expanded)
+        (request.savedAs, request.ignoresInodes) = (savedAs.map(session.absolute), ignoresInodes ? true : nil)
         if isDry {
             let requests = sets.isEmpty ? [request] : sets.map { BackupRequest(set: $0, forcesReading: forcesReading) }
             for request in requests {
@@ -246,6 +263,11 @@ extension BackupCommand {
             throw UsageError(
                 "--exclude, --exclude-file, --chunking, --vault and --tag cannot be used with a backup set",
                 hint: "change the set with `quloud sets edit`, or back up paths instead")
+        }
+        guard named.isEmpty || (caselessExcludes.isEmpty && savedAs == nil && !ignoresInodes) else {
+            throw UsageError(
+                "--iexclude, --as and --ignore-inode cannot be used with a backup set",
+                hint: "set its keys exclude_ignore_case, read_from and ignore_inode with `quloud sets edit`")
         }
         return named
     }

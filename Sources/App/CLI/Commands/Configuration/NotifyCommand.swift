@@ -9,7 +9,8 @@ enum NotifyCommand {
     private static let kinds = ["mail", "ntfy", "gotify", "webhook", "ping", "command"]
     private static let options = [
         Option("name", value: "NAME"), Option("on", value: "WHAT", isRepeatable: true),
-        Option("secret-file", value: "FILE"), KeySettings.option,
+        Option("secret-file", value: "FILE"), Option("smtp", value: "URL"), Option("smtp-user", value: "NAME"),
+        KeySettings.option,
     ]
 
     static let definition = CommandDefinition(
@@ -26,7 +27,7 @@ enum NotifyCommand {
             through each channel, or the named ones, and exits with status 1 if any delivery fails.
 
             Kinds:
-              mail        TARGET is one or more addresses; needs a working sendmail
+              mail        TARGET is one or more addresses; needs --smtp, or a working sendmail
               ntfy        TARGET is the URL of a topic
               gotify      TARGET is the URL of the server; needs --secret-file with a token
               webhook     TARGET is a URL that receives the message as JSON
@@ -40,7 +41,9 @@ enum NotifyCommand {
               --name NAME         the channel's name (default: its kind)
               --on WHAT           a severity, finding or event to report; may be repeated
                                   (default: \(TellRule.usual.joined(separator: ", ")))
-              --secret-file FILE   a file with the token, or with the webhook's signing secret
+              --secret-file FILE   a file with the token, the SMTP password or the webhook's signing secret
+              --smtp URL          the mail server: smtp://HOST:587 (STARTTLS) or smtps://HOST:465
+              --smtp-user NAME    the login at that server
               --option KEY=VALUE, -o   set any other key of [[notify]]; see `quloud config example`
 
             Examples:
@@ -64,7 +67,10 @@ enum NotifyCommand {
                     "notify: unknown kind \"\(kind)\"", hint: "use one of: \(kinds.joined(separator: ", "))")
             }
             var settings = try KeySettings(
-                arguments, options: ["name": "name", "on": "on", "secret-file": "secret_file"],
+                arguments,
+                options: [
+                    "name": "name", "on": "on", "secret-file": "secret_file", "smtp": "smtp", "smtp-user": "smtp_user",
+                ],
                 keys: ConfigurationKey.notifyKeys)
             settings.words["on"] = settings.words["on"]?.flatMap { $0.split(separator: ",").map(\.stripped) }
             settings.words[kind] = [kind == "mail" ? try arguments.phrase("TARGET") : try arguments.next("TARGET")]

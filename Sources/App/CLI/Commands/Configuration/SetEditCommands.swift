@@ -1,3 +1,4 @@
+import Glibc
 import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
@@ -86,6 +87,7 @@ struct EditSetCommand: Command {
         }
         try change("paths", from: set.paths, adding: session.existing(addedPaths), removing: gone)
         try change("excludes", from: set.excludes, adding: settings.words["excludes"] ?? [], removing: removedExcludes)
+        try change("dumps", from: set.dumps, adding: settings.words["dumps"] ?? [], removing: [])
         try change("tags", from: set.tags, adding: settings.words["tags"] ?? [], removing: [])
         return changes
     }
@@ -104,6 +106,26 @@ struct RemoveSetCommand: Command {
         }
         try session.conclude(
             removed, text: "removed the backup set \(name), and kept its snapshots; \(edited.effect)", nil)
+    }
+}
+
+/// `quloud sets password`
+struct DumpPasswordCommand: Command {
+    var url: String
+
+    func run(_ session: Session) async throws {
+        guard let source = try? DumpSource(url) else {
+            throw UsageError(
+                "that is not the URL of a database",
+                hint: "use the form postgresql://USER@HOST/NAME, without the password")
+        }
+        let typed =
+            isatty(STDIN_FILENO) == 1
+            ? try Terminal.ask("password for \(source.login): ")
+            : TextFile.text(try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: 4096))
+        let password = typed.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
+        try QuloudNode.save(password: password, for: source, in: try session.existingNode().configuration)
+        session.output.note("\(password.isEmpty ? "removed" : "saved") the password for \(source.login)")
     }
 }
 

@@ -6,7 +6,7 @@ import QuloudPresentation
 /// `quloud sets`: lists the backup sets, and parses the actions that change them.
 struct SetsCommand: Command {
     private static let keys = [
-        "schedule": "schedule", "exclude": "excludes", "exclude-file": "exclude_file", "tag": "tags",
+        "schedule": "schedule", "exclude": "excludes", "exclude-file": "exclude_file", "tag": "tags", "dump": "dumps",
     ]
     private static let editOptions = [
         Option("add-path", value: "PATH", isRepeatable: true), Option("remove-path", value: "PATH", isRepeatable: true),
@@ -18,7 +18,7 @@ struct SetsCommand: Command {
             Option("schedule", value: "WHEN"),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude-file", value: "FILE", isRaw: true), Option("tag", value: "WORD", isRepeatable: true),
-            KeySettings.option,
+            Option("dump", value: "URL", isRepeatable: true), KeySettings.option,
         ] + RetentionOptions.options
 
     static let definition = CommandDefinition(
@@ -29,11 +29,13 @@ struct SetsCommand: Command {
                    quloud sets add NAME PATH... [options]
                    quloud sets edit NAME [options]
                    quloud sets remove NAME
+                   quloud sets password URL < FILE
 
             A backup set is a group of folders with a name, a schedule and a retention policy. These commands
             change its [[backup]] section in node.toml, keep the file's comments, and reload the daemon, which
             backs up a new scheduled set right away. Without a --keep option, every snapshot is kept. Removing
-            a set stops its backups and keeps its snapshots.
+            a set stops its backups and keeps its snapshots. password saves the password for the user and server of a
+            --dump URL, from standard input; empty input removes it.
 
             Options:
               --schedule WHEN     for example "daily 2:30am", "sat-sun 09:00", "every 6 hours", a crontab
@@ -41,6 +43,8 @@ struct SetsCommand: Command {
               --exclude PATTERN, -e   add an exclude pattern; may be repeated
               --exclude-file FILE   read more patterns from FILE at each backup
               --tag WORD          add a tag for the set's snapshots; may be repeated
+              --dump URL          add a database, such as postgresql://quloud@/shop or
+                                  mariadb://backup@db.example/wiki; may be repeated, and replaces PATH
             \(RetentionOptions.help)
               --option KEY=VALUE, -o   set any other key of [[backup]]; see `quloud config example`
 
@@ -59,10 +63,13 @@ struct SetsCommand: Command {
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION") ?? "list"
-        guard ["list", "add", "edit", "remove"].contains(action) else { throw arguments.unknown(action: action) }
+        guard ["list", "add", "edit", "remove", "password"].contains(action) else {
+            throw arguments.unknown(action: action)
+        }
         if action != "edit" { try arguments.refuse(editOptions.map(\.name), with: action) }
-        if action == "list" || action == "remove" { try arguments.refuse(options.map(\.name), with: action) }
+        if action != "add", action != "edit" { try arguments.refuse(options.map(\.name), with: action) }
         if action == "list" { return SetsCommand() }
+        if action == "password" { return DumpPasswordCommand(url: try arguments.next("URL")) }
         let name = try arguments.next("NAME")
         if action == "remove" { return RemoveSetCommand(name: name) }
         var settings = try KeySettings(arguments, options: keys, keys: ConfigurationKey.backupKeys)
@@ -78,7 +85,8 @@ struct SetsCommand: Command {
                 hint: "snapshots belong to a set by its name; to change the paths, use --add-path and --remove-path")
         }
         if action == "edit" { return try EditSetCommand(name, settings, arguments) }
-        let paths = try KeySettings.texts([arguments.nextPath("PATH")] + arguments.paths("PATH"))
+        let first = settings.words["dumps"] == nil ? [try arguments.nextPath("PATH")] : []
+        let paths = try KeySettings.texts(first + arguments.paths("PATH"))
         return AddSetCommand(name: name, paths: paths, settings: settings)
     }
 

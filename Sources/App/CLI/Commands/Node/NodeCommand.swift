@@ -67,6 +67,14 @@ struct NodeCommand: Command {
 
 extension NodeCommand {
     func run(_ session: Session) async throws {
+        StartNotice.record(nil)
+        do { try await start(session) } catch {
+            StartNotice.record(Failure(explaining: error))
+            throw error
+        }
+    }
+
+    private func start(_ session: Session) async throws {
         // First, because SIGHUP would end a process that is still starting.
         let (reloads, hangUps) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         let handler = SignalHandler(SIGHUP) { hangUps.yield() }

@@ -15,6 +15,7 @@ struct RestoreCommand: Command {
     var includes: [RawText] = []
     var excludes: [RawText] = []
     var isDry = false
+    var deletes = false
     var mapsOwners = false
     /// One more disk or bucket to read from.
     var place: String?
@@ -26,7 +27,8 @@ struct RestoreCommand: Command {
             Option("to", letter: "t", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
             Option("include", letter: "i", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
-            Option("dry-run", letter: "n"), Option("owners", value: "HOW"), Option("from", value: "PLACE"),
+            Option("dry-run", letter: "n"), Option("delete"), Option("owners", value: "HOW"),
+            Option("from", value: "PLACE"),
         ] + StoreOptions.source,
         help: """
             Usage: quloud restore SNAPSHOT [PATH...] --to DIR [options]
@@ -44,9 +46,11 @@ struct RestoreCommand: Command {
               --to DIR, -t        folder to restore into; created if it does not exist (alias: --target)
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
-                                  from the newest snapshot that has it. Not with patterns or --dry-run
+                                  from the newest snapshot that has it. Not with patterns, --delete or --dry-run
               --overwrite         replace existing files that differ (default: report and skip them), and
                                   restore the mode, owner and times of existing files and folders
+              --delete            also remove what the snapshot does not have, except excluded paths and
+                                  other mounts. Removed and replaced files are kept; see `quloud restores`
               --include PATTERN, -i   restore only matching files and folders; may be repeated. A pattern
                                   that starts with "/" matches full paths, and any other one at every depth
               --exclude PATTERN, -e   skip matching files and folders; may be repeated
@@ -74,7 +78,7 @@ struct RestoreCommand: Command {
             throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
         }
         if arguments.flag("all") {
-            try arguments.refuse(["include", "exclude", "dry-run"], with: "--all")
+            try arguments.refuse(["include", "exclude", "dry-run", "delete"], with: "--all")
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
                 throw UsageError("--all cannot be combined with a snapshot or paths", hint: arguments.helpHint)
             }
@@ -88,7 +92,8 @@ struct RestoreCommand: Command {
         return RestoreCommand(
             snapshot: snapshot, paths: paths, to: try arguments.required("to", called: "DIR"),
             overwrite: arguments.flag("overwrite"), includes: arguments.values("include"),
-            excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), mapsOwners: owners == "names",
+            excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), deletes: arguments.flag("delete"),
+            mapsOwners: owners == "names",
             place: place, storeOptions: storeOptions)
     }
 }
@@ -105,6 +110,7 @@ extension RestoreCommand {
         request.mapsOwners = mapsOwners
         let selection = RestoreSelection(
             request, includes: includes.map(session.expanded), excludes: excludes.map(session.expanded))
+        if deletes { return try await mirror(selection, session) }
         if isDry { return try await preview(selection, session) }
         let report =
             if includes.isEmpty, excludes.isEmpty {
@@ -126,6 +132,19 @@ extension RestoreCommand {
                 operation, reading: source, configuration: configuration, logger: reporter.logger()
             ) { reporter.show($0) }
         }
+    }
+
+    private func mirror(_ selection: RestoreSelection, _ session: Session) async throws {
+        let (request, output) = (UndoableRestoreRequest(selection, deletes: true), session.output)
+        guard isDry else {
+            let report = try await perform(request, session)
+            return try session.conclude(
+                report, text: report.text(.current) + report.deletion(.current), report.shortfall)
+        }
+        let report = try await session.list(RestoreChangesRequest(request)) { entries in
+            for entry in entries { output.result(entry, text: "would delete \(SafeText.line(entry.path.text))") }
+        }
+        output.result(report, text: report.text)
     }
 
     private func preview(_ selection: RestoreSelection, _ session: Session) async throws {

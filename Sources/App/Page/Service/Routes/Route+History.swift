@@ -15,6 +15,12 @@ extension Route {
             let report = try await call.perform(ForgetRequest(snapshots: try call.body(Snapshots.self).snapshots))
             return .outcome(report, "forgot \(HumanText.count(report.forgotten.count, "snapshot"))", report.shortfall)
         },
+        .get("forgotten") { try await $0.report(SnapshotsRequest(areForgotten: true)) },
+        .post("undelete", .session) { call in
+            struct Body: Decodable { let snapshot: String }
+            let request = UndeleteRequest(snapshot: try call.body(Body.self).snapshot)
+            return try call.begin("Undelete", request) { ($0.text(.current), $0.loss) }
+        },
         .post("accept", .password) { call in
             struct Body: Decodable { let set: String }
             let report = try await call.perform(AcceptRequest(try call.body(Body.self).set))

@@ -5,6 +5,10 @@ import QuloudServices
 extension Route {
     /// Invitations, quotas and departures.
     static let members: [Route] = [
+        .post("members/join", .password) { call in
+            struct Body: Decodable { let invitation: String }
+            return .json(["host": try await call.administration.join(invitation: try call.body(Body.self).invitation)])
+        },
         .get("members") { try await $0.report(FriendsRequest()) },
         .post("members/invite", .session, invite),
         .post("members/quota", .session) { call in

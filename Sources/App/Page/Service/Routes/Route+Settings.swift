@@ -11,6 +11,22 @@ extension Route {
         .post("sets/edit", .session) { try await apply($0) { .editSet(try $0.named(), $0.values ?? [:]) } },
         .post("sets/remove", .session) { try await apply($0) { .removeSet(try $0.named()) } },
         .post("sets/preview", .session, preview),
+        .post("sets/excludes", .session) { call in
+            struct Body: Decodable { let paths: [String], patterns: [String], ignoresCase: Bool? }
+            let body = try call.body(Body.self)
+            guard body.paths.allSatisfy({ $0.hasPrefix("/") }) else {
+                throw Failure(.usage, "the paths must be absolute")
+            }
+            return try await call.report(
+                ExcludePreviewRequest(paths: body.paths, patterns: body.patterns, ignoresCase: body.ignoresCase == true)
+            )
+        },
+        .post("dumps/connect", .session) { call in
+            struct Body: Decodable { let url: String, secret: String? }
+            let body = try call.body(Body.self)
+            try await call.administration.connect(toDatabase: body.url, password: body.secret)
+            return .empty
+        },
         .post("settings/preview", .session, previewUploads),
         .post("channels/add", .session) { call in
             try await apply(call) { .addChannel(try $0.named(), $0.values ?? [:], secret: $0.secret) }
@@ -43,8 +59,23 @@ extension Route {
             throw Failure(.usage, "\"revision\" is missing", hint: "take it from GET /api/v1/settings")
         }
         let change = try make(edit)
+        try await requireHolders(for: edit.values ?? [:], call)
         if try await changesRetention(change, call) { try await call.require(.password) }
         return .json(try await call.administration.apply(change, to: revision))
+    }
+
+    /// Each piece needs a machine of its own.
+    private static func requireHolders(for values: SettingValues, _ call: Call) async throws {
+        guard let text = (values["owner.pieces"] ?? values["pieces"])?.first,
+            let needed = text.split(whereSeparator: { !$0.isNumber }).dropFirst().first.flatMap({ Int($0) })
+        else { return }
+        let stores = try await call.perform(StatusRequest()).owner?.stores ?? []
+        let known =
+            try await call.service.overlook.friends(within: .zero).count + stores.count(where: \.countsTowardsQuorum)
+        guard known < needed else { return }
+        throw Failure(
+            .usage, "\"\(text.prefix(20))\" needs \(needed) other machines, and you have \(known)",
+            hint: "nothing was changed; choose fewer pieces, or invite more friends first")
     }
 
     /// A new policy can forget snapshots as surely as `forget` does.
@@ -63,6 +94,7 @@ extension Route {
         struct Preview: Encodable { let uploads: String? }
         let edit = try call.body(Edit.self)
         let change: SettingsChange = edit.name.map { .editSet($0, edit.values ?? [:]) } ?? .values(edit.values ?? [:])
+        try await requireHolders(for: edit.values ?? [:], call)
         let stored = try await call.perform(StatusRequest()).owner?.sealedBytes ?? 0
         return .json(Preview(uploads: try await call.administration.uploads(after: change, storedBytes: stored)))
     }

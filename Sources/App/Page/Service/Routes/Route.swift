@@ -74,6 +74,11 @@ struct Call: Sendable {
         .json(["job": try jobs.begin(title, operation, text: text)], status: 202)
     }
 
+    /// The same for work that is no operation.
+    func begin(_ title: String, _ work: @escaping PageJobs.Work) throws(Failure) -> HTTPResponse {
+        .json(["job": try jobs.begin(title, work)], status: 202)
+    }
+
     /// - Throws: `Refusal` unless the caller has the right.
     func require(_ right: Route.Right) async throws {
         struct Confirmation: Decodable { let password: String? }

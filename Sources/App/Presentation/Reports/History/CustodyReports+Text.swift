@@ -28,7 +28,7 @@ extension CustodyEntryReport {
             version == 1 ? "vault \(about) was created" : "vault \(about) got new keys (epoch \(version ?? 0))"
         case .rootChanged: "the recovery phrase was replaced"
         case .snapshotMade: "\(shot) was created: \(size)"
-        case .snapshotResealed: "\(shot) was re-encrypted with new keys"
+        case .snapshotResealed: "\(shot) was re-encrypted with new keys, or rewritten"
         case .snapshotForgotten: "\(shot) was forgotten"
         case .snapshotReturned: "\(shot) was undeleted"
         case .snapshotRestored: "files from \(shot) were restored: \(size)\(losses)"

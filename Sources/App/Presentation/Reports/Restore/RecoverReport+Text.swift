@@ -17,7 +17,20 @@ extension RecoverReport {
             + (keptUntil.map {
                 "\npeers will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")
-            + (settings.map { "\n" + $0.text } ?? "")
+            + (settings.map { "\n" + $0.text(holdEnds: "you restore with `--to /` or back up by hand") } ?? "")
+    }
+
+    /// The same without commands, for the setup wizard.
+    package func browserText(_ time: TimeText) -> String {
+        let newest = newestSnapshotAt.map { "; the newest is from \(time.date($0))" } ?? ""
+        let silent = offline.map {
+            "not heard from: \(SafeText.line(Wording.enumeration($0))), where later snapshots may be"
+        }
+        let lines = [
+            "recovered \(HumanText.count(snapshots, "snapshot"))\(newest)", silent,
+            settings?.text(holdEnds: "you restore their files"),
+        ]
+        return lines.compactMap(\.self).joined(separator: "\n")
     }
 
     /// What could not be found again; nil when all was.
@@ -71,7 +84,7 @@ extension RecoverReport {
 }
 
 extension RestoredSettings {
-    fileprivate var text: String {
+    fileprivate func text(holdEnds: String) -> String {
         func listed(_ title: String, _ items: [String]) -> [String] {
             items.isEmpty ? [] : ["\(title): \(items.joined(separator: ", "))"]
         }
@@ -85,7 +98,7 @@ extension RestoredSettings {
                 + commands.map { "  \($0)" }
         }
         lines += listed("files that the settings need but this machine lacks", missingFiles)
-        lines += listed("schedules on hold until you restore with `--to /` or back up by hand", heldSets)
+        lines += listed("schedules on hold until \(holdEnds)", heldSets)
         lines += listed("not restored, because this machine has its own values", kept)
         if let problem { lines.append("the settings were not restored: \(problem)") }
         if let copy { lines.append("all saved settings are in \(copy)") }

@@ -50,6 +50,7 @@ extension RestoreReport {
         guard !parts.isEmpty else { return caveats?.shortfall ?? shrunk?.shortfall }
         return Failure(
             .partly, parts.joined(separator: "; "),
-            hint: "see the warnings for the paths and what to do; everything else was restored exactly")
+            hint: rootCommand.map { "everything else was restored exactly; for the rest, run `\($0)`" }
+                ?? "see the warnings for the paths and what to do; everything else was restored exactly")
     }
 }

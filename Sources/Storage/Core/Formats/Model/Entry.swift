@@ -74,6 +74,12 @@ extension FileStamp {
         return stamp
     }
 
+    /// The weaker test for pools, whose inode numbers and change times come and go.
+    package func looksLike(_ remembered: FileStamp) -> Bool {
+        remembered.inode != 0 && size == remembered.size
+            && (modifiedSeconds, modifiedNanoseconds) == (remembered.modifiedSeconds, remembered.modifiedNanoseconds)
+    }
+
     /// A file that was found with this stamp under a path has the content that it had with the other one.
     ///
     /// The device is left out: its number changes with every snapshot of a volume. `SourceVolume` decides whether

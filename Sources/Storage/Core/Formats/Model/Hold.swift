@@ -33,5 +33,7 @@ extension SnapshotNotes {
     package func hold(at now: Timestamp) -> Hold? { hold.flatMap { $0.until > now ? $0 : nil } }
 
     /// The tags that reports show. Holds and path lists have fields of their own.
-    package var shownTags: [String] { tags.filter { Hold(tag: $0) == nil && PathListMark(tag: $0) == nil } }
+    package var shownTags: [String] {
+        tags.filter { Hold(tag: $0) == nil && PathListMark(tag: $0) == nil && $0 != Self.rewriteTag }
+    }
 }

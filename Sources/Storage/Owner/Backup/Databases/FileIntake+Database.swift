@@ -23,7 +23,7 @@ extension FileIntake {
         _ entry: SourceEntry, at path: SystemPath, by copier: any DatabaseCopier, earlier: EarlierDatabase?,
         _ breaks: FileBreak
     ) async throws -> TakenFile {
-        let copy = try await copier.copy(path)
+        let copy = try await copier.copy(places.location(of: path))
         let size = copy.file.stamp.size
         var taken: TakenFile
         if size <= bundledMax {

@@ -6,6 +6,8 @@ package struct ExcludePattern: Sendable, Equatable {
     package let source: [UInt8]
     /// Brings back what an earlier pattern leaves out.
     let isNegated: Bool
+    /// It is matched against paths in lower case.
+    let ignoresCase: Bool
     /// Ends in a slash: for directories alone.
     let forDirectories: Bool
     /// For a pattern without a slash, which is looked for in every folder.
@@ -17,10 +19,13 @@ package struct ExcludePattern: Sendable, Equatable {
     /// The folder that an absolute pattern begins with, as far as nothing in it has a special meaning; nil for others.
     package let absoluteFolder: SystemPath?
 
-    package init(_ source: [UInt8]) {
+    package init(_ source: [UInt8], ignoresCase: Bool = false) {
+        self.ignoresCase = ignoresCase
         let slash = UInt8(ascii: "/")
         self.source = source
-        var rest = NameFolding.composed(Self.trimmed(source)[...])
+        var rest =
+            ignoresCase
+            ? NameFolding.caseless(Self.trimmed(source)[...]) : NameFolding.composed(Self.trimmed(source)[...])
         isNegated = rest.first == UInt8(ascii: "!")
         if isNegated { rest = rest.dropFirst() }
         forDirectories = rest.last == slash
@@ -64,9 +69,10 @@ package struct ExcludePattern: Sendable, Equatable {
         guard let absoluteFolder, folder != absoluteFolder else { return self }
         var pattern = self
         let rest = Self.trimmed(source).dropFirst(absoluteFolder.count + (isNegated ? 1 : 0) + 1)
-        let glob = Glob(NameFolding.composed(forDirectories ? rest.dropLast() : rest), isPath: true)
+        let fold = ignoresCase ? NameFolding.caseless : NameFolding.composed
+        let glob = Glob(fold(forDirectories ? rest.dropLast() : rest), isPath: true)
         let prefix = folder.isEmpty ? [] : folder.dropFirst() + [UInt8(ascii: "/")]
-        if let glob { pattern.absolute.append(glob.below(NameFolding.composed(Array(prefix)[...]))) }
+        if let glob { pattern.absolute.append(glob.below(fold(Array(prefix)[...]))) }
         return pattern
     }
 

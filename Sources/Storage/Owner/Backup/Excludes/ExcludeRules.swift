@@ -12,10 +12,12 @@ package struct ExcludeRules: Sendable {
 
     private let patterns: [ExcludePattern]
     private let index: PatternIndex
+    private let hasCaseless: Bool
 
     package init(_ patterns: [ExcludePattern]) {
         self.patterns = patterns
         index = PatternIndex(patterns)
+        hasCaseless = patterns.contains(where: \.ignoresCase)
     }
 
     var isEmpty: Bool { patterns.isEmpty }
@@ -33,9 +35,14 @@ package struct ExcludeRules: Sendable {
 
     private func verdict(on path: SystemPath, from start: Int?, isDirectory: Bool?) -> (verdict: Verdict, pattern: Int?)
     {
-        let (path, start) = path.allSatisfy { $0 < 0x80 } ? (path, start) : Self.composed(path, start)
-        for number in index.candidates(for: path, from: start) where patterns[number].matches(path, from: start) {
+        let exact = path.allSatisfy { $0 < 0x80 } ? (path, start) : Self.folded(path, start, NameFolding.composed)
+        let caseless = hasCaseless ? Self.folded(path, start, NameFolding.caseless) : exact
+        var candidates = index.candidates(for: exact.0, from: exact.1)
+        if hasCaseless { candidates = (candidates + index.candidates(for: caseless.0, from: caseless.1)).sorted(by: >) }
+        for number in candidates {
             let pattern = patterns[number]
+            let (path, start) = pattern.ignoresCase ? caseless : exact
+            guard pattern.matches(path, from: start) else { continue }
             if pattern.forDirectories {
                 guard let isDirectory else { return (.ifDirectory, nil) }
                 if !isDirectory { continue }
@@ -45,10 +52,22 @@ package struct ExcludeRules: Sendable {
         return (.keep, nil)
     }
 
-    private static func composed(_ path: SystemPath, _ start: Int?) -> (SystemPath, Int?) {
-        guard let start, start <= path.count else { return (Array(NameFolding.composed(path[...])), nil) }
-        let head = NameFolding.composed(path[..<start])
-        return (Array(head) + NameFolding.composed(path[start...]), head.count)
+    private static func folded(_ path: SystemPath, _ start: Int?, _ fold: (ArraySlice<UInt8>) -> ArraySlice<UInt8>) -> (
+        SystemPath, Int?
+    ) {
+        guard let start, start <= path.count else { return (Array(fold(path[...])), nil) }
+        let head = fold(path[..<start])
+        return (Array(head) + fold(path[start...]), head.count)
+    }
+
+    /// Whether a path is left out, by itself or with a folder above it.
+    /// - Parameter root: the named folder that it is in.
+    package func leavesOut(_ path: SystemPath, in root: SystemPath, isDirectory: Bool) -> Bool {
+        let ends = path.indices.filter { $0 >= root.count && $0 > 0 && path[$0] == UInt8(ascii: "/") } + [path.count]
+        return ends.contains { end in
+            verdict(on: Array(path[..<end]), in: root, isDirectory: isDirectory || end < path.count).verdict
+                == .leaveOut
+        }
     }
 
     /// The pattern that excludes a named path itself. One that excludes a folder above it is no contradiction: the path is

@@ -14,6 +14,11 @@ package struct BackupRequest: Operation {
     package var label = ""
     /// Patterns besides those of the configuration.
     package var excludes: [RawText] = []
+    /// Further patterns, which ignore letter case.
+    package var caselessExcludes: [RawText]?
+    /// What the one path is called in the snapshot. Absolute.
+    package var savedAs: RawText?
+    package var ignoresInodes: Bool?
     /// "content" or "fixed"; nil: as configured.
     package var chunking: String?
     /// Reads every file, also those that seem unchanged.
@@ -110,7 +115,11 @@ package struct BackupRequest: Operation {
         var settings = owner.context.settings
         if inCopies { settings.pieces = nil }
         if let cutting = chunking.flatMap(Cutting.init(rawValue:)) { settings.cutting = cutting }
-        var task = await owner.task(backingUp: paths.map(\.bytes), without: excludes.map(\.bytes))
+        var task = await owner.task(
+            backingUp: paths.map(\.bytes), without: excludes.map(\.bytes),
+            orAnyCaseOf: (caselessExcludes ?? []).map(\.bytes))
+        if let savedAs { await owner.read(paths.map(\.bytes), as: [savedAs.bytes], in: &task) }
+        task.ignoresInodes = ignoresInodes == true
         if let stream {
             task.paths = [stream.path]
             task.dump = DumpRun(startedAt: Timestamp(milliseconds: 0), output: "")

@@ -14,7 +14,7 @@ package struct EstimateRequest: Operation {
         let owner = try node.owner()
         let (task, settings) = try await backup.work(of: owner)
         let result = try await Estimate(
-            owner.context.with(settings), tree: owner.tree, observer: OperationEvent.observer(emit)
+            owner.context.with(settings), tree: task.view(of: owner.tree), observer: OperationEvent.observer(emit)
         ).run(task)
         if let note = owner.context.attendance.space.warning(adding: result.changedBytes, with: settings) {
             emit(OperationEvent(note))

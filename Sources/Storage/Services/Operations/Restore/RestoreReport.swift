@@ -30,6 +30,14 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     package var shrunk: [Recoverability.ShrunkFolder]?
     /// What the snapshot lacks of the restored paths; nil if it is complete.
     package var caveats: SnapshotCaveats?
+    /// With `--delete`: entries that were moved aside because the snapshot does not have them.
+    package var deleted: Int?
+    /// With `--delete`: such entries that stay, because the backup may have left them out.
+    package var spared: Int?
+    /// Set if `quloud restores undo` can take the restore back.
+    package var undoable: UndoableRestore?
+    /// Restores what the restore helper has refused.
+    package var rootCommand: String?
 
     package init(
         snapshot: String, takenAt: Int64, newer: Int, target: RawText, files: Int, unchanged: Int, bytes: Int64,

@@ -166,7 +166,9 @@ package struct RestoreRequest: Operation {
             } catch let stopped as RestoreStopped {
                 throw Failure(
                     .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",
-                    hint: "free some space in \(target), then run the restore again to resume")
+                    hint: stopped.reason.kind == .full
+                        ? "free some space in \(target), then run the restore again to resume"
+                        : "run the restore again to resume")
             }
         }
         let set = chosen.snapshot.notes.set

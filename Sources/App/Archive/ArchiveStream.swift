@@ -4,11 +4,18 @@ import QuloudCore
 import QuloudOwner
 import QuloudSystem
 
-/// A tar archive as it is written, in the pax format, which knows long names and large files. Whoever writes it takes the bytes away from time
-/// to time.
-final class TarStream {
+package enum ArchiveFormat: String, Decodable, Sendable {
+    /// In the pax format, which keeps everything but sockets.
+    case tar
+    /// Opens on any desktop, but has only files, folders and symbolic links.
+    case zip
+}
+
+/// An archive as it is written. Whoever writes it takes the bytes away from time to time.
+final class ArchiveStream {
     private final class Output { var bytes: [UInt8] = [] }
 
+    let format: ArchiveFormat
     private let archive: OpaquePointer
     private let output = Output()
     /// libarchive reads names in the thread's locale. In the C locale it marks every non-ASCII name as binary.
@@ -20,12 +27,19 @@ final class TarStream {
     private static let blockSize: Int64 = 512
     private static let zeros = [UInt8](repeating: 0, count: 1 << 20)
 
-    init() throws(Errno) {
+    init(_ format: ArchiveFormat) throws(Errno) {
         guard let archive = archive_write_new() else { throw Errno(ENOMEM, "make an archive") }
-        self.archive = archive
-        try check(archive_write_set_format_pax(archive))
-        // GNU tar warns about libarchive's own keywords for extended attributes; both read these.
-        try check(archive_write_set_format_option(archive, "pax", "xattrheader", "SCHILY"))
+        (self.archive, self.format) = (archive, format)
+        switch format {
+        case .tar:
+            try check(archive_write_set_format_pax(archive))
+            // GNU tar warns about libarchive's own keywords for extended attributes; both read these.
+            try check(archive_write_set_format_option(archive, "pax", "xattrheader", "SCHILY"))
+        case .zip:
+            try check(archive_write_set_format_zip(archive))
+            // Some programs cannot read a streamed member that is not compressed at all.
+            try check(archive_write_set_format_option(archive, "zip", "compression-level", "1"))
+        }
         // Unbuffered, so that a header can be corrected once it is written.
         try check(archive_write_set_bytes_per_block(archive, 0))
         // `output` lives as long as the archive, which is freed in `deinit`.
@@ -62,7 +76,8 @@ final class TarStream {
         defer { archive_entry_free(raw) }
         let previous = uselocale(utf8)
         defer { uselocale(previous) }
-        Self.withText(name) { archive_entry_set_pathname(raw, $0) }
+        let shown = format == .zip ? Array(String(decoding: name, as: UTF8.self).utf8) : name
+        Self.withText(shown) { archive_entry_set_pathname(raw, $0) }
         var names = XattrNames()
         Self.describe(status.entry.attributes, in: raw, &names)
         Self.describe(status.entry.kind, in: raw)
@@ -78,6 +93,7 @@ final class TarStream {
         try check(archive_write_finish_entry(archive))
         let start = output.bytes.count
         try check(archive_write_header(archive, raw))
+        guard format == .tar else { return }
         names.restore(in: &output.bytes, records: start + Int(Self.blockSize))
     }
 
@@ -86,6 +102,29 @@ final class TarStream {
         guard offset >= content.written else { throw Errno(EINVAL, "write the archive") }
         try fillHole(upTo: offset)
         try append(bytes)
+    }
+
+    /// Adds a member that no snapshot has.
+    func add(_ text: String, named name: String) throws(Errno) {
+        try fillHole(upTo: content.size)
+        guard let raw = archive_entry_new() else { throw Errno(ENOMEM, "make an entry of an archive") }
+        defer { archive_entry_free(raw) }
+        content = (Int64(text.utf8.count), 0)
+        archive_entry_set_pathname(raw, name)
+        archive_entry_set_mode(raw, S_IFREG | 0o644)
+        archive_entry_set_size(raw, content.size)
+        try check(archive_write_header(archive, raw))
+        try append(Array(text.utf8)[...])
+    }
+
+    /// Writes a part of a large hole, because a zip archive grows with it.
+    /// - Parameter offset: where the hole ends; nil at the member's end.
+    /// - Returns: false if there was none.
+    func advance(towards offset: Int64?) throws(Errno) -> Bool {
+        let next = content.written + 64 << 20
+        guard format == .zip, next < min(offset ?? .max, content.size) else { return false }
+        try fillHole(upTo: next)
+        return true
     }
 
     func finish() throws(Errno) {

@@ -1,0 +1,88 @@
+import Glibc
+import QuloudCore
+import QuloudSystem
+
+/// The machine's folders as the helper reaches them: from `/`, name by name, through no link, and only where the fence allows.
+final class HelperGround {
+    let folder: RestoreFolder
+    let fence: RestoreFence?
+    let state: HelperState
+    /// Without a fence: see `UndoablePlan.tops`.
+    var tops: [TreePath] = []
+    private(set) var hasRefused = false
+
+    init(fence: RestoreFence?, state: HelperState) throws(TreeError) {
+        (self.fence, self.state) = (fence, state)
+        folder = try TreeError.catching { () throws(Errno) in try RestoreFolder([], overwrite: false, keepsOpen: false)
+        }
+    }
+
+    func refusal(_ reason: String) -> TreeError {
+        hasRefused = true
+        return TreeError(.denied, "only root can restore this: it \(reason)")
+    }
+
+    func note(refusing what: String) -> String {
+        hasRefused = true
+        return "only root can restore \(what)"
+    }
+
+    /// The only way to a place where something is written.
+    func place(_ path: TreePath) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8]) {
+        if let reason = fence?.refusal(of: path) { throw refusal(reason) }
+        return try folder.place(path)
+    }
+
+    /// nil if nothing has that name.
+    func status(of name: [UInt8], in directory: FileDescriptor) throws(TreeError) -> FileStatus? {
+        do throws(Errno) { return try directory.status(of: name) } catch {
+            guard error.code == ENOENT else { throw TreeError(error) }
+            return nil
+        }
+    }
+
+    func attributes(of directory: FileDescriptor) throws(TreeError) -> EntryAttributes {
+        try TreeError.catching { () throws(Errno) in
+            try SourceEntries.entry([UInt8(ascii: ".")], in: directory).attributes
+        }
+    }
+
+    /// The highest allowed folder at or above `directory` from which a rename can reach it.
+    func top(above directory: TreePath) throws(TreeError) -> TreePath {
+        let floor =
+            fence.map { $0.depth(of: directory) } ?? tops.filter { $0.contains(directory) }.map(\.names.count).min()
+        let mount = MountTable.mount(holding: SystemPath().appending(directory))?.folder ?? []
+        let depth = max(floor ?? directory.names.count, mount.split(separator: UInt8(ascii: "/")).count)
+        let device = try status(of: [UInt8(ascii: ".")], in: folder.directory(directory))?.device
+        var top = directory
+        while top.names.count > depth,
+            try status(of: [UInt8(ascii: ".")], in: folder.directory(top.parent))?.device == device
+        {
+            top = top.parent
+        }
+        return top
+    }
+
+    /// The private folder in `top`, made if need be.
+    func aside(in top: TreePath) throws(TreeError) -> (folder: FileDescriptor, path: SystemPath) {
+        let parent = try folder.directory(top)
+        let aside = try TreeError.catching { () throws(Errno) in
+            try state.privateFolder(state.asideName, in: parent, creating: true)
+        }
+        return (aside, SystemPath().appending(top) + [UInt8(ascii: "/")] + state.asideName)
+    }
+
+    /// An empty folder for the caller.
+    func makeFolder(_ path: TreePath) throws(TreeError) {
+        let (directory, name) = try place(path)
+        try TreeError.catching { () throws(Errno) in
+            try directory.makeDirectory(name, mode: 0o700)
+            let made = try directory.openForReading(name, O_DIRECTORY)
+            // Otherwise the file system has no owners, or another folder was moved here.
+            if let fence, try made.status().user == geteuid(), try made.names().isEmpty {
+                try made.setOwner(user: fence.caller, group: fence.callerGroups.first)
+            }
+            try directory.openForReading([UInt8(ascii: ".")], O_DIRECTORY).sync()
+        }
+    }
+}

@@ -1,0 +1,73 @@
+import Glibc
+import QuloudCore
+import QuloudSystem
+
+extension HelperWriter {
+    /// Who owns a folder until it is finished.
+    private var interimOwner: UInt32 { ground.fence?.standIn ?? geteuid() }
+
+    func makeDirectory(_ path: TreePath, isReset: Bool) throws(TreeError) -> DirectoryOrigin {
+        guard path != .base else { return .found }
+        // Passing through a folder needs no permission.
+        let (parent, passed) = try ground.folder.place(path)
+        if let old = try ground.status(of: passed, in: parent) {
+            try ground.folder.refuseOther(passed, in: parent)
+            if old.kind == .directory {
+                return old.permissions == FileRestoreTree.unfinished && old.user == interimOwner ? .unfinished : .found
+            }
+            guard overwrites, isReset else { throw .taken }
+            try mover.setAside(path)
+        }
+        let (directory, name) = try ground.place(path)
+        try TreeError.catching { () throws(Errno) in
+            try journal.add(.madeFolder(RawText(absolute: path)))
+            try directory.makeDirectory(name, mode: 0o700)
+            let made = try directory.openForReading(name, O_DIRECTORY)
+            let status = try made.status()
+            // Otherwise the file system has no owners, or another folder was moved here.
+            guard status.user == geteuid(), try made.names().isEmpty else { return }
+            newFolders.insert([status.device, status.inode])
+            try? made.setOwner(user: interimOwner, group: nil)
+            try? made.setPermissions(FileRestoreTree.unfinished)
+        }
+        return .made
+    }
+
+    /// - Parameter isReturn: they are those of the journal, so root may get its folder back.
+    func finishDirectory(_ path: TreePath, _ saved: EntryAttributes?, isReturn: Bool = false) throws(TreeError)
+        -> [String]
+    {
+        let directory = try ground.folder.directory(path)
+        let status = try TreeError.catching { () throws(Errno) in try directory.status() }
+        let isNew = newFolders.remove([status.device, status.inode]) != nil
+        if !isNew, ground.fence?.refusal(of: path) == nil { _ = ground.folder.clean(directory, at: path) }
+        guard let saved else { return [] }
+        let old = try ground.attributes(of: directory)
+        guard !old.differences(from: saved).isEmpty else { return [] }
+        if let reason = ground.fence?.refusal(of: path) {
+            var untimed = saved
+            (untimed.modifiedSeconds, untimed.modifiedNanoseconds) = (old.modifiedSeconds, old.modifiedNanoseconds)
+            return old.differences(from: untimed).isEmpty ? [] : [ground.refusal(reason).description]
+        }
+        var (attributes, notes) = try permitted(saved, for: .directory, in: ground.place(path).directory)
+        if let fence = ground.fence {
+            if attributes.user == 0, old.user != 0, !isReturn {
+                attributes.user = fence.standIn
+                notes.append(ground.note(refusing: "root as its owner"))
+            }
+            if !isNew, fence.isOpen(attributes), !fence.isOpen(old), try hasEntries(directory) {
+                return [ground.note(refusing: "its owner and mode, which would let the node delete the files in it")]
+            }
+        }
+        if !isNew {
+            try TreeError.catching { () throws(Errno) in
+                try journal.add(.changedFolder(RawText(absolute: path), HelperAttributes(old)))
+            }
+        }
+        return notes + AttributeWriter.apply(attributes, to: .open(directory))
+    }
+
+    private func hasEntries(_ directory: FileDescriptor) throws(TreeError) -> Bool {
+        try TreeError.catching { () throws(Errno) in try !directory.names().isEmpty }
+    }
+}

@@ -1,0 +1,117 @@
+import Glibc
+import QuloudCore
+import QuloudSystem
+
+/// Takes a restore back, by its journal. It is a restore itself: what it removes is kept aside, too.
+struct RestoreUndo {
+    private let ground: HelperGround
+    private let writer: HelperWriter
+    private var record: UndoableRestore
+    private var report = UndoReport()
+
+    private static let reasonsMax = 100
+
+    static func run(_ id: String, on ground: HelperGround) throws(TreeError) -> UndoReport {
+        let record = try ground.state.restore(id)
+        guard !record.isUndone else { throw TreeError(.exists, "that restore has already been undone") }
+        let journal: FileDescriptor
+
+        do throws(Errno) { journal = try ground.state.lock("\(record.id).journal") } catch {
+            throw error.code == EWOULDBLOCK ? TreeError(.failed, "that restore is still running") : TreeError(error)
+        }
+        ground.tops = record.asideFolders.compactMap { (try? $0.absolutePath())?.parent.parent }
+        let writer = try HelperWriter(ground, title: "Undo of: \(record.title)", overwrites: true, isUndo: true)
+        defer { writer.close() }
+        var undo = RestoreUndo(ground: ground, writer: writer, record: record)
+        try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
+        try writer.sync()
+        undo.record.isUndone = undo.report.problems == 0
+        try TreeError.catching { [undone = undo.record] () throws(Errno) in try ground.state.save(undone) }
+        return undo.report
+    }
+
+    private mutating func takeBack(_ step: RestoreJournal.Step) {
+        let text: RawText
+        switch step {
+        case .made(let path, _, _, _, _), .madeFolder(let path), .setAside(let path, _, _), .removedFolder(let path, _),
+            .changedFolder(let path, _):
+            text = path
+        }
+        do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch {
+            report.problems += 1
+            if report.reasons.count < Self.reasonsMax { report.reasons.append("\(text): \(error)") }
+        }
+    }
+
+    private mutating func takeBack(_ step: RestoreJournal.Step, at path: TreePath) throws(TreeError) {
+        switch step {
+        case .made(_, let inode, let size, let seconds, let nanoseconds):
+            guard let now = try present(path) else { return }
+            guard
+                (now.inode, now.size, now.modifiedSeconds, now.modifiedNanoseconds) == (
+                    inode, size, seconds, nanoseconds
+                )
+            else {
+                throw TreeError(.changed, "has changed since the restore, and stays")
+            }
+            try writer.mover.setAside(path)
+            report.removed += 1
+        case .madeFolder:
+            guard try present(path)?.kind == .directory else { return }
+            // One that has other entries by now stays.
+            do { try writer.mover.setAside(path) } catch  where error.kind == .exists {}
+        case .setAside(_, let aside, let wasOpen): try bringBack(path, from: aside, wasOpen: wasOpen)
+        case .removedFolder(_, let attributes):
+            guard try writer.makeDirectory(path, isReset: false) == .made else { return }
+            _ = try writer.finishDirectory(path, attributes.value)
+        case .changedFolder(_, let attributes):
+            guard try present(path)?.kind == .directory else { return }
+            if let note = try writer.finishDirectory(path, attributes.value, isReturn: true).first {
+                throw TreeError(.denied, note)
+            }
+        }
+    }
+
+    private func present(_ path: TreePath) throws(TreeError) -> FileStatus? {
+        do {
+            let (directory, name) = try ground.folder.place(path)
+            return try ground.status(of: name, in: directory)
+        } catch  where error.kind == .vanished {
+            return nil
+        }
+    }
+
+    /// The folder that keeps, or kept, the old entry.
+    private func mirror(of path: TreePath, in aside: RawText) throws(Errno) -> FileDescriptor {
+        var mirror = try ground.state.openAside(holding: aside.bytes).aside
+        for name in [aside.bytes.parentAndName.name] + path.parent.names.map({ Array($0) }) {
+            mirror = try mirror.openDirectory(name)
+        }
+        return mirror
+    }
+
+    private mutating func bringBack(_ path: TreePath, from position: Int, wasOpen: Bool) throws(TreeError) {
+        guard record.asideFolders.indices.contains(position) else { return }
+        let aside = record.asideFolders[position]
+        let mirror: FileDescriptor
+        do throws(Errno) { mirror = try self.mirror(of: path, in: aside) } catch {
+            throw TreeError(.failed, "cannot open \(aside): \(error.message); is its disk mounted?")
+        }
+        guard let old = try ground.status(of: Array(path.name), in: mirror) else { return }
+        let (directory, name) = try ground.place(path)
+        guard try ground.status(of: name, in: directory) == nil else {
+            throw TreeError(.exists, "the earlier version stays in \(aside)")
+        }
+        if !wasOpen, try ground.fence?.isOpen(ground.attributes(of: directory)) == true {
+            throw ground.refusal("would return to a folder in which the node could delete it; it stays in \(aside)")
+        }
+        let step = RestoreJournal.Step.made(
+            RawText(absolute: path), inode: old.inode, size: old.size, modified: old.modifiedSeconds,
+            nanoseconds: old.modifiedNanoseconds)
+        try TreeError.catching { [writer] () throws(Errno) in
+            try writer.journal.add(step)
+            try directory.rename(withoutReplacing: name, in: mirror)
+        }
+        report.returned += 1
+    }
+}

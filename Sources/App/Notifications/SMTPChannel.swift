@@ -1,0 +1,72 @@
+import Glibc
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudHTTP
+import QuloudServices
+import QuloudSystem
+
+/// Sends each message through a mail server.
+struct SMTPChannel: MessageChannel {
+    private let notify: Configuration.Notify
+    private let client = MailClient()
+
+    init(_ notify: Configuration.Notify) { self.notify = notify }
+
+    func beat(isWell: Bool, text: String) async throws {}
+
+    func deliver(_ message: HookMessage) async throws {
+        let recipients = Self.addresses(in: notify.mail)
+        let sender =
+            (Self.addresses(in: notify.mailFrom) + Self.addresses(in: notify.smtpUser).filter { $0.contains("@") }
+            + recipients).first ?? ""
+        let id = systemRandomBytes(12).map { String($0, radix: 16) }.joined() + sender.drop { $0 != "@" }
+        let head = "Date: \(Self.date())\nFrom: Quloud <\(sender)>\nMessage-ID: <\(id)>\n"
+        let text = head + MailChannel(address: notify.mail).mail(for: message, isSevenBit: true)
+        let isImplicit = notify.smtp.hasPrefix("smtps:")
+        let server = HostAndPort(
+            String(notify.smtp.split(separator: "/").last ?? ""), defaultPort: isImplicit ? 465 : 587)
+        var mail = MailEnvelope(
+            server: "\(isImplicit ? "smtps" : "smtp")://\(server?.bracketedHost ?? ""):\(server?.port ?? 0)",
+            sender: sender,
+            recipients: recipients, message: text.utf8.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] })
+        if !notify.smtpUser.isEmpty { mail.login = (notify.smtpUser, try password()) }
+        mail.requiresTLS = mail.login != nil || server?.isLoopback != true
+        do throws(MailError) { try await client.send(mail) } catch { throw Self.failure(error) }
+    }
+
+    private static func addresses(in text: String) -> [String] {
+        ((try? MailAddresses(text).recipients) ?? []).map(\.address)
+    }
+
+    private func password() throws -> String {
+        let text = TextFile.text(try BoundedFile.readSecret(notify.secretFile, sizeMax: 4096))
+        return text.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
+    }
+
+    private static func date() -> String {
+        var (now, parts) = (time(nil), tm())
+        gmtime_r(&now, &parts)
+        var buffer = [CChar](repeating: 0, count: 64)
+        let count = strftime(&buffer, buffer.count, "%a, %d %b %Y %H:%M:%S +0000", &parts)
+        return String(decoding: buffer.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+
+    private static func failure(_ error: MailError) -> Failure {
+        let (what, hint) =
+            switch error.cause {
+            case .connection:
+                ("cannot reach the mail server", "check its name and port; 587 is for STARTTLS, and 465 for TLS")
+            case .noTLS: ("the mail server offers no TLS on this port", "use STARTTLS on port 587, or TLS on port 465")
+            case .certificate:
+                ("the mail server's certificate is not trusted", "use the name that is in its certificate")
+            case .login:
+                (
+                    "the mail server refused the login",
+                    "check the user and the password; some providers need an app password"
+                )
+            case .rejected: ("the mail server rejected the message", "check the sender, the recipients and the login")
+            }
+        return Failure(.failed, "\(what): \(error.text.plain(sizeMax: 200))", hint: hint)
+    }
+}

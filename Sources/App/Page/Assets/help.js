@@ -1,0 +1,41 @@
+// The help of each view. It is part of the page, so that it is there without the internet.
+import { button, show } from "./dialogs.js";
+import { h, quiet } from "./dom.js";
+
+/** @type {Record<string, [guide: string, ...paragraphs: string[]]>} */
+const HELP = {
+  setup: ["getting-started",
+    "A disk or a bucket is enough to begin with, and you can add friends later. With friends, one machine starts the network and invites the others.",
+    "The setup shows a recovery phrase of 24 words. It is the only way to your backups if this machine is lost, so keep it on paper, in another place."],
+  overview: ["guide/monitoring",
+    "The headline says whether your backups could be restored now. Below it is everything that needs your attention, each with its remedy.",
+    "An audit makes the machines that store your data prove that they still have it. A restore test fetches some files and compares them. Both also run on a schedule."],
+  backups: ["guide/backup",
+    "A set is a group of folders with a schedule. Each backup adds a snapshot, and uploads only what is new.",
+    "Retention forgets old snapshots, unless they are pinned. A forgotten snapshot can be brought back from its set's history for as long as its data is still stored."],
+  "backups/edit": ["guide/sources",
+    "A pattern such as *.tmp matches in every folder, and one that ends in a slash matches only folders. The preview shows what each pattern matches now.",
+    "The files of a running database cannot be copied safely. Add PostgreSQL and MariaDB under Databases instead; SQLite files need nothing special.",
+    "On btrfs, a snapshot freezes the folders while they are read. That is the way to back up Docker volumes and virtual machines that keep running."],
+  restore: ["guide/restore",
+    "Choose a time, or search all snapshots by a name, some words or a path. Then select files, and restore or download them.",
+    "A restore first shows what it would change. Files come back with their owners and permissions, and whatever they replace is kept aside for 14 days, so you can undo it.",
+    "After a recovery, “Restore everything” puts the newest snapshot of each set back, and then lets the schedules run again."],
+  friends: ["guide/web-ui",
+    "Friends store your encrypted data, and you store theirs. They cannot read your files or their names.",
+    "Only the machine that started the network can invite and remove friends. If a friend's machine is lost, choose Replace machine there, so that the new one takes over its name."],
+  sharing: ["guide/sharing",
+    "A share lets another member of your network read some files of a snapshot. Create one under Restore; open one here.",
+    "A vault is a group of backups with keys of its own. Its trustees can give those keys to people whom you entitle, such as your heirs."],
+  settings: ["guide/configuration",
+    "Add at least one notification, and test it. Without one, you learn of a failed backup only by looking here.",
+    "Changes take effect at once. The configuration file has more options, among them those that run commands, which a browser may not set."],
+};
+
+/** @type {(view: () => string) => HTMLElement} */
+export function helpButton(view) {
+  return button("Help", () => {
+    const [guide, ...paragraphs] = HELP[view()] ?? HELP[view().split("/")[0]] ?? HELP.overview;
+    return show("Help", paragraphs.map((text) => h("p", {}, text)), quiet("The manual has more in ", h("code", {}, `docs/${guide}.md`), ". The Debian package installs it in ", h("code", {}, "/usr/share/doc/quloud"), "."));
+  }, { class: "link" });
+}

@@ -1,0 +1,55 @@
+import QuloudArchive
+import QuloudCore
+import QuloudServices
+
+extension PageService {
+    /// A file as it was, or anything else as an archive, always to be saved and never to be shown: it may be a web page.
+    func download(_ ticket: String, _ request: HTTPRequest) async throws -> HTTPResponse {
+        guard let wanted = access.download(for: ticket), let first = wanted.entries.first else {
+            throw Failure(.notFound, "this download link has expired", hint: "click Download again in the web UI")
+        }
+        let (format, kind) = (wanted.format, try await node.perform(first) { _ in }.entry.kind)
+        let type = format == .zip ? "application/zip" : "application/x-tar"
+        guard wanted.entries.count == 1, [.file, .directory].contains(kind) else {
+            let bundle = try await SnapshotBundle(wanted.entries, of: node)
+            return HTTPResponse(
+                type,
+                .stream(size: nil) { stream in try await bundle.write(as: format) { try await stream.write($0) } },
+                headers: ["Content-Disposition": "attachment; filename=restored.\(format)"])
+        }
+        let dump = try await SnapshotDump(first, of: node)
+        var response =
+            dump.isArchive
+            ? HTTPResponse(
+                type, .stream(size: nil) { stream in try await dump.write(as: format) { try await stream.write($0) } })
+            : file(dump, for: request)
+        let last = dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...]
+        // Browsers ignore a name that is not UTF-8.
+        let name = String(decoding: last, as: UTF8.self) + (dump.isArchive ? ".\(format)" : "")
+        response.headers["Content-Disposition"] = "attachment; filename*=UTF-8''\(PercentText.text(name.utf8))"
+        return response
+    }
+
+    private func file(_ dump: SnapshotDump, for request: HTTPRequest) -> HTTPResponse {
+        // A link to "latest" may lead to another snapshot by now.
+        let (size, tag) = (dump.top.size, "\"\(dump.snapshot)\"")
+        let isSame = request.headers["if-range"].map { $0 == tag } ?? true
+        var response = HTTPResponse(
+            "application/octet-stream",
+            .stream(size: size) { stream in try await dump.write { try await stream.write($0) } },
+            headers: ["Accept-Ranges": "bytes", "ETag": tag])
+        switch ByteRange(isSame ? request.headers["range"] : nil, size: size) {
+        case .whole: break
+        case .unsatisfiable:
+            (response.status, response.body) = (416, .bytes([]))
+            response.headers["Content-Range"] = "bytes */\(size)"
+        case .part(let range):
+            response.status = 206
+            response.headers["Content-Range"] = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(size)"
+            response.body = .stream(size: Int64(range.count)) { stream in
+                try await dump.write(range) { try await stream.write($0) }
+            }
+        }
+        return response
+    }
+}

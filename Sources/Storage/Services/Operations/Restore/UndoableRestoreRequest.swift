@@ -1,0 +1,148 @@
+import QuloudCore
+import QuloudOwner
+
+/// A restore that keeps what it replaces: the web UI's, and `quloud restore --delete`.
+package struct UndoableRestoreRequest: Operation {
+    package static let name = "undoable-restore"
+    package static let fabricNeed = FabricNeed.always
+    package var canPause: Bool { true }
+
+    package var selection: RestoreSelection
+    /// Also moves aside what the snapshot does not have.
+    package var deletes: Bool
+
+    package init(_ selection: RestoreSelection, deletes: Bool = false) {
+        (self.selection, self.deletes) = (selection, deletes)
+    }
+
+    package func check(in node: NodeServices) async throws { try await selection.restore.check(in: node) }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        let (owner, request) = (try node.owner(), selection.restore)
+        let choices = try await request.choices(of: owner)
+        let target = await owner.tree.resolvePresent(request.target.bytes)
+        let extras = deletes ? try await selection.extras(of: choices[0], at: target, owner) : nil
+        let tops = choices.flatMap { $0.snapshot.roots }.map(target.appending)
+        let plan = UndoablePlan(
+            title: request.title(of: choices), target: target, overwrites: request.overwrite, tops: tops)
+        return try await node.undoably(plan) { node, tree in
+            var fixed = selection
+            // A backup that ends meanwhile must not change what is compared.
+            if deletes { fixed.restore.snapshot = choices[0].snapshot.id.description }
+            var report =
+                if fixed.includes.isEmpty, fixed.excludes.isEmpty {
+                    try await fixed.restore.run(in: node, emit: emit)
+                } else {
+                    try await FilteredRestoreRequest(fixed).run(in: node, emit: emit)
+                }
+            if let extras { try await delete(extras, in: choices[0].paths, from: tree, &report, emit) }
+            if tree.hasRefused { report.rootCommand = request.rootCommand(for: choices) }
+            return report
+        }
+    }
+
+    private func delete(
+        _ extras: ExtraEntries, in paths: [TreePath], from tree: any UndoableTree, _ report: inout RestoreReport,
+        _ emit: Emit
+    ) async throws {
+        // An extra file may be the only copy of one that could not be restored.
+        guard report.problems == report.kept ?? 0 else {
+            return emit(
+                .note(
+                    NoteReport(isWarning: true, text: "nothing was deleted, because not everything could be restored")))
+        }
+        var (deleted, failed) = (0, 0)
+        let counts = try await extras.run(in: paths) { path, _ in
+            do {
+                try await tree.setAside(path)
+                deleted += 1
+            } catch let error as TreeError {
+                guard error.kind != .unreachable else { throw error }
+                failed += 1
+                if failed <= 100 {
+                    emit(.note(NoteReport(isWarning: true, subject: "/\(path)", text: "not deleted: \(error)")))
+                }
+            }
+        }
+        try await tree.sync()
+        (report.deleted, report.spared, report.problems) = (deleted, counts.spared, report.problems + failed)
+    }
+}
+
+extension NodeServices {
+    /// Runs a restore through the helper, whatever target it opens.
+    package func undoably(
+        _ plan: UndoablePlan, _ restore: (NodeServices, any UndoableTree) async throws -> RestoreReport
+    ) async throws -> RestoreReport {
+        let helper = try requiredHelper()
+        let tree: any UndoableTree
+        do { tree = try await helper.begin(plan) } catch {
+            throw Failure(
+                .failed,
+                "cannot restore to \(RawText(bytes: plan.target.isEmpty ? [UInt8(ascii: "/")] : plan.target)): \(error)",
+                hint: "choose another folder")
+        }
+        var node = self
+        node.openTarget = { _, _ in tree }
+        // That advice is about this process's own view of the folders.
+        if (try? await helper.fence()) != nil { node.restoreAdvice = { _, _ in nil } }
+        do {
+            var report = try await restore(node, tree)
+            await tree.close()
+            if let kept = try? await helper.restores().first(where: { $0.id == tree.id }) { report.undoable = kept }
+            return report
+        } catch {
+            await tree.close()
+            throw error
+        }
+    }
+}
+
+extension RestoreRequest {
+    /// Each snapshot that it restores.
+    func choices(of owner: OwnerService) async throws -> [SnapshotChoice] {
+        guard all == true else { return [try await choose(of: owner)] }
+        let steps = RestorePlan.everything(in: try await owner.context.catalog.allSnapshots())
+        guard !steps.isEmpty else { throw SnapshotChoice.noSnapshots }
+        return steps.map { SnapshotChoice(snapshot: $0.snapshot, paths: $0.paths) }
+    }
+
+    fileprivate func title(of choices: [SnapshotChoice]) -> String {
+        let paths = choices.flatMap { $0.paths.isEmpty ? $0.snapshot.roots : $0.paths }
+        let what = all == true ? "everything" : paths.count == 1 ? "/\(paths[0])" : Wording.count(paths.count, "item")
+        return "Restore of \(what)" + (SystemPath.normalised(target.bytes).isEmpty ? "" : " to \(target)")
+    }
+
+    /// The same restore, for root to type.
+    func rootCommand(for choices: [SnapshotChoice]) -> String {
+        let paths = choices[0].paths.map { choices[0].snapshot.base.appending($0) }
+        let what =
+            all == true
+            ? ["--all"] : [String(choices[0].snapshot.id.description.prefix(12))] + paths.map(Wording.argument(bytes:))
+        let options = (overwrite ? ["--overwrite"] : []) + (mapsOwners == true ? ["--owners", "names"] : [])
+        return (["sudo", "quloud", "restore"] + what + ["--to", Wording.argument(bytes: target.bytes)] + options)
+            .joined(separator: " ")
+    }
+}
+
+extension RestoreSelection {
+    /// - Throws: `Failure` if the snapshot cannot tell what is extra.
+    func extras(of choice: SnapshotChoice, at target: SystemPath, _ owner: OwnerService) async throws -> ExtraEntries {
+        let snapshot = choice.snapshot
+        if let doubt = ExtraEntries.doubt(about: snapshot) {
+            throw Failure(
+                .usage, "--delete cannot tell which files are extra: snapshot \(snapshot.id.short) \(doubt)",
+                hint: "nothing was changed; restore without --delete, or choose another snapshot")
+        }
+        let task =
+            if let set = owner.sets.all.first(where: { $0.name == snapshot.notes.set }) {
+                try await owner.work(of: set, forcesReading: false, label: "").0
+            } else {
+                await owner.task(backingUp: [], without: [])
+            }
+        let filter = try filter()
+        return await ExtraEntries(of: snapshot, in: owner.browser, at: target, on: owner.tree, sparing: task) {
+            filter.matches($0, isFolder: $1)
+        }
+    }
+}
