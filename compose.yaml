@@ -25,6 +25,7 @@ services:
       # Your keys, and your friends' chunks. To use a data disk, put its folder in place of "data".
       - data:/var/lib/quloud
       - restored:/srv/quloud-restored
+      - helper-socket:/run/quloud-helper
       - ./files:/files:ro
     cap_drop: [ALL]
     # To read every mounted file, to restore with the original owners, and to run the broker as another user.
@@ -37,7 +38,29 @@ services:
       interval: 60s
       timeout: 30s
       start_period: 60s
+  # Lets the web UI restore files in place, with their owners. It has no keys and no network, and deletes nothing but
+  # what a restore replaced 14 days ago. Mount the same folders as above, but writable, and name them in the command.
+  restore-helper:
+    image: quloud
+    command: [restore-helper, /files]
+    depends_on: [node]
+    pull_policy: never
+    restart: unless-stopped
+    init: true
+    network_mode: none
+    volumes:
+      - helper-socket:/run/quloud-helper
+      - helper:/var/lib/quloud-helper
+      - restored:/srv/quloud-restored
+      - ./files:/files
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID]
+    security_opt: ["no-new-privileges:true"]
+    healthcheck:
+      test: test -S /run/quloud-helper/socket
 volumes:
+  helper:
+  helper-socket:
   configuration:
   data:
   restored:
