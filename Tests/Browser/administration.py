@@ -137,7 +137,9 @@ def awkward_files_come_back(browser, household):
     browser.sees("covers only the 1,000 items")
     browser.press("Select all")
     browser.press("Restore…")
+    browser.press("Another folder")
     browser.type("Folder on the node's machine", target)
+    browser.press("Continue")
     browser.press("Restore")
     browser.sees("many-restored Done .*kept 1 existing file")
     check(changed.read_text() == "newer" and len(list(changed.parent.iterdir())) == 1000,
@@ -148,6 +150,7 @@ def awkward_files_come_back(browser, household):
         browser.sees("1 match in.*1080p")
     browser.sees("link to film")
     browser.press("Select all")
+    browser.press("Download")
     check(b"film [1080p].mkv" in browser.download("Download"), "brackets are found, and a link is downloaded in an archive")
 
 
@@ -262,8 +265,12 @@ def nothing_reaches_a_shell(client, household, file):
     link = household.folder / "link"
     link.symlink_to("/")
     for target, path in (("/", file), ("/", file.parent), (str(link), file), (str(data), file)):
-        refused("restore", {"snapshot": "latest", "path": str(path), "target": target, "overwrite": True, "password": PASSWORD},
-                "belongs to the node")
+        for route in "restore", "restores/start":
+            refused(route, {"snapshot": "latest", "paths": [str(path)], "target": target, "overwrite": True, "password": PASSWORD},
+                    "belongs to the node")
+    refused("restores/start", {"all": True, "target": "/"}, "belongs to the node")
+    refused("shares/open", {"code": "", "target": str(file.parent)}, "belongs to the node")
+    refused("dumps/connect", {"url": "postgresql://ada@/host=elsewhere"}, "may contain only")
     check(file.read_text() == before, "the configuration is as it was")
 
 

@@ -158,6 +158,8 @@ def files_come_back(browser, household):
           and "<img src=x onerror=alert(1)>&amp;.txt" in browser.text(), "a name of a file is text and nothing else")
     browser.press("Select House")
     browser.press("Select letter.txt")
+    browser.press("Download")
+    browser.press("Tar")
     with tarfile.open(fileobj=io.BytesIO(browser.download("Download"))) as archive:
         check(archive.extractfile("letter.txt").read() == b"Dear Jonas,\n" and len(archive.getnames()) == 8
               and archive.extractfile("House/house-006.jpg").read() == (documents / "House/house-006.jpg").read_bytes(),
@@ -172,7 +174,9 @@ def files_come_back(browser, household):
     target = household.folder / "restored"
     browser.press("Select all")
     browser.press("Restore…")
+    browser.press("Another folder")
     browser.type("Folder on the node's machine", str(target))
+    browser.press("Continue")
     browser.press("Restore")
     browser.sees("Restored 1 file")
     found = list(target.rglob("lofoten-003.jpg"))
@@ -251,7 +255,12 @@ def data_is_the_same(owner, household):
     status, archive = Client(owner.port).ask("GET", place)
     names = tarfile.open(fileobj=io.BytesIO(archive)).getnames()
     check(status == 200 and len(names) == 6 and "Garden/garden-001.jpg" in names, "a folder comes as an archive")
-    check(Client(owner.port).ask("GET", place)[0] == 404, "its address is good once")
+    _, answer = owner.ask("POST", "/api/v1/download", {"snapshot": newest["id"], "path": f"{folder}/garden-001.jpg"})
+    place, whole = json.loads(answer)["address"], Path(folder, "garden-001.jpg").read_bytes()
+    for headers, expected in (({}, (200, whole)), ({"Range": "bytes=150000-"}, (206, whole[150_000:])),
+                              ({"Range": "bytes=7-9"}, (206, whole[7:10])), ({"Range": "bytes=900000-"}, (416, b"")),
+                              ({"Range": "bytes=7-", "If-Range": '"other"'}, (200, whole))):
+        check(Client(owner.port).ask("GET", place, **headers) == expected, f"a file's address answers {headers}")
 
 
 def requests_are_checked(stranger, owner):

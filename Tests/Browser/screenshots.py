@@ -32,8 +32,7 @@ class Camera(User):
         self.waits()
         self.ask("document.querySelector('.toasts')?.replaceChildren()")
         self.ask(WITHOUT_SCRATCH_FOLDER)
-        for variant, width, is_dark in ("light", 1180, False), ("dark", 1180, True), ("phone", 390, False):
-            self.picture(Path(sys.argv[2]) / f"{name}-{variant}.png", width=width, dark=is_dark)
+        self.photograph(Path(sys.argv[2]), name)
         check(self.ask("document.documentElement.scrollWidth <= 390") and not self.unnamed(),
               f"{name} fits a phone, and all its controls have names")
 

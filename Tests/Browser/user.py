@@ -90,6 +90,10 @@ class User(browser.Browser):
         return [node["role"]["value"] for node in nodes
                 if not node["ignored"] and node["role"]["value"] in roles and not node.get("name", {}).get("value")]
 
+    def photograph(self, folder, name):
+        for variant, width, is_dark in ("light", 1180, False), ("dark", 1180, True), ("phone", 390, False):
+            self.picture(folder / f"{name}-{variant}.png", width=width, dark=is_dark)
+
     def download(self, button, number=0):
         """The content of the file that a button saves."""
         folder = Path(tempfile.mkdtemp(dir=self.profile))

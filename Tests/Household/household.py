@@ -35,11 +35,14 @@ import own_buckets
 import own_stores
 import programs
 import questions
+import restore_helper
 import rooms
 import service
+import sources
 import tables
 import tour
 import versions
+import web_restore
 import web_ui
 from fleet import Failed
 from network import Internet
@@ -57,13 +60,15 @@ STORIES = {
     "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
+    "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }
 # One story for each feature.
 SHORT_FORM = [
     "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
-    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket",
+    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
+    "restore-helper",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -22,9 +22,10 @@ ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8", "HOME
 ENVIRONMENT |= {name: os.environ[name] for name in ["QULOUD_SANITIZER"] if name in os.environ}
 # /tmp comes last: the others are usually below it.
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
-MODELS, ENGINE = "/opt/models", "/opt/bfv"
+HELPER = "/run/quloud-helper/socket"
+MODELS, ENGINE, POSTGRES = "/opt/models", "/opt/bfv", "/opt/postgres"
 # Folders of the test machine that every machine sees, by the variables that name them.
-SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE}
+SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES}
 INSTALL = """
     hostname {name}
     ip link set lo up
@@ -32,7 +33,8 @@ INSTALL = """
     mount -t overlay -o lowerdir={package}:/usr package /usr
     cd {root}
     for folder in {folders}; do mount --no-canonicalize --bind $folder /$folder; done
-    systemd-sysusers --inline 'r - {user}' 'u ada 1000 - /home/ada' "$(cat /usr/lib/sysusers.d/quloud.conf)"
+    systemd-sysusers --inline 'r - {user}' 'u ada 1000 - /home/ada' "$(grep '^u quloud ' /usr/lib/sysusers.d/quloud.conf)"
+    systemd-sysusers quloud.conf
     systemd-tmpfiles --create quloud.conf
     install -d -m 700 -o ada -g ada /home/ada
 """
@@ -68,7 +70,7 @@ class Machine:
         number = len(internet.machines)
         self.home, self.name, self.root = home, name, internet.folder / f"machine{number}"
         self.address, self.port = home.lease(), f"port{number}"
-        self.node, self.history = None, []
+        self.node, self.helper, self.history = None, None, []
         self._make_folders()
         self.namespaces = Namespaces("--net", "--mount", "--uts")
         home.router.shell(f"ip link add name {self.port} type veth peer name eth0 netns {self.namespaces.process.pid};"
@@ -189,12 +191,29 @@ class Machine:
         """How often the node has started."""
         return self.log.read_text().count("node.started") if self.log.exists() else 0
 
-    def _unit(self, directive):
+    def _unit(self, directive, service=None):
         return [*self.namespaces.enter, "unshare", "--mount", "--propagation=slave",
-                "/usr/bin/python3", "-B", UNIT_RUNNER, f"{UNITS}/{self.service}.service", directive]
+                "/usr/bin/python3", "-B", UNIT_RUNNER, f"{UNITS}/{service or self.service}.service", directive]
+
+    def _offer_helper(self):
+        """As quloud-helper.socket does: an instance of the unit for each connection."""
+        if self.helper:
+            return
+        self.path(HELPER).parent.mkdir()
+        with open(self.log, "ab") as log:
+            self.helper = subprocess.Popen(
+                [*self.namespaces.enter, "systemd-socket-activate", "--accept", "--inetd", "--listen", HELPER,
+                 *(f"--setenv={name}" for name in ENVIRONMENT),
+                 *self._unit("ExecStart", "quloud-helper@")[len(self.namespaces.enter):]],
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT | {"SYSTEMD_LOG_LEVEL": "warning"})
+        while not self.path(HELPER).exists():
+            expect(self.helper.poll() is None, "the helper's socket opens")
+            time.sleep(0.01)
+        self.namespaces.shell(f"chgrp quloud {HELPER}; chmod 660 {HELPER}")
 
     def start(self, is_set_up=True):
         """Returns when the node says that it is ready, as with Type=notify."""
+        self._offer_helper()
         expect(self.node is None and self.path(self.configuration).exists() == is_set_up, "the service can be started")
         address = self.path("/run/notify")
         address.unlink(missing_ok=True)
@@ -208,6 +227,13 @@ class Machine:
                 self.expect_running()
                 return select.select([manager], [], [], 1)[0] and b"READY=1" in manager.recv(4096)
             eventually(f"the service on {self.name} is ready", is_ready)
+
+    def fail_to_start(self, status):
+        """Returns the process of quloud-notice.service, which the unit starts then."""
+        done = subprocess.run(self._unit("ExecStart"), capture_output=True, text=True, timeout=PATIENCE, check=False,
+                              env=ENVIRONMENT | {"NOTIFY_SOCKET": "/run/notify"})
+        expect(done.returncode == status and self.path("/run/quloud/failure.json").exists(), f"the start fails: {done.stderr}")
+        return subprocess.Popen(self._unit("ExecStart", "quloud-notice"), env=ENVIRONMENT)
 
     def expect_running(self):
         if self.node.poll() is not None:

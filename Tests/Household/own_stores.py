@@ -14,8 +14,8 @@ from story import eventually, expect
 FOLDERS = f"{readme.DOCUMENTS} {readme.PICTURES}"
 
 
-def new_machine(internet, name):
-    machine = Machine(internet.home(), name)
+def new_machine(internet, name, home=None):
+    machine = Machine(home or internet.home(), name)
     # As under systemd, the service sees the disks that are mounted after its start.
     machine.namespaces.shell("mount --make-shared /mnt")
     return machine

@@ -22,10 +22,13 @@ import seccomp
 IGNORED = {
     # The life cycle is up to machine.py. A node that ends by itself fails the test instead of being restarted.
     "Type", "Restart", "RestartSec", "RestartPreventExitStatus", "KillMode", "TimeoutStopSec", "RemoveIPC",
+    "ExecStartPre", "ExecStopPost",
     # The package's tmpfiles entry makes the folder, and no test machine has a credential store.
     "StateDirectory", "StateDirectoryMode", "LoadCredential", "LoadCredentialEncrypted",
     # These need a control group, which a test machine lacks. Its TPM is a socket, not a device.
     "DevicePolicy", "DeviceAllow", "MemorySwapMax", "TasksMax",
+    # machine.py hands the helper its connection, and collects what it prints.
+    "StandardInput", "StandardOutput", "LogLevelMax", "SyslogLevel",
     # These protect files that only root may write anyway.
     "ProtectKernelTunables", "ProtectControlGroups",
 }

@@ -89,6 +89,7 @@ class Life:
     def _back_up(self, machine):
         machine.path(DOCUMENTS).mkdir()
         machine.path(f"{DOCUMENTS}/letter.bin").write_bytes(self.letter)
+        machine.namespaces.shell(f"chown -R ada: {DOCUMENTS}")
         self._visit(machine, "Backups")
         self.user.press("Add a set")
         self.user.press("Add a folder")
@@ -108,10 +109,12 @@ class Life:
         self.user.sees("1 match in")
         self.user.press("Select all")
         self.user.press("Restore…")
-        self.user.sees("will belong to the user quloud")
+        self.user.press("Continue")
         self.user.press("Restore")
+        self.user.confirm()
         self.user.sees("Done.*Restored 1 file")
-        expect(machine.path(f"/srv/quloud-restored{DOCUMENTS}/letter.bin").read_bytes() == self.letter, "the file is back")
+        expect(machine.path(f"{DOCUMENTS}/letter.bin").read_bytes() == self.letter, "the file is back")
+        machine.namespaces.shell(f"setpriv --reuid=ada --regid=ada --clear-groups test -w {DOCUMENTS}/letter.bin")
 
     def the_first_machine_starts_a_network(self):
         self.hub = self._install("hub")

@@ -1,6 +1,8 @@
-import QuloudPage
+import QuloudArchive
 import QuloudTestKit
 import Testing
+
+@testable import QuloudPage
 
 @Suite struct AccessTests {
     private let time = ManualTime()
@@ -21,6 +23,17 @@ import Testing
         #expect(access.session(for: code) == nil)
         #expect(access.session(for: key) == nil)
         #expect(isLetIn(with: key))
+    }
+
+    @Test func aDownloadLinkWorksForAnHourAndLetsNobodyIn() {
+        let ticket = access.ticket(for: Download(entries: [], format: .zip))
+        #expect(access.session(for: ticket) == nil && !isLetIn(with: ticket))
+        #expect(access.download(for: access.newCode()) == nil)
+        for _ in 0..<2 {
+            #expect(access.download(for: ticket) != nil)
+            time.advance(by: .seconds(1800))
+        }
+        #expect(access.download(for: ticket) == nil)
     }
 
     @Test func whatWasNeverGivenIsNothing() {

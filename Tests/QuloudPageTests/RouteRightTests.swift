@@ -46,6 +46,7 @@ private final class Node: OperationRunner {
 
     @Test(arguments: [
         "settings", "sets/add", "sets/edit", "channels/add", "members/invite", "shares/create", "password", "phrase",
+        "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect", "sets/excludes", "undelete",
     ])
     func theTokenGainsNoRights(path: String) async throws {
         #expect(try await status(path, key: Self.token) == 403)
@@ -54,7 +55,9 @@ private final class Node: OperationRunner {
     @Test(arguments: [
         ("phrase", ""), ("forget", #""snapshots":["a"],"#), ("members/remove", #""name":"a","#),
         ("members/lost", #""name":"a","#), ("members/invite", #""name":"a","replaces":true,"#),
-        ("accept", #""set":"a","#), ("pin", #""snapshots":["a"],"isPinned":false,"#),
+        ("restores/undo", #""restore":"a","#), ("staging/clear", ""), ("friends-data/move", #""disk":"/a","#),
+        ("members/join", #""invitation":"a","#), ("accept", #""set":"a","#),
+        ("pin", #""snapshots":["a"],"isPinned":false,"#),
         ("vaults/trust", #""vault":"a","trustees":[],"#), ("vaults/entitle", #""vault":"a","card":"b","#),
         ("restore", #""snapshot":"a","path":"/a","target":"/b","overwrite":true,"#),
     ])

@@ -1,4 +1,5 @@
 import QuloudConfiguration
+import QuloudCore
 import QuloudDaemon
 import QuloudDatabases
 import QuloudEventLogs
@@ -87,6 +88,9 @@ enum Reference {
         ("database restore", [DatabaseRestoreReport.self]), ("database drill", [DatabaseDrillReport.self]),
         ("forget", [ForgetReport.self]),
         ("forget --policy", [ForgetByRuleReport.self]), ("undelete", [UndeleteReport.self]),
+        ("rewrite", [RewriteReport.self]),
+        ("restores", [UndoableRestore.self]), ("restores undo", [UndoReport.self]),
+        ("restore --delete --dry-run", [RestoreChangesReport.self]),
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
         ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
         ("friends admit", [AdmitReport.self]), ("status --if-lost", [IfLostReport.self]),

@@ -103,6 +103,8 @@ import Testing
             return nil
         },
         LookRequest.name: reading { LookRequest(snapshot: $1, path: "/home/more") },
+        RewriteRequest.name: reading { _, _ in RewriteRequest(excludes: ["more"], isDry: false) },
+        FolderSizesRequest.name: reading { FolderSizesRequest(snapshot: $1, path: nil) },
         ListRequest.name: reading { ListRequest(snapshot: $1) },
         FolderRequest.name: reading { FolderRequest(snapshot: $1, path: "/home") },
         CompareRequest.name: reading { CompareRequest(from: $0, to: $1) },
@@ -128,6 +130,7 @@ import Testing
     private static let builtOnOthers = [
         ImportSnapshotRequest.name, ExportRequest.name, CardAuditRequest.name, AddDelegateRequest.name,
         RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name, EjectStoreRequest.name,
+        UndoableRestoreRequest.name, RestoreChangesRequest.name,
     ]
 
     @Test func everyOperationHasARow() {

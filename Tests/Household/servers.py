@@ -1,0 +1,106 @@
+"""Debian's database servers and a mail server, on a machine's loopback."""
+
+import os
+import subprocess
+
+from machine import ENVIRONMENT, POSTGRES
+from story import Skipped, eventually
+
+# Money moves between accounts, so a dump of one moment has the sum that they began with.
+ACCOUNTS, TOTAL = 2000, 200_000
+MAIL_SERVER = """
+import ssl, threading
+from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import AuthResult
+class Inbox:
+    async def handle_DATA(self, server, session, envelope):
+        with open("/tmp/inbox", "ab") as inbox:
+            inbox.write(envelope.content)
+        return "250 OK"
+def check(server, session, envelope, mechanism, login):
+    return AuthResult(success=(login.login, login.password) == (b"ada", b"p4ss word"), handled=False)
+context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+context.load_cert_chain("/tmp/mail.pem", "/tmp/mail.key")
+common = {"hostname": "127.0.0.1", "authenticator": check, "auth_required": True, "ready_timeout": 100, "server_hostname": "localhost"}
+Controller(Inbox(), port=587, tls_context=context, require_starttls=True, **common).start()
+Controller(Inbox(), port=465, ssl_context=context, auth_require_tls=False, **common).start()
+Controller(Inbox(), port=2525, auth_require_tls=False, **common).start()
+open("/tmp/inbox", "a").close()
+threading.Event().wait()
+"""
+
+
+def background(machine, script):
+    """It ends with the story."""
+    with open(machine.root / "servers.log", "ab") as log:
+        return subprocess.Popen([*machine.namespaces.enter, "sh", "-c", script], env=ENVIRONMENT,
+                                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+
+def succeeds(machine, script):
+    return subprocess.run([*machine.namespaces.enter, "sh", "-c", script], capture_output=True, check=False).returncode == 0
+
+
+def start_mail(machine):
+    """STARTTLS on 587, TLS on 465, and none on 2525. Returns the file that gets the messages."""
+    machine.namespaces.shell("openssl req -config /dev/null -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -days 2"
+                             " -addext subjectAltName=DNS:localhost -keyout /tmp/mail.key -out /tmp/mail.pem;"
+                             "cat /tmp/mail.pem >>/etc/ssl/certs/ca-certificates.crt")
+    machine.write("/tmp/mail.py", MAIL_SERVER)
+    background(machine, "exec /usr/bin/python3 -B /tmp/mail.py")
+    eventually("the mail server listens", machine.path("/tmp/inbox").exists)
+    return machine.path("/tmp/inbox")
+
+
+class Postgres:
+    user = "setpriv --reuid=postgres --regid=postgres --clear-groups"
+    client = f"{user} psql --quiet --tuples-only --set ON_ERROR_STOP=1"
+
+    def __init__(self, machine):
+        if "QULOUD_TEST_POSTGRES" not in os.environ:
+            raise Skipped("QULOUD_TEST_POSTGRES does not name an unpacked server")
+        self.machine = machine
+        self.programs = f"$(echo {POSTGRES}/lib/postgresql/*/bin)"
+        machine.namespaces.shell(f"""
+            systemd-sysusers --inline 'u postgres 601'; cd /
+            install -d -o postgres /var/lib/postgresql /run/postgresql
+            {self.user} {self.programs}/initdb --no-sync --locale=C --auth-local=peer --auth-host=scram-sha-256 /var/lib/postgresql""")
+        self.start()
+        self.ask("postgres", "CREATE DATABASE shop")
+        self.ask("shop", f"CREATE TABLE accounts AS SELECT id, 100 AS money FROM generate_series(1, {ACCOUNTS}) id")
+
+    def start(self):
+        self.server = background(self.machine, f"exec {self.user} {self.programs}/postgres -D /var/lib/postgresql -F -c jit=off")
+        eventually("PostgreSQL answers", lambda: succeeds(self.machine, f"{self.client} -c 'SELECT 1'"))
+
+    def stop(self):
+        self.server.terminate()
+        self.server.wait()
+
+    def ask(self, database, sql):
+        return self.machine.namespaces.shell(f"cd /; {self.client} {database} <<'END'\n{sql}\nEND").strip()
+
+
+class MariaDB(Postgres):
+    client = "mariadb --batch --skip-column-names"
+
+    def __init__(self, machine):
+        self.machine = machine
+        self.options = "--no-defaults --user=mysql --datadir=/var/lib/mysql --innodb-log-file-size=8M --innodb-buffer-pool-size=16M"
+        machine.namespaces.shell(f"""
+            systemd-sysusers --inline 'u mysql 602'
+            install -d -o mysql /var/lib/mysql /run/mysqld
+            mariadb-install-db {self.options} --skip-test-db --skip-name-resolve""")
+        self.start()
+        self.ask("mysql", "CREATE DATABASE shop")
+        self.ask("shop", f"CREATE TABLE accounts (id INT PRIMARY KEY, money INT) SELECT seq AS id, 100 AS money FROM seq_1_to_{ACCOUNTS}")
+
+    def start(self):
+        self.server = background(self.machine, f"exec mariadbd {self.options} --bind-address=127.0.0.1 --skip-name-resolve")
+        eventually("MariaDB answers", lambda: succeeds(self.machine, f"{self.client} -e 'SELECT 1'"))
+
+
+def keep_writing(server):
+    transfer = ("BEGIN; UPDATE accounts SET money = money - 1 WHERE id = 1;"
+                f" UPDATE accounts SET money = money + 1 WHERE id = {ACCOUNTS}; COMMIT;")
+    return background(server.machine, f"cd /; while echo '{transfer}'; do sleep 0.01; done | {server.client} shop & trap 'kill $!' TERM; wait")
