@@ -9,6 +9,7 @@ import http.client
 import http.server
 import io
 import json
+import os
 import re
 import socket
 import ssl
@@ -17,6 +18,8 @@ import sys
 import tarfile
 import threading
 import time
+import urllib.parse
+import zipfile
 from pathlib import Path
 
 import administration
@@ -87,6 +90,7 @@ def play(household):
         check(not complaints, f"the browser has no complaints {complaints or ''}")
     owner = Client(port, key)
     data_is_the_same(owner, household)
+    a_zip_has_every_file_whole(owner, household)
     requests_are_checked(stranger, owner)
     secrets_are_good_once(stranger, owner, code)
     odd_requests_harm_nobody(stranger)
@@ -261,6 +265,23 @@ def data_is_the_same(owner, household):
                               ({"Range": "bytes=7-9"}, (206, whole[7:10])), ({"Range": "bytes=900000-"}, (416, b"")),
                               ({"Range": "bytes=7-", "If-Range": '"other"'}, (200, whole))):
         check(Client(owner.port).ask("GET", place, **headers) == expected, f"a file's address answers {headers}")
+
+
+def a_zip_has_every_file_whole(owner, household):
+    folder = household.folder / "zipped"
+    folder.mkdir()
+    expected = {"a": os.urandom(200_000), "M%E4rz": b"1", "M%F6rz": b"2", "sparse": b"x" + bytes(70 << 20)}
+    for name, content in expected.items():
+        (folder / os.fsdecode(urllib.parse.unquote_to_bytes(name))).write_bytes(content[:200_000])
+    os.truncate(folder / "sparse", len(expected["sparse"]))
+    (folder / "b").hardlink_to(folder / "a")
+    os.mkfifo(folder / "pipe")
+    household.ada("backup", str(folder))
+    _, answer = owner.ask("POST", "/api/v1/download", {"snapshot": "latest", "path": str(folder), "format": "zip"})
+    with zipfile.ZipFile(io.BytesIO(owner.ask("GET", json.loads(answer)["address"])[1])) as archive:
+        check(all(archive.read(f"zipped/{name}") == content for name, content in (expected | {"b": expected["a"]}).items())
+              and b"zipped/pipe" in archive.read("quloud-left-out.txt"),
+              "a zip has hard links, holes and names that are not UTF-8, and names what it lacks")
 
 
 def requests_are_checked(stranger, owner):

@@ -76,7 +76,7 @@ final class ArchiveStream {
         defer { archive_entry_free(raw) }
         let previous = uselocale(utf8)
         defer { uselocale(previous) }
-        let shown = format == .zip ? Array(String(decoding: name, as: UTF8.self).utf8) : name
+        let shown = format == .zip ? Self.unicode(name) : name
         Self.withText(shown) { archive_entry_set_pathname(raw, $0) }
         var names = XattrNames()
         Self.describe(status.entry.attributes, in: raw, &names)
@@ -184,6 +184,16 @@ final class ArchiveStream {
     private func check(_ status: Int32) throws(Errno) { if status < ARCHIVE_WARN { throw failure } }
 
     private var failure: Errno { Errno(archive_errno(archive), "write the archive") }
+
+    /// Desktops cannot extract names that are not UTF-8. Their bytes are spelled out, so that two names stay different.
+    private static func unicode(_ path: [UInt8]) -> [UInt8] {
+        let names = path.split(separator: UInt8(ascii: "/")).map { name in
+            String(validating: name, as: UTF8.self)
+                ?? name.map { $0 < 0x80 ? String(UnicodeScalar($0)) : "%" + String($0, radix: 16, uppercase: true) }
+                .joined()
+        }
+        return Array(names.joined(separator: "/").utf8)
+    }
 
     private static func withText(_ bytes: [UInt8], _ body: (UnsafePointer<CChar>) -> Void) {
         (bytes + [0]).withUnsafeBufferPointer { buffer in

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudServices
 import QuloudSystem
 
 /// Turns the pages of a folder's contents into the members of an archive.
@@ -22,12 +23,15 @@ struct FolderArchive {
     /// What follows belongs to another file or folder.
     mutating func begin(named name: [UInt8]) { (self.name, standIns) = (name, [:]) }
 
-    mutating func add(_ page: ContentsPage, _ take: SnapshotDump.Take) async throws {
+    mutating func add(_ page: ContentsPage, of dump: SnapshotDump, _ take: SnapshotDump.Take) async throws {
         for item in page.items {
             switch item {
             case .entry(let status):
                 try await skipHole(upTo: nil, take)
                 try add(status, below: page.top)
+                // A page has no content for a file's further names, and a zip archive has no hard links.
+                guard wantsContent, status.entry.original.map(page.top.contains) == true else { continue }
+                try await repeatContent(of: status.entry, below: page.top, from: dump, take)
             case .data(let offset, let bytes):
                 guard wantsContent else { continue }
                 try await skipHole(upTo: offset, take)
@@ -45,6 +49,19 @@ struct FolderArchive {
         }
         try stream.finish()
         try await take(stream.take())
+    }
+
+    private func repeatContent(
+        of entry: SnapshotEntry, below top: TreePath, from dump: SnapshotDump, _ take: SnapshotDump.Take
+    ) async throws {
+        let inner = entry.path.bytes.dropFirst(top.bytes.count).drop { $0 == UInt8(ascii: "/") }
+        let path = SystemPath.normalised(dump.top.path.bytes + [UInt8(ascii: "/")] + inner)
+        var offset: Int64 = 0
+        try await dump.write(0..<entry.size, of: RawText(bytes: path)) { [stream] bytes in
+            try stream.write(bytes[...], at: offset)
+            offset += Int64(bytes.count)
+            try await take(stream.take())
+        }
     }
 
     private func skipHole(upTo offset: Int64?, _ take: SnapshotDump.Take) async throws {

@@ -81,13 +81,13 @@ package struct SnapshotDump: Sendable {
         return archive.omitted
     }
 
-    /// A part of a file.
-    package func write(_ range: Range<Int64>, _ take: Take) async throws {
+    /// A part of a file in the same snapshot.
+    package func write(_ range: Range<Int64>, of path: RawText, _ take: Take) async throws {
         for offset in stride(from: range.lowerBound, to: range.upperBound, by: ReadRequest.countMax) {
             let count = Int(min(range.upperBound - offset, Int64(ReadRequest.countMax)))
-            let request = ReadRequest(snapshot: snapshot, path: top.path, offset: offset, count: count)
+            let request = ReadRequest(snapshot: snapshot, path: path, offset: offset, count: count)
             let bytes = Array(try await node.perform(request) { _ in })
-            guard bytes.count == count else { throw Failure(.failed, "\(top.path) ends before its recorded size") }
+            guard bytes.count == count else { throw Failure(.failed, "\(path) ends before its recorded size") }
             try await take(bytes)
         }
     }
@@ -96,7 +96,7 @@ package struct SnapshotDump: Sendable {
         var position: ContentsPage.Position?
         repeat {
             let page = try await page(from: position)
-            try await archive.add(page, take)
+            try await archive.add(page, of: self, take)
             position = page.next
             if !archive.wantsContent { position?.offset = nil }
         } while position != nil

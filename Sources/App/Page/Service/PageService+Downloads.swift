@@ -47,7 +47,7 @@ extension PageService {
             response.status = 206
             response.headers["Content-Range"] = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(size)"
             response.body = .stream(size: Int64(range.count)) { stream in
-                try await dump.write(range) { try await stream.write($0) }
+                try await dump.write(range, of: dump.top.path) { try await stream.write($0) }
             }
         }
         return response
