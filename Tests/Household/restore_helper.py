@@ -198,6 +198,22 @@ def story(internet):
                 report = undoing.does("undo", id=client.id)["undone"]
             expect(state(nas, "/srv") == before and not report["problems"], f"all is as before step {count + 1}: {report}")
 
+    def an_undo_keeps_a_database_with_its_own_log():
+        database, log = (nas.path(f"{SHARE}/{name}") for name in ("a.db", "a.db-wal"))
+        restored = b"SQLite format 3\0\x10\0\2\2\0\x40\x20\x20".ljust(4096, b"\0")
+        for written, expected in (None, [b"old", b"old log"]), (log, [restored, b"later"]), (database, [b"later", None]):
+            nas.namespaces.shell(f"cd {SHARE}; printf old >a.db; printf 'old log' >a.db-wal; touch -d yesterday a.db*; chown ada a.db*")
+            with Client(nas).begin() as client:
+                client.does("makeFile", restored, path=f"{SHARE}/a.db", attributes=attributes())
+            expect(not log.exists(), "the old log went with its database")
+            with Client(nas) as undoing:
+                undoing.does("fence")
+                if written:
+                    written.write_bytes(b"later")
+                problems = undoing.does("undo", id=client.id)["undone"]["problems"]
+            found = [path.read_bytes() if path.exists() else None for path in (database, log)]
+            expect(found == expected and bool(problems) == bool(written), f"after a write to {written}: {found}")
+
     def only_the_helpers_clock_deletes_what_was_replaced():
         with Client(nas).begin() as client:
             client.does("makeFile", b"new", path=f"{SHARE}/gone", attributes=attributes())
@@ -234,5 +250,6 @@ def story(internet):
     yield another_user_is_turned_away
     yield root_chooses_the_folders
     yield a_restore_that_is_killed_at_any_step_can_be_undone
+    yield an_undo_keeps_a_database_with_its_own_log
     yield only_the_helpers_clock_deletes_what_was_replaced
     yield it_removes_only_its_own_snapshots_also_after_a_crash

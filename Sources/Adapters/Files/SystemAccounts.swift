@@ -24,6 +24,12 @@ package struct SystemAccounts: Accounts {
         }
     }
 
+    /// Owns the folders that the restore helper has not finished, or could not give to root.
+    static let standIn: UInt32? = {
+        var buffer = [CChar](repeating: 0, count: bufferSize)
+        return number(of: RestoreFence.standInName, .user, &buffer)
+    }()
+
     private static func name(of number: UInt32, _ kind: AccountKind, _ buffer: inout [CChar]) -> String? {
         buffer.withUnsafeMutableBufferPointer { buffer in
             guard let start = buffer.baseAddress else { return nil }

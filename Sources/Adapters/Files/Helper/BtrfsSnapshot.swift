@@ -19,7 +19,7 @@ final class BtrfsSnapshot {
         if let fence = ground.fence,
             fence.depth(of: folder) == nil || folder.names.contains(where: RestoreLeftover.isReserved)
         {
-            throw TreeError(.denied, "/\(folder) is outside the folders that root has allowed")
+            throw TreeError(.denied, "/\(folder) is outside the folders that /etc/quloud-helper.conf allows")
         }
         let directory = try ground.folder.directory(folder)
         let (kind, device) = try TreeError.catching { () throws(Errno) in

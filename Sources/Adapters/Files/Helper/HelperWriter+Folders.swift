@@ -13,7 +13,11 @@ extension HelperWriter {
         if let old = try ground.status(of: passed, in: parent) {
             try ground.folder.refuseOther(passed, in: parent)
             if old.kind == .directory {
-                return old.permissions == FileRestoreTree.unfinished && old.user == interimOwner ? .unfinished : .found
+                let isUnfinished =
+                    ground.fence == nil
+                    ? FileRestoreTree.isUnfinished(folder: old)
+                    : old.permissions == FileRestoreTree.unfinished && old.user == interimOwner
+                return isUnfinished ? .unfinished : .found
             }
             guard overwrites, isReset else { throw .taken }
             try mover.setAside(path)

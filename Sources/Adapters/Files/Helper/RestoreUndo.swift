@@ -8,6 +8,11 @@ struct RestoreUndo {
     private let writer: HelperWriter
     private var record: UndoableRestore
     private var report = UndoReport()
+    /// SQLite's logs return last, and only to the database that they belong to.
+    private var logs: [RestoreJournal.Step] = []
+    /// Files that have changed since the restore.
+    private var staying: Set<TreePath> = []
+    private var hasReachedLogs = false
 
     private static let reasonsMax = 100
 
@@ -24,6 +29,8 @@ struct RestoreUndo {
         defer { writer.close() }
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
+        undo.hasReachedLogs = true
+        for step in undo.logs { undo.takeBack(step) }
         try writer.sync()
         undo.record.isUndone = undo.report.problems == 0
         try TreeError.catching { [undone = undo.record] () throws(Errno) in try ground.state.save(undone) }
@@ -47,20 +54,29 @@ struct RestoreUndo {
         switch step {
         case .made(_, let inode, let size, let seconds, let nanoseconds):
             guard let now = try present(path) else { return }
-            guard
+            let isSame =
                 (now.inode, now.size, now.modifiedSeconds, now.modifiedNanoseconds) == (
                     inode, size, seconds, nanoseconds
                 )
-            else {
+            guard isSame, try !hasLaterLog(path) else {
+                staying.insert(path)
                 throw TreeError(.changed, "has changed since the restore, and stays")
             }
             try writer.mover.setAside(path)
             report.removed += 1
         case .madeFolder:
             guard try present(path)?.kind == .directory else { return }
+            _ = ground.folder.clean(try ground.folder.directory(path), at: path)
             // One that has other entries by now stays.
             do { try writer.mover.setAside(path) } catch  where error.kind == .exists {}
-        case .setAside(_, let aside, let wasOpen): try bringBack(path, from: aside, wasOpen: wasOpen)
+        case .setAside(_, let aside, let wasOpen):
+            if let database = Self.database(of: path) {
+                guard hasReachedLogs else { return logs.append(step) }
+                guard !staying.contains(database), try present(database).map(isLater) != true else {
+                    throw TreeError(.changed, "belongs to an earlier state of its database, and stays aside")
+                }
+            }
+            try bringBack(path, from: aside, wasOpen: wasOpen)
         case .removedFolder(_, let attributes):
             guard try writer.makeDirectory(path, isReset: false) == .made else { return }
             _ = try writer.finishDirectory(path, attributes.value)
@@ -70,6 +86,30 @@ struct RestoreUndo {
                 throw TreeError(.denied, note)
             }
         }
+    }
+
+    private static let logEndings = ["-wal", "-journal", "-shm"].map { Array($0.utf8) }
+
+    private static func database(of log: TreePath) -> TreePath? {
+        logEndings.first { log.name.count > $0.count && log.name.reversed().starts(with: $0.reversed()) }
+            .flatMap { log.parent.appending(Array(log.name.dropLast($0.count))) }
+    }
+
+    private func isLater(_ status: FileStatus) -> Bool {
+        status.modifiedSeconds > record.startedAt / 1000
+            || status.modifiedSeconds == record.startedAt / 1000
+                && status.modifiedNanoseconds / 1_000_000 > record.startedAt % 1000
+    }
+
+    /// A database's newest changes may be in its log alone.
+    private func hasLaterLog(_ path: TreePath) throws(TreeError) -> Bool {
+        for ending in Self.logEndings.prefix(2) {
+            guard let log = path.parent.appending(Array(path.name) + ending), let status = try? present(log) else {
+                continue
+            }
+            if status.size > 0, isLater(status) { return true }
+        }
+        return false
     }
 
     private func present(_ path: TreePath) throws(TreeError) -> FileStatus? {

@@ -44,6 +44,14 @@ package final class FileRestoreTree: RestoreTree {
         try? directory.openDirectory(name).setPermissions(unfinished)
     }
 
+    /// Root also finishes what the restore helper has left to it.
+    static func isUnfinished(folder status: FileStatus) -> Bool {
+        let isMarked = status.permissions == unfinished
+        guard status.user != geteuid() else { return isMarked }
+        guard ProcessUser.isRoot || ProcessUser.hasRightsOfRoot else { return false }
+        return status.user == SystemAccounts.standIn || isMarked && status.user == RestoreFence.nobody
+    }
+
     /// Uses the directory that is there, or makes one of what is there.
     private static func enter(
         _ name: [UInt8], in directory: FileDescriptor, overwrite: Bool, isReset: Bool
@@ -51,7 +59,7 @@ package final class FileRestoreTree: RestoreTree {
         do throws(Errno) {
             let status = try directory.status(of: name)
             if status.kind == .directory {
-                if status.permissions == unfinished, status.user == geteuid() { return .unfinished }
+                if isUnfinished(folder: status) { return .unfinished }
                 // Its final mode is set when it is finished; until then things are to be made in it.
                 if isReset, status.permissions & 0o700 != 0o700, status.user == geteuid() {
                     try directory.openDirectory(name).setPermissions(status.permissions | 0o700)

@@ -319,7 +319,8 @@ extension RestoreFolder {
     /// alone makes nobody's file a restore's. Links have no mode, and their names for a moment only.
     static let unfinishedFile = RestoreLeftover.unfinishedMode
     private func isUnfinished(_ status: FileStatus) -> Bool {
-        guard status.user == geteuid() else { return false }
+        // The restore helper's files are root's.
+        guard status.user == geteuid() || status.user == 0 && ProcessUser.hasRightsOfRoot else { return false }
         return status.kind == .file ? status.permissions == Self.unfinishedFile : true
     }
 

@@ -8,7 +8,6 @@ package enum HelperService {
     private static let option = "--helper-service"
     /// It is outside /etc/quloud, which the node may change.
     static let foldersFile = "/etc/quloud-helper.conf"
-    private static let nobody: UInt32 = 65534
 
     /// `--helper-service USER` serves that user's connection on standard input. `--helper-service --listen FOLDER...`
     /// serves all who can open root's socket, and also allows those folders.
@@ -50,7 +49,7 @@ package enum HelperService {
             guard name == nil || accounts.users.contains(where: { $0.name == name && $0.number == user }) else {
                 throw TreeError(.denied, "the restore helper serves only the node's user")
             }
-            let standIn = accounts.users.first { $0.name == "quloud-restore" }?.number ?? nobody
+            let standIn = accounts.users.first { $0.name == RestoreFence.standInName }?.number ?? RestoreFence.nobody
             var fence = RestoreFence(folders: try folders() + more, caller: user, standIn: standIn)
             fence.callerGroups = [group] + accounts.groups(of: user)
             fence.homes = accounts.users.map { RawText($0.home) }.filter { $0.bytes.count > 1 }

@@ -10,6 +10,9 @@ package struct RestoreFence: Codable, Sendable, Equatable {
     /// Owns the new folders that were root's.
     package var standIn: UInt32
 
+    package static let standInName = "quloud-restore"
+    /// Where there is no such user.
+    package static let nobody: UInt32 = 65534
     package static let usualFolders: [RawText] = ["/srv", "/mnt", "/media", "/volume*", "/home"]
 
     package init(folders: [RawText], caller: UInt32, standIn: UInt32) {
