@@ -113,6 +113,7 @@ import Testing
             "backup.name": "'renamed'", "backup.paths": "['\(folder)/documents/many']", "backup.schedule": "'yearly'",
             "backup.excludes": "['*.tmp']", "backup.exclude_file": "'\(folder)/excludes'", "backup.tags": "['a']",
             "backup.vault": "'other'", "backup.pieces": "'2 of 3'", "backup.before": "'true'", "backup.after": "'true'",
+            "backup.dumps": "['postgresql://ada@127.0.0.1:9/shop']", "backup.read_from": "['\(folder)/documents']",
             "backup.keep.tags": "['a']", "notify.name": "'renamed'", "notify.on": "['loss']",
             "notify.command": "'true'",
         ]
@@ -133,6 +134,10 @@ import Testing
             ["search.runtime": "'\(folder)'", "search.model_file": secret, "search.embedding_model_file": secret],
             ["search.endpoint": nowhere, "search.endpoint_model": "'a'", "search.endpoint_embedding_model": "'b'"],
             noCommand.merging(["notify.mail": "'ada@example.org'"]) { $1 },
+            noCommand.merging([
+                "notify.mail": "'ada@example.org'", "notify.smtp": "'smtp://127.0.0.1:9'", "notify.smtp_user": "'ada'",
+                "notify.mail_from": "'nas@example.org'", "notify.secret_file": secret,
+            ]) { $1 },
             noCommand.merging(["notify.webhook": nowhere, "notify.secret_file": secret]) { $1 },
             noCommand.merging(["notify.ntfy": "'http://127.0.0.1:9/topic'"]) { $1 },
             noCommand.merging(["notify.gotify": nowhere, "notify.secret_file": secret]) { $1 },

@@ -13,6 +13,9 @@ import ssl, threading
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 class Inbox:
+    async def handle_RCPT(self, server, session, envelope, address, options):
+        envelope.rcpt_tos.append(address)
+        return "550 unknown" if address.startswith("gone") else "250 OK"
     async def handle_DATA(self, server, session, envelope):
         with open("/tmp/inbox", "ab") as inbox:
             inbox.write(envelope.content)

@@ -34,6 +34,9 @@ def story(internet):
             reports.append(back_up(f"{POOL}/{day}/docs --as /srv/docs"))
         expect_unread(reports[1], 2)
         expect({tuple(one["roots"]) for one in nas.json("quloud snapshots")} == {("/srv/docs",)}, "both have one name")
+        nas.sudo(f"quloud sets add dated {POOL}/data/docs --schedule manual -o read_from={POOL}/tuesday/docs")
+        nas.sudo(f"quloud sets edit dated --remove-path {POOL}/data/docs --add-path /srv", 2).says("without its read_from")
+        nas.sudo("quloud sets remove dated")
 
     def a_set_is_read_from_a_snapshot_that_the_helper_makes():
         nas.sudo(f"quloud sets add frozen {POOL}/data/docs --schedule manual -o btrfs_snapshot=true")
@@ -85,6 +88,12 @@ def story(internet):
     def mariadb_is_dumped_under_load():
         server = servers.MariaDB(nas)
         server.ask("shop", "GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.* TO backup@'127.0.0.1' IDENTIFIED BY 'se:cr\\\\et\"'")
+        for number, rights in enumerate(["TRIGGER ON shop.*", "EVENT ON *.*"]):
+            login = f"narrow{number}@'127.0.0.1'"
+            server.ask("shop", f"CREATE USER {login}; GRANT SELECT, SHOW VIEW, {rights} TO {login}")
+            nas.sudo(f"quloud sets add narrow --dump mariadb://narrow{number}@127.0.0.1/shop --schedule manual")
+            nas.sudo("quloud backup narrow", (1, 3)).says("would lack triggers or stored routines")
+            nas.sudo("quloud sets remove narrow")
         dumps_are_consistent(server, "mariadb://backup@127.0.0.1/shop")
 
     def mail_goes_out_only_over_tls():
@@ -103,18 +112,23 @@ def story(internet):
                 outcome.says(complaint)
             expect(("To: ada@example.org" in inbox.read_text()) != bool(complaint), f"{server}: {inbox.read_text()}")
             nas.sudo("quloud notify remove mail")
+        nas.sudo("quloud notify add mail gone@example.org,ada@example.org --smtp smtps://localhost --smtp-user ada"
+                 " --secret-file /etc/quloud/right")
+        nas.sudo("quloud notify test", (1, 3)).says("message to gone@example.org")
+        expect("ada@example.org" in inbox.read_text(), "one unknown address does not silence the other")
+        nas.sudo("quloud notify remove mail")
         expect("p4ss" not in nas.log.read_text(), "the password is in no log")
 
     def extra_files_are_moved_aside_and_come_back():
-        shell("mkdir -p /srv/site/a; cd /srv/site; echo 1 >a/page; echo 2 >index; echo 3 >old.LOG; chown -R ada: .")
+        shell("mkdir -p /srv/site/a; cd /srv/site; echo 1 >a/page; echo 2 >index; echo 3 >old.LOG; chown -R ada: a")
         nas.sudo("quloud sets add site /srv/site --schedule manual --exclude '*.log' -o exclude_ignore_case=true")
         expect(back_up("site")["files"] == 2, "the case of an exclude is ignored")
-        shell("cd /srv/site; mkdir new; echo 4 >new/file; echo 5 >a/extra; echo 6 >index; echo 7 >/srv/neighbour")
+        shell("cd /srv/site; mkdir new; echo 4 >new/file; echo 5 >a/extra; rm index; mkdir index; echo 6 >index/in; echo 7 >/srv/neighbour")
 
         def files():
             return shell("cd /srv/site; grep -r . . | sort").split()
         before, line = files(), "quloud restore site@latest --to / --overwrite --delete"
-        nas.sudo(f"{line} --dry-run").says(r"(?s)a/extra.*would delete +3 files")
+        nas.sudo(f"{line} --dry-run").says(r"(?s)a/extra.*would replace +1 file.*would delete +4 files")
         expect(files() == before, "a dry run changes nothing")
         undo = nas.sudo(line).says(r"`(quloud restores undo \w+)`")[1]
         expect(files() == ["./a/page:1", "./index:2", "./old.LOG:3"] and nas.path("/srv/neighbour").exists(),
@@ -125,12 +139,36 @@ def story(internet):
             nas.sudo(f"quloud restores discard {restore['id']}")
         expect(not nas.path("/srv/.quloud-aside").exists(), "what was kept can be deleted at once")
 
+    def root_finishes_what_the_helper_has_left():
+        shell("cd /srv/site; rm a/page; chown quloud-restore . a; chmod 5700 a; install -m 1600 /dev/null a/.quloud-part-other")
+        nas.sudo("quloud restore site@latest --to /", (0, 3))
+        found = shell("cd /srv/site; stat -c %U:%a . a; ls -A a").split()
+        expect(found == ["root:755", "ada:755", "extra", "page"], f"the folders have their owners: {found}")
+
+    def nothing_is_deleted_for_a_snapshot_that_cannot_tell():
+        shell("mkdir -p /srv/some/raw /srv/unmounted; echo 1 >/srv/some/file")
+        excluding, empty = back_up("/srv/some --exclude raw/"), back_up("/srv/unmounted --as /srv/some/raw", 3)
+        shell("echo 2 >/srv/some/raw/new")
+        for snapshot, reason in (excluding, "excluded"), (empty, "has nothing in /srv/some/raw"):
+            nas.sudo(f"quloud restore {snapshot['snapshot']} --to / --delete", 2).says(reason)
+        nas.sudo(f"quloud restore {excluding['snapshot']} --to / --delete --exclude raw/")
+        expect(nas.path("/srv/some/raw/new").exists(), "what was excluded stays")
+        nas.sudo(f"quloud forget {empty['snapshot']}")
+
     def a_file_is_removed_from_the_history():
         for name in "secret", "letter":
             nas.write(f"/srv/papers/{name}", os.urandom(500).hex())
         first = back_up("/srv/papers")["snapshot"]
-        nas.write("/srv/papers/later", "later")
+        for name in "film [1]", "film 1", "srv/papers/film 1":
+            nas.write(f"/srv/papers/{name}", name)
         second = back_up("/srv/papers")["snapshot"]
+        for name, other in ("a", "z"), ("z", "a"):
+            shell(f"mkdir /srv/{name}; echo 1 >/srv/{name}/{name}; ln /srv/{name}/{name} /srv/{name}/{other}")
+            back_up(f"/srv/{name}")
+            nas.sudo(f"quloud rewrite --exclude /srv/{name}/{name}").says("under the name of a hard link")
+        nas.sudo("quloud rewrite --exclude /srv/quloud-dumps").says("shop.sql")
+        for path in "/srv/papers/film [1]", "/srv/papers/film 1":
+            expect(nas.json(f"quloud rewrite --exclude '{path}'")[0]["paths"] == [path], f"{path} matches only itself")
         nas.sudo(f"quloud snapshots pin {first}")
         nas.sudo("quloud rewrite --exclude /srv/papers/secret").says("--yes")
         nas.sudo(f"quloud dump {second} /srv/papers/secret")
@@ -153,4 +191,6 @@ def story(internet):
     yield mariadb_is_dumped_under_load
     yield mail_goes_out_only_over_tls
     yield extra_files_are_moved_aside_and_come_back
+    yield root_finishes_what_the_helper_has_left
+    yield nothing_is_deleted_for_a_snapshot_that_cannot_tell
     yield a_file_is_removed_from_the_history

@@ -200,6 +200,7 @@ class Days:
         self._picture("root")
         self._as_root(self.user.text("dialog .copyable code"))
         expect(self.nas.path("/etc/samba/it's here.conf").read_text() == "saved", "the command works as printed")
+        expect([path.read_text() for path in self.nas.path("/etc").rglob(".quloud-aside/**/*.conf")] == ["broken"], "and keeps the old file")
         self._press("Cancel", "Cancel")
 
     def the_staging_folder_is_emptied(self):
@@ -244,7 +245,7 @@ class Days:
         self.user.sees_no("shops")
 
     def a_network_is_left_for_a_friends(self):
-        self.friend = self._install("friend", (Disk(self.internet, "first"), "/mnt/first"), (Disk(self.internet, "second"), "/mnt/second"))
+        self.friend = self._install("friend", *((Disk(self.internet, name, megabytes=2000), f"/mnt/{name}") for name in ("first", "second")))
         self._press("Start a new network", "/mnt/first")
         self.user.type("Space for your friends' backups", "300 MB")
         self.user.press("Start")
@@ -283,6 +284,12 @@ class Days:
         expect(packs("second") and not packs("first"), "the packs have moved")
         self._visit(self.nas, "Audit now")
         self.user.sees("Audit Done ")
+
+    def a_disk_that_root_owns_becomes_a_store(self):
+        self._visit(self.friend, "Settings", "Add a disk", "/mnt/first", "Add")
+        self.user.sees(r"Your store usb\s+/mnt/first")
+        self.friend.namespaces.shell("test -O /mnt/first; test $(stat -c %U /mnt/first/quloud-store/key) = quloud")
+        self._visit(self.nas)
 
     def a_share_is_opened(self):
         self.user.press("Restore")

@@ -57,7 +57,9 @@ import Testing
             return Set(output.split(separator: "\n").map(String.init))
         }
         #expect(
-            try await offered(["quloud", "re"]) == ["recover", "restore", "requests", "releases", "resume", "reload"])
+            try await offered(["quloud", "re"]) == [
+                "recover", "restore", "restores", "rewrite", "requests", "releases", "resume", "reload",
+            ])
         #expect(try await offered(["quloud", "node", "dr"]) == ["drain"])
         #expect(try await offered(["quloud", "--config", "/x", "backup", "--exc"]) == ["--exclude", "--exclude-file"])
         #expect(try await offered(["quloud", "sets", "e"]) == ["edit"])

@@ -53,6 +53,20 @@ package struct ConfigurationEdit: Sendable {
         try resolve(editor.bytes, paths)
     }
 
+    /// Places belong to paths by position, so one list must not change without the other.
+    private func requireSamePlaces(_ paths: ConfigurationPaths) throws {
+        let old = (try? before(paths).backups) ?? []
+        for set in try after(paths).backups where !set.readFrom.isEmpty {
+            guard old.contains(where: { $0.name == set.name && $0.readFrom == set.readFrom && $0.paths != set.paths })
+            else { continue }
+            throw Failure(
+                .usage, "the paths of \(set.name) cannot change without its read_from, which has a place for each",
+                hint:
+                    "give all places again with `quloud sets edit` and -o read_from=PLACE, or edit both lists in the file"
+            )
+        }
+    }
+
     /// Identifies the contents that the file had.
     package var revision: String { SHA256.hash(original).hex }
 
@@ -118,6 +132,7 @@ package struct ConfigurationEdit: Sendable {
     /// - Throws: what would be wrong with it; nothing is written then.
     @discardableResult
     package func save(_ paths: ConfigurationPaths) throws -> Configuration {
+        try requireSamePlaces(paths)
         let configuration = try resolve(editor.bytes, paths)
         defer { withExtendedLifetime(lock) {} }
         // Text editors ignore the lock.

@@ -5,11 +5,13 @@ import QuloudFiles
 import QuloudHTTP
 import QuloudServices
 import QuloudSystem
+import Synchronization
 
 /// Sends each message through a mail server.
 struct SMTPChannel: MessageChannel {
     private let notify: Configuration.Notify
     private let client = MailClient()
+    private let delivered = Deliveries()
 
     init(_ notify: Configuration.Notify) { self.notify = notify }
 
@@ -32,7 +34,18 @@ struct SMTPChannel: MessageChannel {
             recipients: recipients, message: text.utf8.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] })
         if !notify.smtpUser.isEmpty { mail.login = (notify.smtpUser, try password()) }
         mail.requiresTLS = mail.login != nil || server?.isLoopback != true
-        do throws(MailError) { try await client.send(mail) } catch { throw Self.failure(error) }
+        // One by one, so that an address that no longer exists silences nobody else.
+        var refusal: Failure?
+        for recipient in recipients where !delivered.contains(message.id, for: recipient) {
+            mail.recipients = [recipient]
+            do throws(MailError) { try await client.send(mail) } catch {
+                guard case .rejected = error.cause else { throw Self.failure(error, for: recipient) }
+                refusal = Self.failure(error, for: recipient)
+                continue
+            }
+            delivered.add(message.id, for: recipient)
+        }
+        if let refusal { throw refusal }
     }
 
     private static func addresses(in text: String) -> [String] {
@@ -52,7 +65,7 @@ struct SMTPChannel: MessageChannel {
         return String(decoding: buffer.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
     }
 
-    private static func failure(_ error: MailError) -> Failure {
+    private static func failure(_ error: MailError, for recipient: String) -> Failure {
         let (what, hint) =
             switch error.cause {
             case .connection:
@@ -65,8 +78,21 @@ struct SMTPChannel: MessageChannel {
                     "the mail server refused the login",
                     "check the user and the password; some providers need an app password"
                 )
-            case .rejected: ("the mail server rejected the message", "check the sender, the recipients and the login")
+            case .rejected:
+                (
+                    "the mail server rejected the message to \(recipient)",
+                    "check the sender, the recipients and the login"
+                )
             }
         return Failure(.failed, "\(what): \(error.text.plain(sizeMax: 200))", hint: hint)
     }
+}
+
+/// Who has recently got which message, so that another attempt goes only to the others.
+private final class Deliveries: Sendable {
+    private let recent = Mutex<[[String]]>([])
+
+    func contains(_ id: String, for recipient: String) -> Bool { recent.withLock { $0.contains([id, recipient]) } }
+
+    func add(_ id: String, for recipient: String) { recent.withLock { $0 = $0.suffix(999) + [[id, recipient]] } }
 }

@@ -17,7 +17,8 @@ struct ReportFields {
 
     init(root: String) throws {
         for folder in [
-            "Storage/Services", "Storage/Runtime", "Storage/Membership", "Extensions", "App/Presentation",
+            "Storage/Core/Ports", "Storage/Services", "Storage/Runtime", "Storage/Membership", "Extensions",
+            "App/Presentation",
             "App/Configuration", "App/Daemon",
         ] {
             let sources = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources/\(folder)")

@@ -101,6 +101,7 @@ import Testing
         let texts = [
             "sample", "127.0.0.1:4321", "https://example.org/x", "ada@example.org", "daily 02:30", "2 of 3", "14d",
             "08:00-18:00", "/srv/x", "loss", "http://127.0.0.1:11434", "s3://backups/quloud", "23:30",
+            "postgresql://a@/b", "smtp://mail.example",
             String(repeating: "ab", count: 32),
         ]
         let candidates: [ConfigurationValue] =

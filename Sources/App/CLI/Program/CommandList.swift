@@ -10,10 +10,11 @@ extension CommandDefinition {
 
     static let groups: [(title: String, commands: [CommandDefinition])] = [
         (
-            "Browse",
+            "History",
             [
                 ListCommand.definition, FindCommand.definition, DiffCommand.definition, DumpCommand.definition,
                 MountCommand.definition, StatisticsCommand.definition, PageCommand.definition,
+                RestoresCommand.definition, RewriteCommand.definition,
             ]
         ),
         (
@@ -21,8 +22,7 @@ extension CommandDefinition {
             [
                 AuditCommand.definition, HealCommand.definition, DrillCommand.definition, ForgetCommand.definition,
                 PruneCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, KeyCommand.definition,
-                PlanCommand.definition, OperationsCommand.definition, RewriteCommand.definition,
-                RestoresCommand.definition,
+                PlanCommand.definition, OperationsCommand.definition,
             ]
         ),
         (

@@ -27,7 +27,7 @@ struct BlobMove: Sendable {
     }
 
     /// Copies what is there now. An earlier attempt with the same target is resumed.
-    /// - Parameter needed: the bytes that the store takes.
+    /// - Parameter needed: the bytes that the store takes, and those that the holder keeps free.
     func copy(from source: String, to target: String, needed: Int64, progress: @escaping @Sendable (Int64) -> Void)
         async throws
     {
@@ -43,7 +43,7 @@ struct BlobMove: Sendable {
                 guard free > needed else {
                     throw Failure(
                         .failed,
-                        "your friends' data takes \(Wording.bytes(needed)), but that disk has \(Wording.bytes(free)) free",
+                        "your friends' data and the space that is always kept free take \(Wording.bytes(needed)), but that disk has \(Wording.bytes(free)) free",
                         hint: "choose a larger disk")
                 }
                 try file.write(note)

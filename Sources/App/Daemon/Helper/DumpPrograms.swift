@@ -63,9 +63,10 @@ package struct DumpPrograms: DumpRunner {
             }
             let password = (given ?? String(decoding: saved, as: UTF8.self)).filter { !$0.isNewline }
             let (arguments, secret) = Self.call(for: source, password: password, withData: withData)
-            let environment = ["PGPASSFILE=\(StreamingRun.secretPath)", "PGCONNECT_TIMEOUT=20", "HOME=/nonexistent"]
-            run = try await StreamingRun(
-                program, arguments, environment: environment, secret: Array(secret.utf8), readable: Self.readable)
+            if source.server == .mariadb {
+                try await Self.requireGrants(login: arguments.prefix { $0 != "--single-transaction" }, secret: secret)
+            }
+            run = try await Self.launch(program, arguments, secret: secret)
         } catch {
             throw TreeError(.failed, "cannot start \(name): \(Failure(explaining: error).message)")
         }
@@ -77,13 +78,39 @@ package struct DumpPrograms: DumpRunner {
             guard bytes.count < count else { return bytes }
             let (exit, errors) = await run.wait()
             guard exit == .code(0) else {
-                let said = errors.split(whereSeparator: \.isNewline).suffix(2).joined(separator: " ")
+                let said = errors.replacing("\t", with: "").split(whereSeparator: \.isNewline).suffix(2).joined(
+                    separator: " ")
                 throw TreeError(
                     .failed,
                     said.isEmpty ? "\(name) stopped delivering data, or was killed" : "the dump failed: \(said)")
             }
             return bytes
         }
+    }
+
+    private static func launch(_ program: String, _ arguments: [String], secret: String) async throws -> StreamingRun {
+        let environment = ["PGPASSFILE=\(StreamingRun.secretPath)", "PGCONNECT_TIMEOUT=20", "HOME=/nonexistent"]
+        return try await StreamingRun(
+            program, arguments, environment: environment, secret: Array(secret.utf8), readable: readable)
+    }
+
+    /// mariadb-dump leaves out the triggers and routines that a login may not see, and reports success.
+    private static func requireGrants(login: ArraySlice<String>, secret: String) async throws {
+        let run = try await launch("/usr/bin/mariadb", login + ["--batch", "--execute=SHOW GRANTS"], secret: secret)
+        let lines = String(decoding: try await run.read(1 << 20, patience: .seconds(30)), as: UTF8.self).split(
+            separator: "\n")
+        // The dump itself says why a login fails.
+        guard await run.wait().0 == .code(0) else { return }
+        func has(_ parts: String...) -> Bool {
+            lines.contains { line in parts.allSatisfy { line.firstRange(of: $0) != nil } }
+        }
+        if has("ALL PRIVILEGES") || has("TRIGGER") && (has("SELECT", " ON *.*") || has("SELECT", " ON `mysql`.")) {
+            return
+        }
+        throw Failure(
+            .failed,
+            "the dump would lack triggers or stored routines; grant the login SELECT, SHOW VIEW, TRIGGER and EVENT on *.*"
+        )
     }
 
     /// The newest pg_dump reads every older server. Debian's wrapper would read files that the sandbox hides.

@@ -48,7 +48,8 @@ extension PageAdministration {
         }
         let move = BlobMove(directory)
         // The second pass takes what arrived during the first, so that the holder pauses only briefly.
-        try await move.copy(from: source, to: target, needed: held.storedBytes) { progress($0, held.storedBytes) }
+        let needed = held.storedBytes + Int64(configuration.holder.reserveFree)
+        try await move.copy(from: source, to: target, needed: needed) { progress($0, held.storedBytes) }
         try await move.copy(from: source, to: target, needed: 0) { _ in }
         try await edit { try $0.set(key, to: TOMLText.quote(target)) }
         return target

@@ -7,7 +7,7 @@ import { bytes, count, date } from "./format.js";
 import { choice, input, onlyIf, option, textArea } from "./forms.js";
 import { pickFolder } from "./picker.js";
 import { loadSettings } from "./saving.js";
-import { afterJobs, loadOverview, redraw } from "./state.js";
+import { access, afterJobs, loadOverview, redraw } from "./state.js";
 
 /**
  * A field for a folder, which proposes one on the emptiest disk.
@@ -50,7 +50,7 @@ function changesView(previews) {
     h("ul.list", {}, kinds.map(([label, key]) => changeLine(label, previews.map((one) => one[key])))),
     spaceLines(previews),
     commands.length > 0 && [notice("attention", "The web UI may not restore system files, files that belong to root, or hidden files in a home folder. To restore those too, run this on the node's machine:"), copyable(commands.join("\n"))],
-    quiet("What this page restores can be undone for 14 days. Until then, replaced files are kept on their disk."),
+    quiet("You can undo the restore for 14 days. Until then, replaced files are kept on their disk."),
   ];
 }
 
@@ -74,6 +74,7 @@ export async function restoreSelections(name, selections) {
     onlyIf("where", ["folder"], await folderField(settings, "restored", "The files keep their full paths below it.")),
     choice("If a different file is already there", "existing", [
       ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Replace it", "It is kept aside, so that you can undo this."]]),
+    settings.helperFolders && !access.hasPassword && notice("attention", "A restore needs this page's password. Set one under Settings first."),
     owner && notice("note", `The restore helper is not installed. The node can write only where the user ${owner} may, and the restored files will belong to that user.`),
   ], "Continue", async (answers) => {
     const target = answers.text("where") === "original" ? "/" : answers.exact("target");

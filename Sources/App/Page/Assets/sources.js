@@ -12,7 +12,7 @@ import { icon } from "./icons.js";
  */
 function loginCommands(user) {
   return {
-    postgresql: `sudo -u postgres psql -c 'CREATE ROLE "${user}" LOGIN IN ROLE pg_read_all_data'`,
+    postgresql: `sudo -u postgres psql -c 'CREATE ROLE "${user}" LOGIN BYPASSRLS IN ROLE pg_read_all_data'`,
     mariadb: `sudo mariadb -e "CREATE USER '${user}'@localhost IDENTIFIED VIA unix_socket; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.* TO '${user}'@localhost"`,
   };
 }

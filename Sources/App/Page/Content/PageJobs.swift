@@ -71,7 +71,8 @@ package final class PageJobs: Sendable {
             let (text, shortfall) = try await work { [self] in hear($0, of: number) }
             guard let shortfall else { return Outcome(at: TimeText.current.now, text: text) }
             return Outcome(
-                at: TimeText.current.now, text: "\(text); \(shortfall.message)", hint: shortfall.hint ?? "",
+                at: TimeText.current.now, text: text + (text.contains("\n") ? "\n" : "; ") + shortfall.message,
+                hint: shortfall.hint ?? "",
                 problem: shortfall.kind)
         } catch {
             let failure = Failure(explaining: error)

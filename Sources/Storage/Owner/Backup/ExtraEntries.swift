@@ -9,6 +9,14 @@ package struct ExtraEntries: Sendable {
         package var spared = 0
     }
 
+    package enum Scope: Sendable {
+        case unsaved
+        /// What is in a folder that has the name of a saved file.
+        case inTheWay
+        case both
+    }
+
+    package var scope = Scope.unsaved
     private let snapshot: Snapshot
     private let browser: SnapshotBrowser
     private let tree: any SourceTree
@@ -86,12 +94,12 @@ package struct ExtraEntries: Sendable {
                 own.contains(found)
                 || isFolder && (found.stamp.device != entry.stamp.device || mounts.contains(target.appending(path)))
             if let kind = kinds[found.name] {
-                if kind == .directory, isFolder, !isForeign {
-                    _ = try await visit(path, found, in: root, isSaved: true, &counts, take)
+                if isFolder, !isForeign, kind == .directory || scope != .unsaved && isSelected(path, false) {
+                    _ = try await visit(path, found, in: root, isSaved: kind == .directory, &counts, take)
                 }
                 continue
             }
-            if RestoreLeftover.isAside(found) { continue }
+            if RestoreLeftover.isAside(found) || scope == .inTheWay && isSaved { continue }
             let isAlias =
                 similar.contains(NameFolding.caseless(found.name[...]))
                 ? await isAlias(found, of: saved, in: place) : false

@@ -34,8 +34,8 @@ struct SetsCommand: Command {
             A backup set is a group of folders with a name, a schedule and a retention policy. These commands
             change its [[backup]] section in node.toml, keep the file's comments, and reload the daemon, which
             backs up a new scheduled set right away. Without a --keep option, every snapshot is kept. Removing
-            a set stops its backups and keeps its snapshots. password saves the password for the user and server of a
-            --dump URL, from standard input; empty input removes it.
+            a set stops its backups and keeps its snapshots. password saves the password for the user and
+            server of a --dump URL, from standard input; empty input removes it.
 
             Options:
               --schedule WHEN     for example "daily 2:30am", "sat-sun 09:00", "every 6 hours", a crontab

@@ -40,7 +40,9 @@ struct RewriteCommand: Command {
 
     func run(_ session: Session) async throws {
         let report = try await session.perform(
-            RewriteRequest(excludes: excludes.map(session.expanded), isDry: !isConfirmed))
+            RewriteRequest(
+                excludes: excludes.map { $0.text.hasPrefix("./") ? session.absolute($0) : session.expanded($0) },
+                isDry: !isConfirmed))
         if !isConfirmed { return session.output.result(report, text: report.text(.current)) }
         try session.conclude(report, text: report.text(.current), report.shortfall)
     }

@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
+import QuloudSystem
 
 /// `quloud restore`: a snapshot, or a part of it, into a folder.
 struct RestoreCommand: Command {
@@ -16,6 +17,7 @@ struct RestoreCommand: Command {
     var excludes: [RawText] = []
     var isDry = false
     var deletes = false
+    var isUndoable = false
     var mapsOwners = false
     /// One more disk or bucket to read from.
     var place: String?
@@ -27,7 +29,7 @@ struct RestoreCommand: Command {
             Option("to", letter: "t", value: "DIR", isRaw: true, alias: "target"), Option("overwrite"), Option("all"),
             Option("include", letter: "i", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
-            Option("dry-run", letter: "n"), Option("delete"), Option("owners", value: "HOW"),
+            Option("dry-run", letter: "n"), Option("delete"), Option("undoable"), Option("owners", value: "HOW"),
             Option("from", value: "PLACE"),
         ] + StoreOptions.source,
         help: """
@@ -51,6 +53,7 @@ struct RestoreCommand: Command {
                                   restore the mode, owner and times of existing files and folders
               --delete            also remove what the snapshot does not have, except excluded paths and
                                   other mounts. Removed and replaced files are kept; see `quloud restores`
+              --undoable          keep replaced files in the same way, without deleting any
               --include PATTERN, -i   restore only matching files and folders; may be repeated. A pattern
                                   that starts with "/" matches full paths, and any other one at every depth
               --exclude PATTERN, -e   skip matching files and folders; may be repeated
@@ -84,7 +87,8 @@ struct RestoreCommand: Command {
             }
             return RestoreCommand(
                 snapshot: .latest, to: try arguments.required("to", called: "DIR"),
-                overwrite: arguments.flag("overwrite"), isAll: true, mapsOwners: owners == "names", place: place,
+                overwrite: arguments.flag("overwrite"), isAll: true, isUndoable: arguments.flag("undoable"),
+                mapsOwners: owners == "names", place: place,
                 storeOptions: storeOptions)
         }
         let snapshot = SnapshotSelector(try arguments.next("SNAPSHOT"))
@@ -93,6 +97,7 @@ struct RestoreCommand: Command {
             snapshot: snapshot, paths: paths, to: try arguments.required("to", called: "DIR"),
             overwrite: arguments.flag("overwrite"), includes: arguments.values("include"),
             excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), deletes: arguments.flag("delete"),
+            isUndoable: arguments.flag("undoable"),
             mapsOwners: owners == "names",
             place: place, storeOptions: storeOptions)
     }
@@ -110,7 +115,7 @@ extension RestoreCommand {
         request.mapsOwners = mapsOwners
         let selection = RestoreSelection(
             request, includes: includes.map(session.expanded), excludes: excludes.map(session.expanded))
-        if deletes { return try await mirror(selection, session) }
+        if deletes || isUndoable && !isDry { return try await mirror(selection, session) }
         if isDry { return try await preview(selection, session) }
         let report =
             if includes.isEmpty, excludes.isEmpty {
@@ -135,13 +140,14 @@ extension RestoreCommand {
     }
 
     private func mirror(_ selection: RestoreSelection, _ session: Session) async throws {
-        let (request, output) = (UndoableRestoreRequest(selection, deletes: true), session.output)
+        let (request, output) = (UndoableRestoreRequest(selection, deletes: deletes), session.output)
         guard isDry else {
             let report = try await perform(request, session)
             return try session.conclude(
                 report, text: report.text(.current) + report.deletion(.current), report.shortfall)
         }
-        let report = try await session.list(RestoreChangesRequest(request)) { entries in
+        let report = try await session.list(RestoreChangesRequest(request, isByRoot: ProcessUser.hasRightsOfRoot)) {
+            entries in
             for entry in entries { output.result(entry, text: "would delete \(SafeText.line(entry.path.text))") }
         }
         output.result(report, text: report.text)

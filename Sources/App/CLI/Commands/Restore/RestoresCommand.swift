@@ -17,7 +17,7 @@ struct RestoresCommand: Command {
                    quloud restores undo ID
                    quloud restores discard ID
 
-            The web UI and `quloud restore --delete` move the files that they replace or delete into a folder
+            The web UI, and `quloud restore` with --delete or --undoable, move what they replace into a folder
             .quloud-aside on the same disk, where they stay for \(UndoableRestore.keptDays) days. undo puts them back, and moves the
             restored files aside in turn; it leaves files that have changed since, and then exits with 3.
             discard deletes the replaced files now, to free their space.
@@ -51,7 +51,11 @@ struct RestoresCommand: Command {
         case .list where all.isEmpty: session.output.note("no restore can be undone")
         case .list: session.output.list(all, text: all.table(.current))
         case .undo(let id):
-            let report = try await helper.undo(try chosen(id).id)
+            let restore = try chosen(id)
+            guard !restore.isUndone else {
+                throw Failure(.usage, "that restore has already been undone", hint: "to repeat it, undo its undo")
+            }
+            let report = try await helper.undo(restore.id)
             try session.conclude(report, text: report.text, report.shortfall)
         case .discard(let id):
             let restore = try chosen(id)

@@ -18,10 +18,10 @@ extension RewriteReport {
             return (lines + ["nothing was changed; add --yes to rewrite, which cannot be undone"]).joined(
                 separator: "\n")
         }
-        lines.append("forgotten snapshots keep the files until `quloud prune`, which also releases their bytes")
         lines.append(
-            "after that, the deletion lock keeps the bytes until \(time.date(lockedUntil)), and holders' trash for some days more"
+            "`quloud prune` releases their bytes, but the deletion lock keeps those until \(time.date(lockedUntil)), and holders' trash for some days more"
         )
+        lines.append("until then, `quloud undelete` can bring back a forgotten snapshot that has the files")
         lines.append("delete or exclude the files too, or the next backup saves them again")
         return lines.joined(separator: "\n")
     }

@@ -58,15 +58,15 @@ extension RestoreChangesReport {
 }
 
 extension RestoreReport {
-    /// Of `quloud restore --delete`.
+    /// Of `quloud restore --delete` and `--undoable`.
     package func deletion(_ time: TimeText) -> String {
-        guard let deleted else { return "" }
-        let stay =
-            spared.flatMap { $0 > 0 ? "; spared \(HumanText.number($0)) that the backup may have left out" : nil } ?? ""
         let undo =
             undoable.map {
                 "\nuntil \(time.date($0.keptUntil)), `quloud restores undo \($0.id.prefix(8))` takes this back"
             } ?? ""
+        guard let deleted else { return undo }
+        let stay =
+            spared.flatMap { $0 > 0 ? "; spared \(HumanText.number($0)) that the backup may have left out" : nil } ?? ""
         return
             "\nmoved \(HumanText.count(deleted, "extra file or folder", "extra files or folders")) aside\(stay)\(undo)"
     }

@@ -34,6 +34,8 @@ extension SnapshotNotes {
 
     /// The tags that reports show. Holds and path lists have fields of their own.
     package var shownTags: [String] {
-        tags.filter { Hold(tag: $0) == nil && PathListMark(tag: $0) == nil && $0 != Self.rewriteTag }
+        tags.filter {
+            Hold(tag: $0) == nil && PathListMark(tag: $0) == nil && ![Self.rewriteTag, Self.excludesTag].contains($0)
+        }
     }
 }

@@ -2,6 +2,9 @@ extension SnapshotNotes {
     /// Users' tags cannot contain `@`.
     static let rewriteTag = "rewritten@"
 
+    /// On a backup outside a set that had excludes of its own, which nothing else records.
+    package static let excludesTag = "excluding@"
+
     /// `quloud rewrite` has removed entries from it.
     package var isRewritten: Bool { tags.contains(Self.rewriteTag) }
 }

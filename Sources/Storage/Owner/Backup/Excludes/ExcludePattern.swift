@@ -76,6 +76,13 @@ package struct ExcludePattern: Sendable, Equatable {
         return pattern
     }
 
+    /// Without the reading from the named folder, if it has one from the top of the file system.
+    package var onlyAbsolute: ExcludePattern {
+        var pattern = self
+        if !absolute.isEmpty { pattern.anchored = nil }
+        return pattern
+    }
+
     /// Whether it is matched against the last name of a path.
     var isForNames: Bool { name != nil }
     /// A path that it matches is matched by one of these. The first absolute glob is the anchored one.

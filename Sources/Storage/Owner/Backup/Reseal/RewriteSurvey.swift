@@ -7,6 +7,8 @@ package struct RewriteSurvey: Sendable {
         package var removed = RemovedEntries()
         /// Removed files that stay under another name.
         package var renamed: Set<TreePath> = []
+        /// Removed names of files whose first name stays.
+        package var unlinked = 0
         /// It has chunks with bytes of removed files.
         package var hasShared = false
 
@@ -15,6 +17,8 @@ package struct RewriteSurvey: Sendable {
 
     private let context: OwnerContext
     private let rules: ExcludeRules
+    /// They also match the folders above what was backed up.
+    private let absolute: ExcludeRules
     /// A file that stays unchanged keeps its bundle in later snapshots, also after its neighbours have gone.
     private(set) var shared: Set<ChunkID> = []
     package private(set) var findings: [Finding] = []
@@ -23,6 +27,7 @@ package struct RewriteSurvey: Sendable {
 
     package init(_ context: OwnerContext, patterns: [ExcludePattern], in snapshots: [Snapshot]) async throws {
         (self.context, rules) = (context, ExcludeRules(patterns))
+        absolute = ExcludeRules(patterns.filter { $0.absoluteFolder != nil })
         var asked: Set<ChunkID> = []
         for snapshot in snapshots { findings.append(try await scan(snapshot, &asked)) }
         for index in findings.indices { findings[index].hasShared = try await hasShared(findings[index].snapshot) }
@@ -32,7 +37,9 @@ package struct RewriteSurvey: Sendable {
         guard let root = snapshot.roots.map(snapshot.base.appending).first(where: { path.isAt(orBelow: $0) }) else {
             return false
         }
+        let above = Array(root[..<(root.lastIndex(of: UInt8(ascii: "/")) ?? 0)])
         return rules.leavesOut(path, in: root, isDirectory: isDirectory)
+            || !above.isEmpty && absolute.leavesOut(above, in: [], isDirectory: true)
     }
 
     func removes(_ record: ManifestRecord, from snapshot: Snapshot) -> Bool {
@@ -55,6 +62,11 @@ package struct RewriteSurvey: Sendable {
                     removes(snapshot.base.appending(original), from: snapshot)
                 {
                     finding.renamed.insert(original)
+                }
+                if case .hardLink(_, let original) = record, isRemoved,
+                    !removes(snapshot.base.appending(original), from: snapshot)
+                {
+                    finding.unlinked += 1
                 }
                 for segment in record.segments where segment.length < segment.chunk.plainSize {
                     let id = segment.chunk.id

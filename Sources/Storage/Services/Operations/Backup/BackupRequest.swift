@@ -128,7 +128,8 @@ package struct BackupRequest: Operation {
         task.label = label
         task.forcesReading = forcesReading
         task.vault = vault
-        task.notes.tags = tags
+        let hasExcludes = !(excludes + (caselessExcludes ?? [])).isEmpty
+        task.notes.tags = tags + (hasExcludes ? [SnapshotNotes.excludesTag] : [])
         return (task, settings)
     }
 }

@@ -15,11 +15,19 @@ package struct RewriteRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RewriteReport {
         let owner = try node.owner()
-        let patterns = Array(
-            await owner.task(backingUp: [], without: excludes.map(\.bytes)).excludes.suffix(excludes.count))
+        // This cannot be undone, so a path means that path and no other.
+        let sources = excludes.map { Self.literal($0.bytes) }
+        let patterns = await owner.task(backingUp: [], without: sources).excludes.suffix(sources.count).map(
+            \.onlyAbsolute)
         return try await owner.taking(.resealing, OperationEvent.observer(emit)) { _ in
             try await owner.history.watching { try await rewrite(patterns, of: owner) }
         }
+    }
+
+    /// Brackets in an absolute path without wildcards are part of a name.
+    private static func literal(_ pattern: [UInt8]) -> [UInt8] {
+        guard pattern.first == UInt8(ascii: "/"), !pattern.contains(where: "*?\\".utf8.contains) else { return pattern }
+        return pattern.flatMap { $0 == UInt8(ascii: "[") ? [UInt8(ascii: "\\"), $0] : [$0] }
     }
 
     private func rewrite(_ patterns: [ExcludePattern], of owner: OwnerService) async throws -> RewriteReport {
@@ -47,7 +55,7 @@ package struct RewriteRequest: Operation {
             }
             if !isDry { try await rewrite.run(finding, keeping: roots, with: owner.settings(of: snapshot)) }
             report.snapshots.append(snapshot.id.description)
-            report.otherNames = max(report.otherNames, finding.renamed.count)
+            report.otherNames = max(report.otherNames, finding.renamed.count + finding.unlinked)
         }
         let locks = context.stores.all.map { Duration.seconds(2 * $0.store.site.lockSeconds) }
         report.lockedUntil =

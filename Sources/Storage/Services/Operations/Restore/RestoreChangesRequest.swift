@@ -8,14 +8,19 @@ package struct RestoreChangesRequest: Operation {
 
     package var wanted: UndoableRestoreRequest
 
-    package init(_ wanted: UndoableRestoreRequest) { self.wanted = wanted }
+    /// Root would restore, whom the helper's fence does not bind.
+    package var isByRoot: Bool
+
+    package init(_ wanted: UndoableRestoreRequest, isByRoot: Bool = false) {
+        (self.wanted, self.isByRoot) = (wanted, isByRoot)
+    }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreChangesReport {
         let (owner, selection, helper) = (try node.owner(), wanted.selection, try node.requiredHelper())
         let choices = try await selection.restore.choices(of: owner)
         let target = await owner.tree.resolvePresent(selection.restore.target.bytes)
         var tally = ChangeTally(
-            tree: owner.tree, helper: helper, fence: try await helper.fence(), target: target,
+            tree: owner.tree, helper: helper, fence: isByRoot ? nil : try await helper.fence(), target: target,
             overwrites: selection.restore.overwrite)
         for choice in choices {
             try await choice.warn(owner, emit: emit)
@@ -30,7 +35,9 @@ package struct RestoreChangesRequest: Operation {
         if report.refused.count > 0 { report.rootCommand = selection.restore.rootCommand(for: choices) }
         guard wanted.deletes else { return report }
         var listing = EntryListing(emit)
-        let counts = try await selection.extras(of: choices[0], at: target, owner).run(in: choices[0].paths) {
+        var extras = try await selection.extras(of: choices[0], at: target, owner)
+        if selection.restore.overwrite { extras.scope = .both }
+        let counts = try await extras.run(in: choices[0].paths) {
             path, entry in
             report.deleted.add(target.appending(path), entry.kind == .file ? entry.stamp.size : 0)
             try await listing.add(EntryReport(extra: entry, at: target.appending(path)))
@@ -67,6 +74,11 @@ private struct ChangeTally {
         if let found, found.kind == kind, kind != .file || found.stamp.size == entry.size,
             found.attributes.differences(from: attributes, isLink: kind != .file).isEmpty
         {
+            // SQLite's log has the changes that a database's file lacks, and the restore moves it aside.
+            let log = place + Array("-wal".utf8)
+            if overwrites, size > 0, size % 512 == 0, let found = try? await tree.entry(at: log), found.stamp.size > 0 {
+                report.replaced.add(log, found.stamp.size)
+            }
             return report.unchanged.add(place, size)
         }
         guard found == nil || overwrites else { return report.kept.add(place, size) }

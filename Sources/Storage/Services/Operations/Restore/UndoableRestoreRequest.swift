@@ -26,6 +26,12 @@ package struct UndoableRestoreRequest: Operation {
         let plan = UndoablePlan(
             title: request.title(of: choices), target: target, overwrites: request.overwrite, tops: tops)
         return try await node.undoably(plan) { node, tree in
+            var cleared = 0
+            if var blocking = extras, request.overwrite {
+                blocking.scope = .inTheWay
+                cleared = try await blocking.run(in: choices[0].paths) { path, _ in try await tree.setAside(path) }
+                    .extra
+            }
             var fixed = selection
             // A backup that ends meanwhile must not change what is compared.
             if deletes { fixed.restore.snapshot = choices[0].snapshot.id.description }
@@ -36,6 +42,7 @@ package struct UndoableRestoreRequest: Operation {
                     try await FilteredRestoreRequest(fixed).run(in: node, emit: emit)
                 }
             if let extras { try await delete(extras, in: choices[0].paths, from: tree, &report, emit) }
+            if cleared > 0 { report.deleted = (report.deleted ?? 0) + cleared }
             if tree.hasRefused { report.rootCommand = request.rootCommand(for: choices) }
             return report
         }
@@ -49,7 +56,9 @@ package struct UndoableRestoreRequest: Operation {
         guard report.problems == report.kept ?? 0 else {
             return emit(
                 .note(
-                    NoteReport(isWarning: true, text: "nothing was deleted, because not everything could be restored")))
+                    NoteReport(
+                        isWarning: true, text: "extra files were not deleted, because not everything could be restored")
+                ))
         }
         var (deleted, failed) = (0, 0)
         let counts = try await extras.run(in: paths) { path, _ in
@@ -119,7 +128,8 @@ extension RestoreRequest {
         let what =
             all == true
             ? ["--all"] : [String(choices[0].snapshot.id.description.prefix(12))] + paths.map(Wording.argument(bytes:))
-        let options = (overwrite ? ["--overwrite"] : []) + (mapsOwners == true ? ["--owners", "names"] : [])
+        let options =
+            (overwrite ? ["--overwrite", "--undoable"] : []) + (mapsOwners == true ? ["--owners", "names"] : [])
         return (["sudo", "quloud", "restore"] + what + ["--to", Wording.argument(bytes: target.bytes)] + options)
             .joined(separator: " ")
     }
@@ -129,15 +139,28 @@ extension RestoreSelection {
     /// - Throws: `Failure` if the snapshot cannot tell what is extra.
     func extras(of choice: SnapshotChoice, at target: SystemPath, _ owner: OwnerService) async throws -> ExtraEntries {
         let snapshot = choice.snapshot
-        if let doubt = ExtraEntries.doubt(about: snapshot) {
-            throw Failure(
+        let set = owner.sets.all.first { $0.name == snapshot.notes.set }
+        let hasUnknownExcludes =
+            snapshot.notes.tags.contains(SnapshotNotes.excludesTag) || set == nil && !snapshot.notes.set.isEmpty
+        func refusal(_ doubt: String, hint: String = "restore without --delete, or choose another snapshot") -> Failure
+        {
+            Failure(
                 .usage, "--delete cannot tell which files are extra: snapshot \(snapshot.id.short) \(doubt)",
-                hint: "nothing was changed; restore without --delete, or choose another snapshot")
+                hint: "nothing was changed; \(hint)")
+        }
+        if let doubt = ExtraEntries.doubt(about: snapshot) { throw refusal(doubt) }
+        if hasUnknownExcludes, excludes.isEmpty {
+            throw refusal("does not record what its backup excluded", hint: "give the same patterns with --exclude")
+        }
+        // As from a disk that was not mounted.
+        for root in snapshot.roots where choice.paths.isEmpty || choice.paths.contains(where: { $0.contains(root) }) {
+            guard try await owner.browser.entry(at: root, in: snapshot)?.kind == .directory,
+                try await owner.browser.entries(of: root, in: snapshot, isDeep: true, after: nil, limit: 1).isEmpty
+            else { continue }
+            throw refusal("has nothing in \(RawText(bytes: snapshot.base.appending(root)))")
         }
         let task =
-            if let set = owner.sets.all.first(where: { $0.name == snapshot.notes.set }) {
-                try await owner.work(of: set, forcesReading: false, label: "").0
-            } else {
+            if let set { try await owner.work(of: set, forcesReading: false, label: "").0 } else {
                 await owner.task(backingUp: [], without: [])
             }
         let filter = try filter()
