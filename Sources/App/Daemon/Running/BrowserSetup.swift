@@ -48,7 +48,8 @@ final class BrowserSetup: FirstRun {
     func begin(_ request: SetupRequest) async throws {
         var plan = try SetupPlan(request, page: page, hasJoined: mode.awaitsRecovery, environment: mode.environment)
         let wanted = try mode.configuration(plan.overrides)
-        if request.capacity != nil {
+        // The form cannot change what the environment sets.
+        if request.capacity != nil, mode.environment["QULOUD_HOLDER_CAPACITY"] == nil {
             let room = await DataDirectory.files.run {
                 MachineDisks.room(at: request.friendsDisk ?? wanted.directory.blobs(wanted.holder))
             }
