@@ -14,7 +14,7 @@ import confinement
 from engine import ADDRESS, Engine
 from fleet import make_files, same
 from machine import Failed
-from web_client import Browser, eventually, expect, link_in
+from web_client import PASSWORD, Browser, eventually, expect, link_in
 
 NODE, FRIEND = "nas_node_1", "friend"
 RELAXED = "--env=QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM=true", "--env=QULOUD_HOLDER_RESERVE_FREE=1 MiB"
@@ -56,6 +56,17 @@ def pairs(engine):
     expect("/var/lib/quloud and /etc/quloud are not on a volume" in " ".join(said.split()), "no volume is a finding", said)
 
 
+def restores_in_place(engine, browser):
+    file = engine.folder / "files/large"
+    saved = file.read_bytes()
+    file.write_text("edited")
+    does(engine, "! touch /files/large")
+    browser.ask("restores/start", {"snapshot": "documents", "paths": ["/files/large"], "target": "/", "overwrite": True,
+                                   "password": PASSWORD})
+    jobs = eventually("the restore ends", lambda: [job for job in browser.ask("jobs") if job["isDone"]])
+    expect(file.read_bytes() == saved and file.stat().st_uid == 1026, "the helper's container restores in place", jobs)
+
+
 def refuses_mistakes(engine):
     (engine.folder / "share").mkdir()
     (engine.folder / "share/photo").touch()
@@ -85,6 +96,7 @@ def story(image, folder):
         f'      {name}: "{value}"\n' for _, name, value in (option.split("=") for option in RELAXED))))
     make_files(folder / "files")
     (folder / "files/large").chmod(0o600)
+    shutil.chown(folder / "files/large", 1026)
     engine = Engine(folder)
     try:
         engine.does("podman", "load", "--input", image)
@@ -101,6 +113,7 @@ def story(image, folder):
         eventually("an audit passes", lambda: does(engine, "quloud audit"))
         engine.does("podman", "healthcheck", "run", NODE)
         expect("volume" not in does(engine, "quloud status", status=None), "a new container goes on with the volumes")
+        restores_in_place(engine, browser)
         refuses_mistakes(engine)
         recovers(engine, words)
     except Failed as reason:

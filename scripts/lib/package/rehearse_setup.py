@@ -47,12 +47,43 @@ def edits(machine: Machine, browser: Browser) -> None:
     expect(browser.ask("session", {"password": PASSWORD})["key"], "the session and the password survive a restart")
 
 
+def restores_in_place(machine: Machine, browser: Browser) -> None:
+    """From a disk that is mounted after the service has started."""
+    machine.does("mkdir /mnt/usb && mount -t tmpfs -o mode=755 usb /mnt/usb && useradd ada && chown -R ada: /srv/papers")
+    browser.ask("stores/add", {"name": "usb", "store": {"place": "/mnt/usb"}})
+    machine.does("quloud backup papers; echo edited >/srv/papers/lease")
+    request = {"snapshot": "latest", "paths": ["/srv/papers"], "target": "/", "overwrite": True, "password": PASSWORD}
+    job = browser.ask("restores/start", request)["job"]
+    done = eventually("the restore ends", lambda: [one for one in browser.ask("jobs") if one["job"] == job and one["isDone"]])
+    expect(machine.does("runuser -u ada cat /srv/papers/lease") == "lease\n" and not done[0]["hasProblem"],
+           "the helper makes a store's folder, and restores a file for its owner", done)
+    machine.does("systemctl mask --now quloud-helper.socket")
+    expect("helperFolders" not in browser.ask("settings"), "the helper can be turned off")
+    machine.does("systemctl unmask quloud-helper.socket")
+
+
+def explains_a_failed_start(machine: Machine, browser: Browser) -> None:
+    def reason() -> bool:
+        try:
+            browser.ask("overview")
+        except Failed as refusal:
+            return "the node cannot run" in str(refusal)
+        return False
+
+    machine.does(f"echo '[holder' >>{CONFIGURATION} && ! systemctl restart quloud")
+    eventually("the web UI says why the node does not start", reason)
+    machine.does(f"sed -i '$d' {CONFIGURATION} && systemctl start quloud && ! systemctl is-active quloud-notice")
+    expect(eventually("the node answers", lambda: browser.ask("overview")), "the node gets its port back from the notice")
+
+
 def set_up_in_a_browser(machine: Machine, package: Path, _older: Path) -> None:
     said = install(machine, package)
     waits_for_setup(machine, said)
     browser = Browser(machine.network, said)
     browser.creates_a_node()
     edits(machine, browser)
+    restores_in_place(machine, browser)
+    explains_a_failed_start(machine, browser)
 
     machine.does(f"touch {RESTORED}/mine && apt-get purge --yes quloud")
     machine.does(f"test -e {RESTORED}/mine && test -e {DATA}/owner.key && test ! -e /etc/quloud")
