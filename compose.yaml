@@ -47,7 +47,7 @@ services:
     pull_policy: never
     restart: unless-stopped
     init: true
-    network_mode: none
+    networks: [isolated]   # podman-compose 1.0 fails with "network_mode: none"
     volumes:
       - helper-socket:/run/quloud-helper
       - helper:/var/lib/quloud-helper
@@ -58,6 +58,10 @@ services:
     security_opt: ["no-new-privileges:true"]
     healthcheck:
       test: test -S /run/quloud-helper/socket
+networks:
+  default: {}
+  isolated:
+    internal: true
 volumes:
   helper:
   helper-socket:

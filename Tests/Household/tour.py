@@ -142,6 +142,19 @@ class Tour:
         expect(self.json("quloud prune")[0]["chunks"] > 0, "the forgotten snapshot is pruned")
         self.sudo(f"quloud dump {self.first} {PICTURES}/beach.jpg").says("a beach near garden")
 
+    def a_folder_is_mirrored_and_a_file_leaves_the_history(self):
+        for name in "plan", "secret":
+            self.garden.write(f"/srv/site/{name}", name)
+        snapshot = self.json("quloud backup /srv/site")[0]["snapshot"]
+        self.garden.write("/srv/site/extra", "extra")
+        self.sudo(f"quloud restore {snapshot} --to / --delete").says("moved 1 extra file")
+        self.sudo(f"quloud restores undo {self.json('quloud restores')[0]['id']}").says("put back 1 file")
+        self.sudo(f"quloud restores discard {self.json('quloud restores')[0]['id']}")
+        self.sudo("quloud rewrite --exclude /srv/site/secret --yes").says("rewrote 1 snapshot")
+        self.sudo(f"quloud dump {snapshot} /srv/site/plan").says("plan")
+        self.sudo(f"quloud forget {snapshot}")
+        self.garden.sudo("quloud sets password postgresql://ada@localhost/shop", given="secret\n").says("saved the password")
+
     def an_emptied_folder_is_reported_until_it_is_accepted(self):
         self.garden.write("~/downloads/manual", "how to prune roses\n")
         self.sudo("quloud backup ~/downloads")

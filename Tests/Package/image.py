@@ -16,7 +16,7 @@ from fleet import make_files, same
 from machine import Failed
 from web_client import PASSWORD, Browser, eventually, expect, link_in
 
-NODE, FRIEND = "nas_node_1", "friend"
+NODE, HELPER, FRIEND = "nas_node_1", "nas_restore-helper_1", "friend"
 RELAXED = "--env=QULOUD_HOLDER_ALLOW_UNSAFE_FILESYSTEM=true", "--env=QULOUD_HOLDER_RESERVE_FREE=1 MiB"
 
 
@@ -65,6 +65,7 @@ def restores_in_place(engine, browser):
                                    "password": PASSWORD})
     jobs = eventually("the restore ends", lambda: [job for job in browser.ask("jobs") if job["isDone"]])
     expect(file.read_bytes() == saved and file.stat().st_uid == 1026, "the helper's container restores in place", jobs)
+    shutil.rmtree(file.with_name(".quloud-aside"))
 
 
 def refuses_mistakes(engine):
@@ -117,7 +118,7 @@ def story(image, folder):
         refuses_mistakes(engine)
         recovers(engine, words)
     except Failed as reason:
-        logs = [engine.does("podman", "logs", "--tail=20", name, status=None) for name in (NODE, FRIEND)]
+        logs = [engine.does("podman", "logs", "--tail=20", name, status=None) for name in (NODE, HELPER, FRIEND)]
         raise Failed("\n---\n".join([str(reason), *logs])) from None
     finally:
         engine.end()

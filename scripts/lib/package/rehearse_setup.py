@@ -51,7 +51,9 @@ def restores_in_place(machine: Machine, browser: Browser) -> None:
     """From a disk that is mounted after the service has started."""
     machine.does("mkdir /mnt/usb && mount -t tmpfs -o mode=755 usb /mnt/usb && useradd ada && chown -R ada: /srv/papers")
     browser.ask("stores/add", {"name": "usb", "store": {"place": "/mnt/usb"}})
-    machine.does("quloud backup papers; echo edited >/srv/papers/lease")
+    # Without friends, it exits with 3.
+    machine.does_at_last("quloud backup papers || [ $? = 3 ]")
+    machine.does("echo edited >/srv/papers/lease")
     request = {"snapshot": "latest", "paths": ["/srv/papers"], "target": "/", "overwrite": True, "password": PASSWORD}
     job = browser.ask("restores/start", request)["job"]
     done = eventually("the restore ends", lambda: [one for one in browser.ask("jobs") if one["job"] == job and one["isDone"]])
