@@ -20,6 +20,7 @@ final class PageAdministration: Administration {
     var load: @Sendable () throws -> Configuration { reloader.load }
     let paths = ConfigurationPaths.current(environment: Environment.all())
     private let progress = Mutex(Progress())
+    private let helperFolders = Mutex<[RawText]?>(nil)
     let isMoving = Atomic(false)
     private let pool = BlockingPool(label: "quloud.page.settings", width: 2)
     /// A folder on a disk that hangs must not block the settings.
@@ -38,6 +39,13 @@ final class PageAdministration: Administration {
     // MARK: Settings
 
     func settings() async throws -> SettingsReport {
+        let allowed = try? await helper.fence()?.folders
+        helperFolders.withLock { $0 = allowed }
+        return try await report()
+    }
+
+    /// Does not ask the helper: starting it takes longer than an answer has before the web server restarts.
+    private func report() async throws -> SettingsReport {
         // First, so that a change which is over has left its mark in the file.
         let (isBusy, problem) = progress.withLock { ($0.isBusy, $0.problem) }
         var report = try await pool.run { [self] in
@@ -52,7 +60,7 @@ final class PageAdministration: Administration {
             return report
         }
         (report.isApplying, report.problem) = (isBusy, problem)
-        report.helperFolders = try? await helper.fence()?.folders
+        report.helperFolders = helperFolders.withLock { $0 }
         return report
     }
 
@@ -82,7 +90,7 @@ final class PageAdministration: Administration {
             throw error
         }
         await reload(undoing: saved, change)
-        return try await settings()
+        return try await report()
     }
 
     /// Saves and applies a change that is no plain setting. If the node refuses it, the file is as before.
