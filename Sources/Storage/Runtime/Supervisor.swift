@@ -168,6 +168,8 @@ package final class Supervisor<Settings: Sendable>: Sendable {
     }
 
     private func run(_ component: any Component<Settings>, with settings: Settings) async {
+        // The change that began this task publishes the states before it lets go, and a component reads those that it needs.
+        state.withLock { _ in }
         let name = component.name
         let start = time.uptime
         do {
