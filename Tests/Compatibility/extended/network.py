@@ -69,7 +69,10 @@ def insist(node, line, what=None):
         done = node.run(*words, "--json")
         return done.returncode not in (3, 20)
 
-    until(f"the peers answer {node.name}'s `{line}`", is_answered)
+    try:
+        until(f"the peers answer {node.name}'s `{line}`", is_answered)
+    except Wrong as late:
+        raise Wrong(f"{late}; it ends with {done.returncode}: {done.stdout[-400:]} {done.stderr[-400:]}") from None
     if done.returncode:
         raise Wrong(f"{node.name}: quloud {line} ends with {done.returncode}: {done.stderr[-400:]}")
     found = objects(done.stdout)
