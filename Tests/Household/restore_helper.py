@@ -8,6 +8,8 @@ import signal
 import socket
 import stat
 import struct
+import subprocess
+from itertools import count
 from pathlib import Path
 
 from disks import Disk
@@ -62,9 +64,26 @@ class Client:
         self.id = self.does("begin", title="test", overwrites=True, tops=[])["id"]
         return self
 
-    def kill(self):
+    def _processes(self):
         activator = self.machine.helper.pid
-        for child in Path(f"/proc/{activator}/task/{activator}/children").read_text().split():
+        return Path(f"/proc/{activator}/task/{activator}/children").read_text().split()
+
+    def survives(self, steps, call, number):
+        """Takes the steps, with the helper killed as it makes that system call for the given time."""
+        tracing = ["strace", "-f", "-o/dev/null", f"--trace={call}", f"--inject={call}:signal=KILL:when={number}"]
+        with subprocess.Popen([*tracing, "-p", self._processes()[-1]], stderr=subprocess.PIPE, text=True) as tracer:
+            expect("attached" in tracer.stderr.readline(), "strace attaches to the helper")
+            try:
+                for verb, payload, fields in steps:
+                    self.does(verb, payload, **fields)
+            except (OSError, struct.error):
+                return False
+            finally:
+                self.kill()
+        return True
+
+    def kill(self):
+        for child in self._processes():
             with contextlib.suppress(ProcessLookupError):
                 os.kill(int(child), signal.SIGKILL)
         with contextlib.suppress(ConnectionResetError):
@@ -129,7 +148,8 @@ def story(internet):
             client.does("finishDirectory", path=f"{SHARE}/folder", attributes=attributes(0o2775, user=0))
             made = nas.path(f"{SHARE}/folder").stat()
             expect(made.st_uid != 0 and stat.S_IMODE(made.st_mode) == 0o2775, "a folder is setgid, but not root's")
-            expect("error" in client.ask("makeDevice", path=f"{SHARE}/x"), "there is no request for a device")
+            reply = client.ask("makeDevice", path=f"{SHARE}/x", isBlock=False, major=1, minor=3, attributes=attributes())
+            expect("is a device" in str(reply.get("error")), f"a device is refused: {reply}")
 
     def the_node_gets_no_way_to_delete_old_files():
         own, before = int(nas.namespaces.shell("id -u quloud")), nas.path(f"{SHARE}/inner").stat()
@@ -187,16 +207,27 @@ def story(internet):
                  ("setAside", b"", {"path": f"{SHARE}/gone"}),
                  ("finishDirectory", b"", {"path": f"{SHARE}/inner", "attributes": attributes(0o700)}), ("sync", b"", {})]
         before = state(nas, "/srv")
-        for count in range(len(steps)):
-            client = Client(nas).begin()
-            for verb, payload, fields in steps[:count]:
-                client.does(verb, payload, **fields)
-            # The last one is under way.
-            client.send(steps[count][0], steps[count][1], **steps[count][2])
-            client.kill()
-            with Client(nas) as undoing:
-                report = undoing.does("undo", id=client.id)["undone"]
-            expect(state(nas, "/srv") == before and not report["problems"], f"all is as before step {count + 1}: {report}")
+        # Each change is followed by one of these calls: the journal's next entry, a new owner, or a name.
+        for call in "pwrite64", "fchown,fchownat", "renameat2":
+            for number in count(1):
+                client = Client(nas).begin()
+                has_survived = client.survives(steps, call, number)
+                with Client(nas) as undoing:
+                    report = undoing.does("undo", id=client.id)["undone"]
+                expect(state(nas, "/srv") == before and not report["problems"], f"all is undone after {call} {number}: {report}")
+                if has_survived:
+                    expect(number > 1, f"the helper calls {call}")
+                    break
+
+    def an_undo_returns_what_a_power_cut_took_from_the_journal():
+        before = state(nas, "/srv")
+        with Client(nas).begin() as client:
+            client.does("makeFile", b"new", path=f"{SHARE}/inner/deep", attributes=attributes())
+            client.does("setAside", path=f"{SHARE}/gone")
+        os.truncate(nas.path(f"/var/lib/quloud-helper/{client.id}.journal"), 0)
+        with Client(nas) as undoing:
+            report = undoing.does("undo", id=client.id)["undone"]
+        expect(state(nas, "/srv") == before and report["returned"] == 2 and not report["problems"], f"both are back: {report}")
 
     def an_undo_keeps_a_database_with_its_own_log():
         database, log = (nas.path(f"{SHARE}/{name}") for name in ("a.db", "a.db-wal"))
@@ -250,6 +281,7 @@ def story(internet):
     yield another_user_is_turned_away
     yield root_chooses_the_folders
     yield a_restore_that_is_killed_at_any_step_can_be_undone
+    yield an_undo_returns_what_a_power_cut_took_from_the_journal
     yield an_undo_keeps_a_database_with_its_own_log
     yield only_the_helpers_clock_deletes_what_was_replaced
     yield it_removes_only_its_own_snapshots_also_after_a_crash

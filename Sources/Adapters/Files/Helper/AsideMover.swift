@@ -56,12 +56,13 @@ final class AsideMover {
 
 extension FileDescriptor {
     /// Moves `name` from `other` to this directory. Network and FUSE file systems may only offer a look and a plain rename.
-    func rename(withoutReplacing name: [UInt8], in other: FileDescriptor) throws(Errno) {
-        do { try rename(new: name, in: other, to: name) } catch
+    func rename(withoutReplacing name: [UInt8], in other: FileDescriptor, to newName: [UInt8]? = nil) throws(Errno) {
+        let target = newName ?? name
+        do { try rename(new: name, in: other, to: target) } catch
             where [EINVAL, ENOSYS, EOPNOTSUPP].contains(error.code)
         {
-            guard (try? status(of: name)) == nil else { throw Errno(EEXIST, "rename") }
-            try rename(name, in: other, to: name)
+            guard (try? status(of: target)) == nil else { throw Errno(EEXIST, "rename") }
+            try rename(name, in: other, to: target)
         }
     }
 }

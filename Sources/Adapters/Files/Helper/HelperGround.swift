@@ -76,13 +76,27 @@ final class HelperGround {
     func makeFolder(_ path: TreePath) throws(TreeError) {
         let (directory, name) = try place(path)
         try TreeError.catching { () throws(Errno) in
-            try directory.makeDirectory(name, mode: 0o700)
-            let made = try directory.openForReading(name, O_DIRECTORY)
-            // Otherwise the file system has no owners, or another folder was moved here.
-            if let fence, try made.status().user == geteuid(), try made.names().isEmpty {
-                try made.setOwner(user: fence.caller, group: fence.callerGroups.first)
+            try makeFolder(name, in: directory) { (made) throws(Errno) in
+                if let fence { try made.setOwner(user: fence.caller, group: fence.callerGroups.first) }
             }
             try directory.openForReading([UInt8(ascii: ".")], O_DIRECTORY).sync()
+        }
+    }
+
+    /// The folder gets its name last. A kill would otherwise leave it to root, whose entries the helper never touches.
+    func makeFolder(
+        _ name: [UInt8], in directory: FileDescriptor, handOver: (FileDescriptor) throws(Errno) -> Void
+    ) throws(Errno) {
+        let temporary = RestoreNames.temporary()
+        try directory.makeDirectory(temporary, mode: 0o700)
+        do throws(Errno) {
+            let made = try directory.openForReading(temporary, O_DIRECTORY)
+            // Otherwise the file system has no owners, or another folder was moved here.
+            if try made.status().user == geteuid(), try made.names().isEmpty { try handOver(made) }
+            try directory.rename(withoutReplacing: temporary, in: directory, to: name)
+        } catch {
+            try? directory.removeDirectory(temporary)
+            throw error
         }
     }
 }

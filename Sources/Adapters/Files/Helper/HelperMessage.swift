@@ -12,6 +12,8 @@ enum HelperRequest: Codable, Sendable {
     case makeSymlink(path: RawText, target: RawText, attributes: HelperAttributes)
     /// A FIFO, or else a socket's name.
     case makeSpecial(path: RawText, isFIFO: Bool, attributes: HelperAttributes)
+    /// Only root's own commands get one.
+    case makeDevice(path: RawText, isBlock: Bool, major: UInt32, minor: UInt32, attributes: HelperAttributes)
     case makeHardLink(path: RawText, original: RawText)
     /// With the content as payload.
     case makeFile(path: RawText, attributes: HelperAttributes)

@@ -86,6 +86,10 @@ package final class HelperSession {
             reply.notes = try writer.make(.symlink(target: target.bytes), at: path.absolutePath(), attributes.value)
         case .makeSpecial(let path, let isFIFO, let attributes):
             reply.notes = try writer.make(.special(isFIFO ? .fifo : .socket), at: path.absolutePath(), attributes.value)
+        case .makeDevice(let path, let isBlock, let major, let minor, let attributes):
+            let number = DeviceNumber(major: major, minor: minor)
+            let device: SpecialFile = isBlock ? .blockDevice(number) : .characterDevice(number)
+            reply.notes = try writer.make(.special(device), at: path.absolutePath(), attributes.value)
         case .makeHardLink(let path, let original):
             reply.notes = try writer.makeHardLink(path.absolutePath(), to: original.absolutePath())
         case .makeFile(let path, let attributes):

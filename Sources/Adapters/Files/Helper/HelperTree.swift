@@ -91,9 +91,11 @@ final class HelperTree: UndoableTree {
         -> [String]
     {
         if try await isThere(.special(special), attributes, at: path) { return [] }
-        guard special.number == nil else {
-            connection.hasRefused.store(true, ordering: .relaxed)
-            throw TreeError(.denied, "only root can restore this, and not so that it can be undone: it is a device")
+        if let number = special.number {
+            return try await notes(
+                .makeDevice(
+                    path: text(path), isBlock: special == .blockDevice(number), major: number.major,
+                    minor: number.minor, attributes: owned(attributes)))
         }
         return try await notes(.makeSpecial(path: text(path), isFIFO: special == .fifo, attributes: owned(attributes)))
     }

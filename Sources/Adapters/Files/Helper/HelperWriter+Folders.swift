@@ -25,14 +25,12 @@ extension HelperWriter {
         let (directory, name) = try ground.place(path)
         try TreeError.catching { () throws(Errno) in
             try journal.add(.madeFolder(RawText(absolute: path)))
-            try directory.makeDirectory(name, mode: 0o700)
-            let made = try directory.openForReading(name, O_DIRECTORY)
-            let status = try made.status()
-            // Otherwise the file system has no owners, or another folder was moved here.
-            guard status.user == geteuid(), try made.names().isEmpty else { return }
-            newFolders.insert([status.device, status.inode])
-            try? made.setOwner(user: interimOwner, group: nil)
-            try? made.setPermissions(FileRestoreTree.unfinished)
+            try ground.makeFolder(name, in: directory) { (made) throws(Errno) in
+                let status = try made.status()
+                newFolders.insert([status.device, status.inode])
+                try? made.setOwner(user: interimOwner, group: nil)
+                try? made.setPermissions(FileRestoreTree.unfinished)
+            }
         }
         return .made
     }

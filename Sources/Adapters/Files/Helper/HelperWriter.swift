@@ -153,7 +153,7 @@ final class HelperWriter {
             // By descriptor, because the folder's owner could put anything under that name.
             let made = try directory.open(temporary, FileDescriptor.pathOnly | O_NOFOLLOW)
             let fresh = try made.status()
-            guard [.symlink, .fifo, .socket].contains(fresh.kind), fresh.links == 1 else { throw Errno(ENXIO, "open") }
+            guard Self.isOfKind(fresh, kind), fresh.links == 1 else { throw Errno(ENXIO, "open") }
             do { try made.setOwner(user: attributes.user, group: attributes.group) } catch  where ground.fence == nil {}
             if fresh.kind != .symlink { try made.setPermissions(attributes.mode) }
             try made.setModified(seconds: attributes.modifiedSeconds, nanoseconds: attributes.modifiedNanoseconds)
@@ -167,6 +167,14 @@ final class HelperWriter {
             mode: status.permissions, user: status.user, group: status.group, modifiedSeconds: status.modifiedSeconds,
             modifiedNanoseconds: status.modifiedNanoseconds)
         return notes + made.differences(from: attributes, isLink: status.kind == .symlink)
+    }
+
+    private static func isOfKind(_ status: FileStatus, _ kind: SourceEntry.Kind) -> Bool {
+        switch kind {
+        case .special(.characterDevice): status.kind == .characterDevice
+        case .special(.blockDevice): status.kind == .blockDevice
+        default: [.symlink, .fifo, .socket].contains(status.kind)
+        }
     }
 
     private func publish(

@@ -13,6 +13,8 @@ struct RestoreUndo {
     /// Files that have changed since the restore.
     private var staying: Set<TreePath> = []
     private var hasReachedLogs = false
+    /// Entries that the journal names, and that are still aside.
+    private var waiting: Set<TreePath> = []
 
     private static let reasonsMax = 100
 
@@ -29,6 +31,7 @@ struct RestoreUndo {
         defer { writer.close() }
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
+        for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
         undo.hasReachedLogs = true
         for step in undo.logs { undo.takeBack(step) }
         try writer.sync()
@@ -44,9 +47,54 @@ struct RestoreUndo {
             .changedFolder(let path, _):
             text = path
         }
-        do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch {
-            report.problems += 1
-            if report.reasons.count < Self.reasonsMax { report.reasons.append("\(text): \(error)") }
+        do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch { note(error, about: text) }
+    }
+
+    private mutating func note(_ error: TreeError, about path: RawText) {
+        report.problems += 1
+        if report.reasons.count < Self.reasonsMax { report.reasons.append("\(path): \(error)") }
+    }
+
+    /// A power cut can lose the end of the journal, so whatever else was moved aside returns as well.
+    private mutating func takeBackUnrecorded(below folder: TreePath, from position: Int) {
+        let aside = record.asideFolders[position]
+        var entries: [(path: TreePath, isFolder: Bool)] = []
+        do throws(Errno) {
+            let mirror = try mirror(of: folder, in: aside)
+            for name in try mirror.names() {
+                guard let path = folder.appending(name), !waiting.contains(path) else { continue }
+                entries.append((path, try mirror.status(of: name).kind == .directory))
+            }
+        } catch {
+            // The record names the folder just before it is made.
+            let wasNeverMade = error.code == ENOENT && (try? ground.state.openAside(holding: aside.bytes)) != nil
+            if !wasNeverMade { note(TreeError(.failed, "\(error.message); is its disk mounted?"), about: aside) }
+        }
+        for (path, isFolder) in entries {
+            if isFolder {
+                takeBackUnrecorded(below: path, from: position)
+                continue
+            }
+            let text = RawText(absolute: path)
+            // A restored file has the time of its backup.
+            if let now = try? present(path), !isLater(now) {
+                takeBack(
+                    .made(
+                        text, inode: now.inode, size: now.size, modified: now.modifiedSeconds,
+                        nanoseconds: now.modifiedNanoseconds))
+            }
+            takeBack(.setAside(text, aside: position, wasOpen: false))
+        }
+    }
+
+    /// Links and empty folders that a killed restore had not yet given their names. None has any content of its own.
+    private func removeUnnamed(in folder: TreePath) {
+        guard let directory = try? ground.folder.directory(folder), let names = try? directory.names() else { return }
+        for name in names where RestoreLeftover.isOne(name, isFile: false, mode: 0) {
+            guard let status = try? directory.status(of: name), status.kind != .file || status.links > 1 else {
+                continue
+            }
+            try? status.kind == .directory ? directory.removeDirectory(name) : directory.unlink(name)
         }
     }
 
@@ -65,11 +113,13 @@ struct RestoreUndo {
             try writer.mover.setAside(path)
             report.removed += 1
         case .madeFolder:
-            guard try present(path)?.kind == .directory else { return }
+            guard try present(path)?.kind == .directory else { return removeUnnamed(in: path.parent) }
+            removeUnnamed(in: path)
             _ = ground.folder.clean(try ground.folder.directory(path), at: path)
             // One that has other entries by now stays.
             do { try writer.mover.setAside(path) } catch  where error.kind == .exists {}
         case .setAside(_, let aside, let wasOpen):
+            waiting.insert(path)
             if let database = Self.database(of: path) {
                 guard hasReachedLogs else { return logs.append(step) }
                 guard !staying.contains(database), try present(database).map(isLater) != true else {
@@ -77,6 +127,7 @@ struct RestoreUndo {
                 }
             }
             try bringBack(path, from: aside, wasOpen: wasOpen)
+            waiting.remove(path)
         case .removedFolder(_, let attributes):
             guard try writer.makeDirectory(path, isReset: false) == .made else { return }
             _ = try writer.finishDirectory(path, attributes.value)
@@ -121,10 +172,10 @@ struct RestoreUndo {
         }
     }
 
-    /// The folder that keeps, or kept, the old entry.
-    private func mirror(of path: TreePath, in aside: RawText) throws(Errno) -> FileDescriptor {
+    /// The folder that keeps, or kept, the old entries of another.
+    private func mirror(of folder: TreePath, in aside: RawText) throws(Errno) -> FileDescriptor {
         var mirror = try ground.state.openAside(holding: aside.bytes).aside
-        for name in [aside.bytes.parentAndName.name] + path.parent.names.map({ Array($0) }) {
+        for name in [aside.bytes.parentAndName.name] + folder.names.map({ Array($0) }) {
             mirror = try mirror.openDirectory(name)
         }
         return mirror
@@ -134,7 +185,7 @@ struct RestoreUndo {
         guard record.asideFolders.indices.contains(position) else { return }
         let aside = record.asideFolders[position]
         let mirror: FileDescriptor
-        do throws(Errno) { mirror = try self.mirror(of: path, in: aside) } catch {
+        do throws(Errno) { mirror = try self.mirror(of: path.parent, in: aside) } catch {
             throw TreeError(.failed, "cannot open \(aside): \(error.message); is its disk mounted?")
         }
         guard let old = try ground.status(of: Array(path.name), in: mirror) else { return }
