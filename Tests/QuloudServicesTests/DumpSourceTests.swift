@@ -12,6 +12,18 @@ import Testing
         #expect(source.login == login && source.path == "/srv/quloud-dumps/\(path)")
     }
 
+    @Test(arguments: [
+        (["ALL PRIVILEGES ON *.*"], true), (["USAGE ON *.*", "ALL PRIVILEGES ON `my\\\\_shop`.*"], true),
+        (["SELECT, SHOW VIEW, TRIGGER ON *.*"], true), (["SELECT ON `mysql`.`proc`", "TRIGGER ON `my_shop`.*"], true),
+        (["SELECT ON `my_shop`.*", "ALL PRIVILEGES ON `other`.*"], false),
+        (["SELECT ON *.*", "TRIGGER ON `other`.*"], false), (["SELECT ON `mysql`.`db`", "TRIGGER ON *.*"], false),
+        (["SELECT ON *.*", "ALL PRIVILEGES ON `my_shop`.`orders`"], false),
+    ])
+    func onlyRightsOnTheDumpedDatabaseCount(grants: [String], areEnough: Bool) {
+        let output = grants.map { "GRANT \($0) TO `u`@`h`\n" }.joined()
+        #expect(MariaDBGrants(output).showAll(of: "my_shop") == areEnough)
+    }
+
     /// The dump programs would take these for options, connection strings or paths.
     @Test(arguments: [
         "postgresql://u@h/host=other", "postgresql://u@h/--file=x", "postgresql://-u@h/x", "postgresql://u@-h/x",

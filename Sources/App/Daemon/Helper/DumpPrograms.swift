@@ -64,7 +64,8 @@ package struct DumpPrograms: DumpRunner {
             let password = (given ?? String(decoding: saved, as: UTF8.self)).filter { !$0.isNewline }
             let (arguments, secret) = Self.call(for: source, password: password, withData: withData)
             if source.server == .mariadb {
-                try await Self.requireGrants(login: arguments.prefix { $0 != "--single-transaction" }, secret: secret)
+                let login = arguments.prefix { $0 != "--single-transaction" }
+                try await Self.requireGrants(on: source.database, login: login, secret: secret)
             }
             run = try await Self.launch(program, arguments, secret: secret)
         } catch {
@@ -94,19 +95,11 @@ package struct DumpPrograms: DumpRunner {
             program, arguments, environment: environment, secret: Array(secret.utf8), readable: readable)
     }
 
-    /// mariadb-dump leaves out the triggers and routines that a login may not see, and reports success.
-    private static func requireGrants(login: ArraySlice<String>, secret: String) async throws {
+    private static func requireGrants(on database: String, login: ArraySlice<String>, secret: String) async throws {
         let run = try await launch("/usr/bin/mariadb", login + ["--batch", "--execute=SHOW GRANTS"], secret: secret)
-        let lines = String(decoding: try await run.read(1 << 20, patience: .seconds(30)), as: UTF8.self).split(
-            separator: "\n")
+        let output = String(decoding: try await run.read(1 << 20, patience: .seconds(30)), as: UTF8.self)
         // The dump itself says why a login fails.
-        guard await run.wait().0 == .code(0) else { return }
-        func has(_ parts: String...) -> Bool {
-            lines.contains { line in parts.allSatisfy { line.firstRange(of: $0) != nil } }
-        }
-        if has("ALL PRIVILEGES") || has("TRIGGER") && (has("SELECT", " ON *.*") || has("SELECT", " ON `mysql`.")) {
-            return
-        }
+        guard await run.wait().0 == .code(0), !MariaDBGrants(output).showAll(of: database) else { return }
         throw Failure(
             .failed,
             "the dump would lack triggers or stored routines; grant the login SELECT, SHOW VIEW, TRIGGER and EVENT on *.*"
