@@ -372,7 +372,7 @@ def friends(internet):
         new.sudo("quloud restore --all --to /srv/restored --from /mnt/parcel")
         expect(readme.has_files_of(garden, new), "the files come from the disk, with the friend off")
 
-    def a_node_that_leaves_still_backs_up_to_its_disk():
+    def a_node_that_leaves_is_healthy_with_its_disk():
         porch, disk = readme.join(hub, "porch"), Disk(internet, "porch")
         readme.fill_home(porch)
         porch.stop()
@@ -382,10 +382,11 @@ def friends(internet):
         porch.sudo(f"quloud backup {FOLDERS}")
         porch.sudo("quloud leave --force")
         porch.sudo(f"quloud backup {FOLDERS}").says("usb is up to date")
+        eventually("it expects no peers", lambda: porch.sudo("quloud status", None).status == 0)
 
     yield new_friends_get_the_history_without_further_steps
     yield the_disk_takes_a_backup_while_the_broker_is_away
-    yield a_node_that_leaves_still_backs_up_to_its_disk
+    yield a_node_that_leaves_is_healthy_with_its_disk
     yield a_friend_hands_the_data_back_on_a_disk
     yield a_recovered_member_restores_from_that_disk
 

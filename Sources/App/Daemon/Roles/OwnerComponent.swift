@@ -53,6 +53,7 @@ struct OwnerComponent: Component {
             do { try await retirement.catchUp() } catch {
                 environment.logger.tellFailure(of: "retiring former members", error)
             }
+            await giveUpFormerPeers(of: role.service, configuration)
             startup.ready()
             async let following: Void = followMembers(of: role)
             try await role.finishOpening(with: lateCheck)
@@ -77,7 +78,16 @@ struct OwnerComponent: Component {
         try await keeper.value?.configure(new.stores.compactMap(\.ownStore))
         applied.set(new)
         role.current.set(service.reconfigured(settings(new), tree: tree, folders: folders, plan: .init(new)))
+        await giveUpFormerPeers(of: role.service, new)
         return true
+    }
+
+    /// A node that has left its network cannot reach the copies there. They count again if it rejoins.
+    private func giveUpFormerPeers(of service: OwnerService, _ configuration: Configuration) async {
+        guard environment.isDaemon, environment.isSolitary(configuration), !configuration.owner.readOnly else { return }
+        do { _ = try await service.giveUp(service.context.holdingNodes()) } catch {
+            environment.logger.tellFailure(of: "retiring former members", error)
+        }
     }
 
     /// With its first member, a node that was alone begins to ask for the quorum. Runs until cancelled.

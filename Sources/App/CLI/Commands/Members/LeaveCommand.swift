@@ -16,7 +16,7 @@ struct LeaveCommand: Command {
             Revokes this node's login at the broker and switches the node to its own embedded broker. If peers
             still need chunks that are stored here, the command instead asks their nodes to move them and
             reports how many are left; run it again later. It also refuses to leave while this node has
-            snapshots in the network, or is a co-host of the broker.
+            snapshots that no own store has, or is a co-host of the broker.
 
             Options:
               --force             leave now, even if peers need data stored here or this node has snapshots.

@@ -56,7 +56,8 @@ package struct LeaveRequest: Operation {
 
     private func check(_ owner: OwnerService) async throws {
         let count = try await owner.context.catalog.allSnapshots().count
-        guard count > 0 else { return }
+        let isInStore = try await owner.storeStatuses()?.contains { $0.isCurrent && $0.lackingChunks == 0 } == true
+        guard count > 0, !isInStore else { return }
         throw Failure(
             .partly, "cannot leave: this node has \(Wording.count(count, "snapshot")) stored only in this network",
             hint: "restore what you need or back it up elsewhere, then add --force to abandon the snapshots, "
