@@ -76,6 +76,11 @@ import Testing
         #expect(run.exit == .code(0) && run.output.contains("everything arrived"), "\(run.output)")
     }
 
+    @Test func aRestoreOutlastsTheSlowestLines() async throws {
+        let run = try await simulate("--long-tail", "all")
+        #expect(run.exit == .code(0) && run.output.contains("everything came back"), "\(run.output)")
+    }
+
     @Test(.longForm) func aRestoreDoesNotWaitForTheSlowestFriend() async throws {
         let run = try await simulate("--long-tail")
         #expect(run.exit == .code(0) && run.output.contains("nobody waits"), "\(run.output)")

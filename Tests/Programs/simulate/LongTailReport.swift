@@ -7,11 +7,12 @@ enum LongTailReport {
     private static let slowerMax = 2.0
 
     static func run(_ arguments: [String]) -> Int32 {
-        guard arguments.isEmpty, Simulation.prepare() else {
+        guard arguments.isEmpty || arguments == ["all"], Simulation.prepare() else {
             StandardStream.error.write(Request.usage)
             return 2
         }
         do {
+            if !arguments.isEmpty { return try restoreFromSlowLines() }
             let isGood = try ["none", "4 of 8"].map(compare).allSatisfy(\.self)
             StandardStream.output.write(isGood ? "nobody waits for the slowest\n" : "FAILED\n")
             return isGood ? 0 : 1
@@ -19,6 +20,18 @@ enum LongTailReport {
             StandardStream.output.write("FAILED: \(error)\n")
             return 1
         }
+    }
+
+    /// Each chunk takes much longer than a holder is waited for at first.
+    private static func restoreFromSlowLines() throws -> Int32 {
+        for (pieces, speed, size) in [
+            ("none", 0.07, 3_000_000), ("1 of 2", 0.07, 1_500_000), ("1 of 2", 0.13, 850_000),
+        ] {
+            let took = try LongTail(pieces: pieces, slowest: speed, others: speed, size: size).run()
+            StandardStream.output.write("pieces \(pieces), all lines \(speed) Mbit/s: \(Int(took / .seconds(1))) s\n")
+        }
+        StandardStream.output.write("everything came back\n")
+        return 0
     }
 
     private static func compare(_ pieces: String) throws -> Bool {

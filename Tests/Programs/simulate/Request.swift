@@ -8,7 +8,7 @@ struct Request {
         Usage: scripts/simulate [--debug] [--seconds S | --seeds N | --seed N [--verbose]] [--jobs J] [--first SEED]
                                 [--until INVARIANT] [--green] [--links]
                scripts/simulate [--debug] --haul GIB
-               scripts/simulate [--debug] --long-tail
+               scripts/simulate [--debug] --long-tail [all]
                scripts/simulate [--debug] --year [DAYS]
                scripts/simulate [--debug] --quiet [DAYS [SEED]] [--verbose]
                scripts/simulate [--debug] --members [SEEDS [FIRST]] [--verbose]
@@ -26,7 +26,7 @@ struct Request {
           --green         checks status against restores (green-is-true); \(greenCoverageSeeds) seeds or more must also reach every story
           --links         passes over the seeds whose nodes have no direct links, about half of them
           --haul GIB      sends so many gibibytes over 1 Mbit/s with 300 ms there and back, in simulated time, with cuts
-          --long-tail     restores copies and pieces from friends of whom one has a slow line
+          --long-tail     restores copies and pieces from friends of whom one has a slow line, or all a very slow one
           --year DAYS     lets a household back up for so many days (365), and shows month by month what that takes
           --quiet DAYS    checks that so many days (365) of ordinary life raise no alarm (quiet-when-well)
           --members SEEDS runs networks (200) through joins, reloads, clusters and a takeover (members-agree, reload-in-place)

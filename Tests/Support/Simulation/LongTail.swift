@@ -10,19 +10,23 @@ package struct LongTail: Sendable {
 
     /// Of the lines of all others, in Mbit/s.
     package static let usual = 20.0
-    private static let size = 64 << 20
 
     private let scheduler = Scheduler(seed: 1, stepsMax: .max)
     private var settings = OwnerSettings()
     private let slowest: Double
+    private let others: Double
+    private let size: Int
 
     /// - Parameters:
     ///   - pieces: as in the configuration; "none" for three copies. Every friend has something of every chunk.
     ///   - slowest: the line of one of them, in Mbit/s.
-    package init(pieces: String, slowest: Double) {
-        self.slowest = slowest
+    package init(pieces: String, slowest: Double, others: Double = usual, size: Int = 64 << 20) {
+        (self.slowest, self.others, self.size) = (slowest, others, size)
         settings.pieces = PieceCounts(pieces)
-        settings.cutting = .fixed
+        settings.quorum = min(settings.quorum, settings.places)
+        settings.cutting = others < 1 ? settings.cutting : .fixed
+        // Only the restore is under test.
+        settings.placement.giveUpAfter = .seconds(86_400)
     }
 
     /// How long the restore takes. On the thread that called `Simulation.prepare`.
@@ -35,7 +39,7 @@ package struct LongTail: Sendable {
         let problem = scheduler.play(over: fabric) {
             let holders = try (1...settings.places).map { number in
                 let line = SimulatedLine(
-                    speed: (number == 1 ? slowest : Self.usual) * 125_000, delay: .milliseconds(15))
+                    speed: (number == 1 ? slowest : others) * 125_000, delay: .milliseconds(15))
                 return try CheatingHolder(UInt8(number), fabric, clock, over: line)
             }
             for holder in holders { holder.serve() }
@@ -54,13 +58,13 @@ package struct LongTail: Sendable {
             keys: try OwnerKeys(root: SecretBytes(copying: entropy.bytes(OwnerKeys.rootCount))),
             catalog: InMemoryOwnerCatalog(), fabric: fabric.owner(), time: clock, entropy: entropy, settings: settings,
             ownNode: nil)
-        tree.write("/home/film", ChaCha20.stream(Self.size, key: SecretBytes(copying: entropy.bytes(32))))
+        tree.write("/home/film", ChaCha20.stream(size, key: SecretBytes(copying: entropy.bytes(32))))
         let made = try await Backup(context, tree: tree) { _ in }.run(BackupTask([InMemoryTree.path("/home")]))
         guard made.isProtected else { throw Miss(description: "not every friend took its part") }
         let start = clock.uptime
         let done = try await Restore(context, target: target.restoring(into: "/out")) { _ in }.run(
             made.snapshot, select: [])
-        guard done.problems == 0, done.bytes == Self.size else { throw Miss(description: "not everything came back") }
+        guard done.problems == 0, done.bytes == size else { throw Miss(description: "not everything came back") }
         return clock.uptime - start
     }
 }

@@ -33,6 +33,12 @@ struct Greeting: Sendable {
     /// A holder answers this without touching its disks.
     func isConnected(_ node: NodeID) async -> Bool { (try? await ask(node)) != nil }
 
+    /// Whether the broker has a node's connection, and the node does not answer.
+    func isUnresponsive(_ node: NodeID) async -> Bool {
+        do throws(FabricError) { _ = try await ask(node) } catch { return error.kind == .timeout }
+        return false
+    }
+
     /// Those of the nodes that did not answer only because their protocol is another one. A node that was incompatible
     /// and now says nothing at all is silent like any other.
     func incompatible(among unheard: Set<NodeID>) async throws(CatalogError) -> Set<NodeID> {

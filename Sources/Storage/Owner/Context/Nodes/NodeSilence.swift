@@ -19,6 +19,8 @@ package final class NodeSilence: Sendable {
 
     private let time: any TimeSource
     private let busySince = Mutex<[NodeID: Duration]>([:])
+    /// By when the slowest line would have carried the answers that were given up.
+    private let backlogs = Mutex<[NodeID: (since: Duration, end: Duration)]>([:])
     private let silences = Mutex<[NodeID: Silence]>([:])
 
     package init(_ time: any TimeSource) { self.time = time }
@@ -36,6 +38,22 @@ package final class NodeSilence: Sendable {
 
     /// A node has returned a chunk that it could not read before.
     func note(recovered node: NodeID) { busySince.withLock { $0[node] = nil } }
+
+    /// A node whose pace is unknown may still be sending these bytes, and its later answers wait behind them.
+    func note(abandoned bytes: Int, at node: NodeID, askedAt start: Duration) {
+        backlogs.withLock { backlogs in
+            let known = backlogs[node] ?? (start, start)
+            let end = max(known.end, start) + Self.timeOnSlowestLine(bytes)
+            backlogs[node] = (known.since, min(end, known.since + LinkPace.longest))
+        }
+    }
+
+    /// Whether a slow line could still explain a node's silence.
+    func mayHaveBacklog(_ node: NodeID) -> Bool {
+        backlogs.withLock { $0[node] }.map { time.uptime < $0.end } ?? false
+    }
+
+    static func timeOnSlowestLine(_ bytes: Int) -> Duration { .seconds(Double(bytes) / LinkPace.slowest) }
 
     package func isSilent(_ node: NodeID) -> Bool { silences.withLock { $0[node] != nil } }
 

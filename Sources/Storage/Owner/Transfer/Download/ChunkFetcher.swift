@@ -150,33 +150,13 @@ package struct ChunkFetcher: Sendable {
             }
         }
         if let value = try await askBusy(for: chunk, &search, body) { return value }
+        if let value = try await askSlow(order, for: chunk, &search, body) { return value }
         // The chunk is not lost because those that could be asked do not have it.
         if search.isIncomplete || context.partialBroadcasts != partial, let patient = context.waitingForBroker {
             return try await ChunkFetcher(exactly: patient).copy(of: chunk, size: size, effort, body)
         }
         context.attendance.faults.noteFailure()
         throw ChunkUnavailable(chunk: chunk.id, attempts: search.attempts, metDamage: search.metDamage)
-    }
-
-    /// Asks again, for a while, the nodes that could not read it.
-    private func askBusy<Value: Sendable>(
-        for chunk: ChunkHandle, _ search: inout Search, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
-    ) async throws -> Value? {
-        var busy = search.busy
-        while true {
-            busy = busy.filter(context.silence.waits(forBusy:))
-            guard !busy.isEmpty else { return nil }
-            try await context.time.sleep(for: .seconds(2))
-            var again = Search(size: search.size)
-            for node in busy.sorted() {
-                guard case .success(let value) = try await ask(node, for: chunk, NodeSilence.first, &again, body) else {
-                    continue
-                }
-                context.silence.note(recovered: node)
-                return value
-            }
-            busy = again.busy
-        }
     }
 
     struct Search {
@@ -244,7 +224,8 @@ package struct ChunkFetcher: Sendable {
         try await limit?.pass(size)
         let (pace, time) = (context.paces.giving, context.time)
         let timeout = patience + pace.allowance(for: Limits.sealedChunkSizeMax, at: node)
-        let passage = pace.begin(size > 0 ? size : Limits.sealedChunkSizeMax, at: node, now: time.uptime)
+        let start = time.uptime
+        let passage = pace.begin(size > 0 ? size : Limits.sealedChunkSizeMax, at: node, now: start)
         do {
             let value = try await requests.retrieve(chunk, from: node, timeout: timeout) { bytes in
                 limit?.charge(bytes.count - size)
@@ -254,6 +235,7 @@ package struct ChunkFetcher: Sendable {
             return value
         } catch let error as FabricError where error.kind == .timeout {
             pace.giveUp(passage, at: node)
+            if !pace.isKnown(node) { context.silence.note(abandoned: size, at: node, askedAt: start) }
             throw error
         } catch {
             if (error as? FabricError)?.isOfBroker == true { limit?.charge(-size) }
