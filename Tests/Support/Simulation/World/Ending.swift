@@ -293,12 +293,16 @@ struct Ending: Sendable {
     private struct Essence: Equatable {
         let snapshots: [SnapshotID]
         let sequence: UInt64
-        let replicas: [ChunkID: Set<NodeID>]
+        /// Up to the quorum. A recovery stops looking there, and a surplus copy that it misses expires with its lease.
+        let replicas: [ChunkID: Int]
 
         func difference(from other: Essence) -> String {
-            "\(snapshots.count) and \(other.snapshots.count) snapshots, head \(sequence) and \(other.sequence), "
-                + "\(replicas.count) and \(other.replicas.count) chunks, "
-                + "\(replicas.filter { other.replicas[$0.key] != $0.value }.count) of them with other replicas"
+            let differing = replicas.filter { other.replicas[$0.key] != $0.value }.sorted { $0.key < $1.key }
+            let copies = differing.map {
+                "\($0.key.short): \($0.value) and \(other.replicas[$0.key] ?? 0)"
+            }
+            return "\(snapshots.count) and \(other.snapshots.count) snapshots, head \(sequence) and \(other.sequence), "
+                + "\(replicas.count) and \(other.replicas.count) chunks, with other replicas \(copies)"
         }
     }
 
@@ -311,7 +315,7 @@ struct Ending: Sendable {
             snapshots: snapshots.map(\.id).sorted(), sequence: head.sequence,
             // Whose answer or manifest comes too late over a slow line, a recovery learns of later.
             replicas: world.profile.hasSlowLines
-                ? [:] : Dictionary(grouping: replicas, by: \.chunk).mapValues { Set($0.map(\.node)) })
+                ? [:] : Dictionary(grouping: replicas, by: \.chunk).mapValues { min($0.count, world.profile.quorum) })
     }
 }
 
