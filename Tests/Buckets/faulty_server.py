@@ -8,6 +8,7 @@ Prints its endpoint, and serves until standard input ends. Two objects control i
 Listings use every freedom that S3 has: pages of three keys, an empty page before each, and tokens that need escaping.
 """
 
+import base64
 import hashlib
 import hmac
 import re
@@ -47,6 +48,9 @@ class Handler(BaseHTTPRequestHandler):
         scope, names, signature = re.search(r"Credential=\w+/(.*), ?SignedHeaders=(.*), ?Signature=(.*)",
                                             self.headers["Authorization"]).groups()
         digest, signed = hashlib.sha256(body).hexdigest(), sorted(names.split(";"))
+        if self.headers["x-amz-content-sha256"] == "UNSIGNED-PAYLOAD" and "content-md5" in signed and \
+                base64.b64decode(self.headers["content-md5"]) == hashlib.md5(body).digest():
+            digest = "UNSIGNED-PAYLOAD"
         canonical = "\n".join([
             self.command, path, "&".join(f"{name}={quote(value, safe='')}" for name, value in sorted(query.items())),
             *(f"{name}:{self.headers[name]}" for name in signed), "", ";".join(signed), digest])

@@ -7,6 +7,8 @@ package final class BucketBatch: BlobBatch {
 
     /// Nil after the commit.
     private let object = Mutex<[UInt8]?>([])
+    /// An instalment fits, so the pack is not copied as it grows. Pages that stay unused take no memory.
+    private static let usualSize = 16 << 20
     private let isNew: Bool
     private let put: Put
 
@@ -16,9 +18,10 @@ package final class BucketBatch: BlobBatch {
         guard isNew else { throw BlobStoreError(.failed, "cannot append to an object in a bucket") }
         try object.withLock { (object) throws(BlobStoreError) in
             guard var content = object.take() else { throw .committedBefore }
-            let range = Int(offset)..<Int(offset) + bytes.count
-            content += repeatElement(0, count: max(0, range.upperBound - content.count))
-            content.replaceSubrange(range, with: bytes)
+            let start = Int(offset)
+            if start > 0 { content.reserveCapacity(Self.usualSize) }
+            content += repeatElement(0, count: max(0, start - content.count))
+            content.replaceSubrange(start..<min(content.count, start + bytes.count), with: bytes)
             object = content
         }
     }

@@ -9,8 +9,11 @@ extension S3Request {
     /// All headers of the request, as "name: value", with its signature.
     func signedHeaders(_ settings: S3Settings, _ credentials: S3Credentials) -> [String] {
         let moment = Self.currentTime()
-        let payloadHash = SHA256.hash(body).hex
         var all = headers
+        // A service computes MD5 anyway, and SHA-256 of a pack would cost both sides more than all the rest.
+        let isPack = body.count > S3Client.objectMax
+        if isPack, all["content-md5"] == nil { all["content-md5"] = checksum }
+        let payloadHash = isPack && all["content-md5"] != nil ? "UNSIGNED-PAYLOAD" : SHA256.hash(body).hex
         all["host"] = settings.endpoint.authority
         all["x-amz-date"] = moment
         all["x-amz-content-sha256"] = payloadHash
@@ -41,7 +44,9 @@ extension S3Request {
         addChecksum()
     }
 
-    mutating func addChecksum() { headers["content-md5"] = MD5.hash(body).map { Base64.encode($0) } }
+    mutating func addChecksum() { headers["content-md5"] = checksum }
+
+    private var checksum: String? { MD5.hash(body).map { Base64.encode($0) } }
 
     /// Such as 2027-01-02T03:04:05Z.
     static func text(of moment: Timestamp) -> String { text(of: time_t(moment.seconds), as: "%Y-%m-%dT%H:%M:%SZ") }

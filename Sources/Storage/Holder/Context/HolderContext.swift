@@ -131,6 +131,8 @@ package struct HolderSettings: Sendable {
     package var packBlobs = 256
     /// Owners that are served side by side. More than one only where chunks come over links; see `TicketDesks`.
     package var desks = 1
+    /// How many batches of one desk are made durable at a time. A disk gains nothing from more than one.
+    package var commitsMax = 1
     package static let desksWithLinks = 4
     /// How long tickets gather while they come in numbers, so that one transaction takes many.
     package var gather: Duration = .milliseconds(50)

@@ -76,6 +76,7 @@ extension AcceptChunks {
     ) async -> Result<Int, FabricError> {
         await withTaskGroup(of: Void.self, returning: Result<Int, FabricError>.self) { group in
             var total = 0
+            var finishing = 0
             while !Task.isCancelled {
                 let limit = pace.limit(atMost: context.settings.batch)
                 let deliveries: [Delivery]
@@ -84,7 +85,7 @@ extension AcceptChunks {
                 } catch { return total > 0 ? .success(total) : .failure(error) }
                 guard !deliveries.isEmpty else { break }
                 let batch = await prepare(deliveries, at: address)
-                await group.next()
+                if finishing < context.settings.commitsMax { finishing += 1 } else { await group.next() }
                 // Not cancelled with the rest: what is held is finished or handed back before the node stops.
                 group.addTask { await Task { await finish(batch) }.value }
                 total += batch.useful

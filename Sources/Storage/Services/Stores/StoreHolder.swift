@@ -36,7 +36,8 @@ final class StoreHolder: AttachedStore {
         heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
         let context = HolderContext(
             keys: keys, index: index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
-            entropy: owner.entropy, settings: Self.settings(reserve: reserve), isOwn: { _ in false }, note: notes.take)
+            entropy: owner.entropy, settings: Self.settings(on: medium, reserve: reserve), isOwn: { _ in false },
+            note: notes.take)
         context.owners.note(.own, of: member)
         var local = LocalFabric(
             network: EmptyNetwork(time: owner.time), queues: queues, disk: AnswerQuestions(context), member: member)
@@ -93,7 +94,7 @@ final class StoreHolder: AttachedStore {
     private func countReserveUsers(_ change: Int) {
         reserveUsers.update { users in
             users += change
-            context.liveSettings.set(Self.settings(reserve: users > 0 ? Self.leastReserve : reserve))
+            context.liveSettings.set(Self.settings(on: medium, reserve: users > 0 ? Self.leastReserve : reserve))
         }
     }
 
@@ -105,12 +106,14 @@ final class StoreHolder: AttachedStore {
         _ = try? await ExpireLeases(context).emptyTrash(early: context.settings.trash + .seconds(1))
     }
 
-    private static func settings(reserve: Int64) -> HolderSettings {
+    private static func settings(on medium: any StoreMedium, reserve: Int64) -> HolderSettings {
         var settings = HolderSettings()
         settings.isOwnStore = true
         settings.leaseMax = OwnStore.lease
         settings.capacityBytes = 1 << 60
         settings.reserveFreeBytes = reserve
+        // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
+        if medium is any BucketMedium { settings.commitsMax = 3 }
         return settings
     }
 }
