@@ -66,6 +66,13 @@ struct OwnerBeside: Sendable {
         }
     }
 
+    /// The copy of the catalog cannot tell another machine's head from one that the daemon has signed since.
+    static func qualified(_ event: OperationEvent) -> OperationEvent {
+        guard case .note(var note) = event, note.event == .restoreOutdated else { return event }
+        note.text = "either this node has just made a backup, which is harmless, or \(note.text)"
+        return .note(note)
+    }
+
     private func passOn(_ faults: RetrievalFaults, emit: @escaping Emit) async {
         do {
             for request in RetrievalFaultsRequest.requests(for: faults) {

@@ -62,6 +62,7 @@ extension GivenTokenReport {
             lines.append(
                 "it may rebuild erasure-coded pieces; with the help of enough holders, it could also make lost pieces pass your audits"
             )
+            lines.append("it needs a spare holder for that: with 8 pieces, a ninth")
         }
         return (lines + limits).map { $0 + "\n" }.joined()
     }
