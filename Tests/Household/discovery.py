@@ -98,6 +98,7 @@ def port_mapping(internet):
 
     yield the_host_maps_its_ports_and_invites_to_its_public_address
     garden = add_member(hub, "garden", 1)
+    garden.home.randomise_ports()
     attic = add_member(hub, "attic", 1, upnp_household(internet, miniupnpd))
 
     def no_port_is_mapped_without_consent():

@@ -37,6 +37,7 @@ import programs
 import questions
 import restore_helper
 import rooms
+import routers
 import service
 import sources
 import tables
@@ -52,7 +53,7 @@ from story import PATIENCE, Skipped, transcript
 # The longest come first, so that the others run while those wait.
 STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
-    **own_stores.STORIES, **own_buckets.STORIES,
+    **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
@@ -68,7 +69,7 @@ SHORT_FORM = [
     "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
-    "restore-helper",
+    "restore-helper", "one-port",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -72,6 +72,7 @@ def lan(internet):
 def nat(internet):
     hub = peers.found(internet)
     garden, attic = (add_member(hub, name, 1) for name in ("garden", "attic"))
+    garden.home.randomise_ports()
 
     def two_closed_routers_use_the_relay():
         with relaying(hub):
@@ -144,7 +145,6 @@ def ipv6(internet):
     hub, garden, attic = (Machine(household(internet, IPv6Home), name) for name in ("hub", "garden", "attic"))
     internet.publish("hub.example", hub.address)
     hub.home.forward(BROKER_PORT, hub.address)
-    attic.home.forward(LINK_PORT, attic.address)
     peers.init(hub, listen="[::]")
     readme.start(hub)
 
@@ -154,10 +154,15 @@ def ipv6(internet):
             readme.start(machine)
 
     def a_link_needs_no_configuration():
-        await_path(garden, attic, "direct")
+        await_path(garden, attic, "direct", isPunched=True)
         expect(garden.connections_to(attic.address), "the link uses attic's own address")
         with sparing(hub):
             back_up(garden).restore()
 
+    def an_open_port_replaces_the_punched_link():
+        attic.home.forward(LINK_PORT, attic.address)
+        await_path(garden, attic, "direct", address=f"[{attic.address}]:{LINK_PORT}")
+
     yield members_join_by_name_and_by_bare_address
     yield a_link_needs_no_configuration
+    yield an_open_port_replaces_the_punched_link

@@ -71,6 +71,8 @@ class Machine:
         self.home, self.name, self.root = home, name, internet.folder / f"machine{number}"
         self.address, self.port = home.lease(), f"port{number}"
         self.node, self.helper, self.history = None, None, []
+        # Further variables for the service.
+        self.variables = {}
         self._make_folders()
         self.namespaces = Namespaces("--net", "--mount", "--uts")
         home.router.shell(f"ip link add name {self.port} type veth peer name eth0 netns {self.namespaces.process.pid};"
@@ -221,7 +223,7 @@ class Machine:
             manager.bind(str(address))
             address.chmod(0o777)
             self.node = subprocess.Popen(self._unit("ExecStart"), stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                         env=ENVIRONMENT | {"NOTIFY_SOCKET": "/run/notify"})
+                                         env=ENVIRONMENT | self.variables | {"NOTIFY_SOCKET": "/run/notify"})
 
             def is_ready():
                 self.expect_running()

@@ -59,12 +59,24 @@ ROUTER_IPV6 = """
 # Segmentation offload would hide most packet headers from the byte counters.
 SHAPE = """
     ip link set {device} gso_max_segs 1
-    tc qdisc replace dev {device} root tbf rate {kilobits}kbit burst 32kb latency 100ms
+    tc qdisc replace dev {device} root tbf rate {kilobits}kbit burst 32kb latency {buffer}ms
 """
 # A real line has one neighbour, so repeated ARP requests for each peer would overstate idle traffic.
 PROVIDER = """
     ip route add blackhole default
     echo 86400000 >/proc/sys/net/ipv4/neigh/wan/base_reachable_time_ms
+"""
+# Not every kernel has netem.
+DELAY = """
+    ip link add name delay{n} type bridge mcast_snooping 0
+    for end in near far; do ip tuntap add "$end"{n} mode tap; ip link set "$end"{n} txqueuelen 10000 up; done
+    ip link set line{n} master delay{n}
+    ip link set near{n} master delay{n}
+    ip link set far{n} master internet
+    ip link set delay{n} up
+    exec </dev/null >/dev/null 2>&1
+    nice -n -15 vde_switch --daemon --hub --tap near{n} --sock {folder}/switch{n}
+    nice -n -15 setsid -f sh -c 'sleep infinity | wirefilter -v {folder}/switch{n}:tap://far{n} -d {milliseconds}'
 """
 
 
@@ -171,12 +183,42 @@ class Home:
                           f"ip address delete {old}/24 dev wan; ip address add {self.public}/24 dev wan")
         transcript(f"household {self.number} moves from {old} to {self.public}")
 
+    # Kinds of router
+
+    def translate(self, how):
+        self.router.shell(f"nft flush chain inet router nat; nft add rule inet router nat meta nfproto ipv4 oifname wan '{how}'")
+
+    def randomise_ports(self):
+        """Each connection gets another outside port, so no hole can be punched."""
+        self.translate("masquerade fully-random")
+
+    def shift_ports(self):
+        """An inside port gets another outside port, but the same one for all its connections."""
+        self.translate("meta l4proto tcp masquerade to :10000-20000")
+
+    def reject(self):
+        """Answers unasked packets with a reset, instead of dropping them."""
+        self.router.shell("nft insert rule inet router own iifname wan meta l4proto tcp reject with tcp reset")
+
+    def forget_after(self, seconds):
+        """Forgets idle connections, and drops their later packets."""
+        self.router.shell(f"cd /proc/sys/net/netfilter; echo {seconds} >nf_conntrack_tcp_timeout_established;"
+                          "echo 0 >nf_conntrack_tcp_loose; nft insert rule inet router through ct state invalid drop")
+
+    def hide_sources(self):
+        """Forwarded connections seem to come from the router."""
+        self.router.shell("nft add rule inet router nat ct status dnat masquerade")
+
     # The line
 
-    def shape(self, up, down):
-        """Sets the rates in Mbit/s."""
-        self.router.shell(SHAPE.format(device="wan", kilobits=round(up * 1000)))
-        shell(SHAPE.format(device=self.line, kilobits=round(down * 1000)))
+    def delay(self, milliseconds):
+        """In each direction. Once only."""
+        shell(DELAY.format(n=self.number, folder=self.internet.folder, milliseconds=milliseconds))
+
+    def shape(self, up, down, buffer=100):
+        """Sets the rates in Mbit/s, and the milliseconds that packets may wait."""
+        self.router.shell(SHAPE.format(device="wan", kilobits=round(up * 1000), buffer=buffer))
+        shell(SHAPE.format(device=self.line, kilobits=round(down * 1000), buffer=buffer))
 
     def imitate_provider(self):
         """Packets for another household's private addresses vanish, instead of being refused."""

@@ -19,6 +19,7 @@ def linked_pair(internet):
     """The host, and two members of which only the second accepts connections."""
     hub = peers.found(internet)
     garden, attic = add_member(hub, "garden", 1), add_member(hub, "attic", 1, is_reachable=True)
+    garden.home.randomise_ports()
     await_path(garden, attic, "direct")
     return hub, garden, attic
 
@@ -115,6 +116,8 @@ def read_through_a_mount(films):
 def host_off(internet):
     hub = peers.found(internet)
     garden = add_member(hub, "garden", 3)
+    # Cutting the link port must cut garden off.
+    garden.home.randomise_ports()
     holders = attic, _, shed = [add_member(hub, name, 3, is_reachable=True) for name in ("attic", "cellar", "shed")]
     size = 2 * SIZE
     films = Films.write(garden, size)

@@ -17,6 +17,8 @@ quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 quloud_test_packages+=(libarchive-tools rclone)
 # The household suite: routers, and the restrictions of the packaged service.
 quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3 strace)
+# Lines with a delay.
+quloud_test_packages+=(vde-switch vde-wirefilter)
 # Sources and mail: programs without a service. PostgreSQL's server is only unpacked, and needs the libraries.
 quloud_test_packages+=(mariadb-server-core mariadb-client postgresql-client libxslt1.1 python3-aiosmtpd openssl acl)
 # Questions and jobs: the sandbox, PDFs, a software TPM with its certificate authority, and a check of JSON schemas.

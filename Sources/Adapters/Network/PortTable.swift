@@ -30,9 +30,10 @@ extension PortTable {
     func forward(
         _ port: UInt16, from externalPorts: [UInt16], leaseSeconds: Int64
     ) throws(PortMappingError) -> PortMapping {
-        // ConflictInMappingEntry, ConflictWithOtherMechanisms and OnlyPermanentLeasesSupported.
+        // ConflictInMappingEntry and ConflictWithOtherMechanisms.
         let conflicts: [Int32] = [718, 729]
-        let onlyPermanent: Int32 = 725
+        // OnlyPermanentLeasesSupported, for which some routers say InvalidArgs.
+        let onlyPermanent: [Int32] = [725, 402]
         for external in externalPorts {
             // A router would overwrite another program's mapping to this machine without an error.
             switch entry(at: external) {
@@ -41,7 +42,7 @@ extension PortTable {
             default: break
             }
             var code = add(external, to: port, leaseSeconds: leaseSeconds)
-            let isPermanent = code == onlyPermanent
+            let isPermanent = onlyPermanent.contains(code)
             if isPermanent { code = add(external, to: port, leaseSeconds: 0) }
             if conflicts.contains(code) { continue }
             guard code == 0 else { throw PortMappingError(code: code) }

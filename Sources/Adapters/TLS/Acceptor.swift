@@ -19,7 +19,10 @@ final class Acceptor {
             var isClosed = false
             /// Until the thread takes them.
             var handlers: Handlers?
+            var arrivals: [(socket: TCPSocket, remote: Endpoint)] = []
         }
+
+        private static let arrivalsMax = 64
 
         let poller: Poller
         private let state = Mutex(State())
@@ -43,6 +46,21 @@ final class Acceptor {
         }
 
         func takeHandlers() -> Handlers? { state.withLock { $0.handlers.take() } }
+
+        /// A connection that was accepted on another port.
+        func add(_ socket: TCPSocket, from remote: Endpoint) {
+            state.withLock { state in
+                if !state.isClosed, state.arrivals.count < Self.arrivalsMax { state.arrivals.append((socket, remote)) }
+            }
+            poller.wake()
+        }
+
+        func takeArrival() -> (socket: TCPSocket, remote: Endpoint)? {
+            state.withLock { state in
+                if state.arrivals.count > 1 { poller.wake() }
+                return state.arrivals.isEmpty ? nil : state.arrivals.removeFirst()
+            }
+        }
     }
 
     private struct Unverified {
@@ -109,7 +127,8 @@ final class Acceptor {
         }
         unverified = remaining
         // One per turn, so that a flood of connections cannot evict a handshake whose next bytes are there.
-        if ready[0].read { acceptOne(handlers) }
+        if ready[0].read { acceptOne(handlers, from: socket.accept) }
+        acceptOne(handlers, from: control.takeArrival)
     }
 
     /// Returns whether the handshake goes on.
@@ -131,9 +150,10 @@ final class Acceptor {
         return false
     }
 
-    private func acceptOne(_ handlers: Handlers) {
+    private func acceptOne(_ handlers: Handlers, from next: () throws -> (socket: TCPSocket, remote: Endpoint)?) {
         do {
-            guard let (connection, remote) = try socket.accept() else { return }
+            guard let (connection, remote) = try next() else { return }
+            try connection.tuneForLinks(context.settings)
             if let index = context.settings.evicted(from: unverified.map({ $0.stream.remote.ip }), by: remote.ip) {
                 unverified.remove(at: index)
             }

@@ -2,59 +2,110 @@ import QuloudCore
 import QuloudSystem
 import Synchronization
 
-/// One attempt to connect to a node and verify it.
+/// One attempt to connect to an endpoint.
 final class Dial: Sendable {
     private let endpoint: Endpoint
+    private let own: Endpoint?
     private let node: NodeID?
     private let context: TLSContext
     private let poller: Poller
     private let isCancelled = Atomic(false)
 
-    init(_ endpoint: Endpoint, expecting node: NodeID?, context: TLSContext) throws(LinkError) {
+    /// - Parameter own: as in `TCPSocket.connecting`.
+    init(
+        _ endpoint: Endpoint, from own: Endpoint? = nil, expecting node: NodeID?, context: TLSContext
+    ) throws(LinkError) {
         self.endpoint = endpoint
+        self.own = own
         self.node = node
         self.context = context
         poller = try LinkError.catching(with: endpoint) { () throws(Errno) -> Poller in try Poller() }
     }
 
-    static func cancelled(_ endpoint: Endpoint) -> LinkError {
-        LinkError(.closed, "dialling \(endpoint) was cancelled")
-    }
-
-    func cancel() {
-        isCancelled.store(true, ordering: .releasing)
-        poller.wake()
-    }
-
-    /// Blocks.
-    func link() -> Result<TLSLink, LinkError> {
-        do throws(LinkError) {
-            let (stream, peer) = try verifiedStream()
-            return .success(try TLSLink(stream, peer: peer))
+    /// Runs one of the blocking methods on a thread of its own. Returns at once when the task is cancelled.
+    func run<Value: Sendable>(
+        _ work: @escaping @Sendable (Dial) throws(LinkError) -> Value
+    ) async throws(LinkError) -> Value {
+        guard !Task.isCancelled else { throw cancelled }
+        let outcome = Handoff<Result<Value, LinkError>>()
+        do throws(Errno) {
+            try SystemThread.start { outcome.give(Result { () throws(LinkError) -> Value in try work(self) }) }
         } catch {
-            return .failure(error)
+            throw LinkError(error, with: endpoint)
+        }
+        guard let result = await outcome.value() else {
+            // A link that is made all the same closes when `outcome` is released.
+            isCancelled.store(true, ordering: .releasing)
+            poller.wake()
+            throw cancelled
+        }
+        return try result.get()
+    }
+
+    // MARK: Blocking
+
+    func link() throws(LinkError) -> TLSLink {
+        let (stream, peer) = try verifiedStream()
+        return try TLSLink(stream, peer: peer)
+    }
+
+    /// A router that rejects packets ends each try, until the packets of both sides cross on their way.
+    func punchedLink(as role: TLSStream.Role) throws(LinkError) -> TLSLink {
+        let deadline = ContinuousClock.now + context.settings.punchTimeout
+        var triesLeft = context.settings.punchTries
+        while true {
+            triesLeft -= 1
+            do throws(LinkError) {
+                let (stream, peer) = try verifiedStream(as: role, until: deadline)
+                return try TLSLink(stream, peer: peer, isPunched: true)
+            } catch {
+                guard error.kind == .refused, triesLeft > 0, .now < deadline else { throw error }
+                // Uneven, or the two sides could miss each other in step.
+                try wait(for: [], until: .now + context.settings.punchPause * Double.random(in: 0.5...1.5))
+            }
         }
     }
 
-    /// Blocks. In TLS 1.3 the server shows its certificate first, so a wrong one never learns who dialled.
-    func verifiedStream() throws(LinkError) -> (stream: TLSStream, peer: NodeID) {
-        let timeout = context.settings.dialTimeout
-        let deadline = ContinuousClock.now + timeout
-        let socket = try LinkError.catching(with: endpoint) { () throws(Errno) -> TCPSocket in
-            try TCPSocket.connecting(to: endpoint, context.settings)
-        }
-        let stream = try TLSStream(socket, remote: endpoint, as: .dialler, context: context) { [node] shown in
+    /// In TLS 1.3 the server shows its certificate first, so a wrong one never learns who dialled.
+    func verifiedStream(
+        as role: TLSStream.Role = .dialler, until end: ContinuousClock.Instant? = nil
+    ) throws(LinkError) -> (stream: TLSStream, peer: NodeID) {
+        let deadline = end ?? .now + context.settings.dialTimeout
+        let stream = try TLSStream(try connect(), remote: endpoint, as: role, context: context) { [node] shown in
             node == nil || node == shown
         }
-        while !isCancelled.load(ordering: .acquiring) {
+        while true {
             if let peer = try stream.advanceHandshake() { return (stream, peer) }
-            guard ContinuousClock.now < deadline else {
-                throw LinkError(.silent, "\(endpoint) did not respond within \(timeout.components.seconds) s")
-            }
-            _ = try LinkError.catching(with: endpoint) { () throws(Errno) -> [Readiness] in
-                try poller.wait(for: [(socket, Readiness(read: true, write: stream.hasOutput))], until: deadline)
-            }
+            guard .now < deadline else { throw silence }
+            try wait(for: [(stream.socket, Readiness(read: true, write: stream.hasOutput))], until: deadline)
         }
-        throw Dial.cancelled(endpoint)
+    }
+
+    func greeting() throws(LinkError) -> (greeting: BrokerGreeting, socket: TCPSocket) {
+        let deadline = ContinuousClock.now + context.settings.dialTimeout
+        let socket = try connect()
+        var greeting = BrokerGreeting()
+        while try !LinkError.catching(with: endpoint, { () throws(Errno) -> Bool in try greeting.read(from: socket) }) {
+            guard .now < deadline else { throw silence }
+            try wait(for: [(socket, Readiness(read: true))], until: deadline)
+        }
+        return (greeting, socket)
+    }
+
+    private var cancelled: LinkError { LinkError(.closed, "dialling \(endpoint) was cancelled") }
+    private var silence: LinkError { LinkError(.silent, "\(endpoint) did not respond in time") }
+
+    private func connect() throws(LinkError) -> TCPSocket {
+        try LinkError.catching(with: endpoint) { () throws(Errno) -> TCPSocket in
+            try TCPSocket.connecting(to: endpoint, from: own, context.settings)
+        }
+    }
+
+    private func wait(for sockets: [(TCPSocket, Readiness)], until deadline: ContinuousClock.Instant) throws(LinkError)
+    {
+        _ = try LinkError.catching(with: endpoint) { () throws(Errno) -> [Readiness] in
+            try poller.wait(for: sockets, until: deadline)
+        }
+        guard !isCancelled.load(ordering: .acquiring) else { throw cancelled }
     }
 }

@@ -4,6 +4,7 @@ import QuloudSystem
 import Synchronization
 
 /// Forwards a TCP port to a server on loopback at a metered pace, until it is closed or released. TLS passes through.
+/// A connection that asks for a link goes to the node instead, so one open port serves both.
 package final class Forwarder: Sendable {
     /// Paces one direction of all metered connections together.
     package struct Meter: Sendable {
@@ -23,7 +24,9 @@ package final class Forwarder: Sendable {
     package struct Handlers: Sendable {
         package var isMetered: @Sendable (IPAddress) -> Bool = { _ in true }
         /// Edits the server's first bytes to a client.
-        package var greeting: @Sendable ([UInt8], IPAddress) -> [UInt8] = { bytes, _ in bytes }
+        package var greeting: @Sendable ([UInt8], Endpoint) -> [UInt8] = { bytes, _ in bytes }
+        /// nil while the node takes no links.
+        package var links: @Sendable () -> TLSListener? = { nil }
         /// Gets an error once, until a connection is accepted again.
         package var failed: @Sendable (Errno) -> Void = { _ in }
 
@@ -40,6 +43,8 @@ package final class Forwarder: Sendable {
         host: String, port: UInt16, to server: Endpoint, up: Meter, down: Meter, handlers: Handlers
     ) throws(Errno) {
         let socket = try Forwarder.bind(host: host, port: port)
+        // libnats cannot limit the segments of its connections.
+        try socket.limitSegments()
         let control = Acceptor.Control(poller: try Poller())
         let gates = [Gate(up, control.poller), Gate(down, control.poller)]
         try SystemThread.start { Forwarding(socket, server, gates, handlers, control).run() }
@@ -100,6 +105,10 @@ private final class Flow {
     let target: TCPSocket
     let gate: Gate?
     var editFirst: (([UInt8]) -> [UInt8])?
+    /// Sees the first bytes before they are read. Returns true if it has taken the source over.
+    var divert: (([UInt8]) -> Bool)?
+    /// Of the target.
+    var line: LineControl?
     private var pending: ArraySlice<UInt8> = []
     private(set) var isSourceOver = false
     /// The opposite flow goes on, because the target's last words may say why it left.
@@ -114,6 +123,15 @@ private final class Flow {
     var interest: (TCPSocket, Readiness) {
         guard pending.isEmpty else { return (target, Readiness(write: true)) }
         return (source, Readiness(read: !isTargetOver && (gate?.isOpen ?? true)))
+    }
+
+    /// Call it when the source is readable.
+    func isDiverted() -> Bool {
+        guard let divert = divert.take(), let first = try? source.peek(atMost: 2048), divert(first) else {
+            return false
+        }
+        isSourceOver = true
+        return true
     }
 
     /// Returns how many bytes it read.
@@ -135,6 +153,7 @@ private final class Flow {
             return try? target.send(start, count: bytes.count)
         }
         isTargetOver = sent == nil
+        if count > TLSStream.recordBytesMax { line?.adjust() }
         pending = pending.dropFirst(sent ?? pending.count)
         if pending.isEmpty { pending = [] }
         return count
@@ -189,6 +208,10 @@ private final class Forwarding {
         let states = try control.poller.wait(for: sockets, until: nil)
         var ready: [Flow] = []
         for (flow, state) in zip(flows, states.dropFirst()) where state.read || state.write { ready.append(flow) }
+        // A diverted socket is another thread's, so neither of its flows may touch it again.
+        for taken in ready where taken.isDiverted() {
+            ready.removeAll { $0 === taken || $0.target === taken.source }
+        }
         for flow in ready where flow.gate == nil { _ = flow.advance(reading: space.count, through: space) }
         for gate in gates { round(of: ready.filter { $0.gate === gate }, at: gate, space) }
         connections.removeAll { pair in pair.contains { $0.isSourceOver } || pair.allSatisfy { $0.isTargetOver } }
@@ -213,9 +236,16 @@ private final class Forwarding {
         }
         let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
         let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
+        if isMetered { up.line = LineControl(client) }
         let greeting = handlers.greeting
-        up.editFirst = { greeting($0, remote.ip) }
-        connections.append([up, Flow(from: client, to: inner, through: isMetered ? gates[1] : nil)])
+        up.editFirst = { greeting($0, remote) }
+        let down = Flow(from: client, to: inner, through: isMetered ? gates[1] : nil)
+        down.divert = { [links = handlers.links] first in
+            guard Forwarder.settings.asksForLink(first) else { return false }
+            links()?.adopt(client, from: remote)
+            return true
+        }
+        connections.append([up, down])
         isFailing = false
     }
 

@@ -3,4 +3,4 @@
 // `TLSCarrier` dials and `TLSListener` accepts. Both take a `TLSStream` through its handshake and give it to a
 // `TLSLink`, whose `LinkPump` moves frames on a thread of its own.
 //
-// `Forwarder` uses the same sockets to meter the broker's port.
+// `ReservedPort` links two nodes that both dial. `Forwarder` shares the broker's port with links, and meters it.

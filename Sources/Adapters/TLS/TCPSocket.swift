@@ -16,7 +16,7 @@ final class TCPSocket: Sendable {
     /// The socket is writable while less than half of this waits in the kernel, where no small frame can overtake it.
     private static let unsentBytesMax: Int32 = 64 << 10
     /// Keeps packets within 1,280 bytes. Some internet paths drop larger ones without saying so, and then a link opens
-    /// but carries no chunk. The size that the dialling side announces binds both directions.
+    /// but carries no chunk. The size that one side announces binds both directions.
     private static let internetSegmentMax: Int32 = 1220
     /// Where `tcpi_bytes_acked` is in Linux's `struct tcp_info`, in 64-bit words. Glibc's struct ends before it.
     private static let bytesAckedIndex = 15
@@ -59,7 +59,7 @@ final class TCPSocket: Sendable {
         return TCPSocket(number)
     }
 
-    private func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
+    func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
         var value = value
         guard setsockopt(number, level, option, &value, socklen_t(MemoryLayout<Int32>.size)) == 0 else {
             throw Errno(errno, "set socket option \(option)")
@@ -71,14 +71,47 @@ final class TCPSocket: Sendable {
 
 extension TCPSocket {
     /// Returns at once. Until the connection stands, `send` and `receive` move nothing; if it fails, they throw.
-    static func connecting(to endpoint: Endpoint, _ settings: TLSSettings) throws(Errno) -> TCPSocket {
+    /// - Parameter own: a port that `reserving` has returned.
+    static func connecting(
+        to endpoint: Endpoint, from own: Endpoint? = nil, _ settings: TLSSettings
+    ) throws(Errno) -> TCPSocket {
         let address = SocketAddress(endpoint)
         let socket = try make(family: address.family)
         try socket.tuneForLinks(settings)
-        if endpoint.ip.scope == .global { try socket.setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: internetSegmentMax) }
+        if endpoint.ip.scope == .global { try socket.limitSegments() }
+        if let own { _ = try socket.bind(to: own) }
         let code: Int32 = address.call { Glibc.connect(socket.number, $0, $1) == 0 ? 0 : errno }
         guard code == 0 || code == EINPROGRESS else { throw Errno(code, "connect") }
         return socket
+    }
+
+    /// Holds a free port, from which several connections can be made.
+    static func reserving() throws(Errno) -> (socket: TCPSocket, port: UInt16) {
+        let socket = try make(family: AF_INET)
+        return (socket, try socket.bind(to: Endpoint(.any(isIPv6: false), port: 0)).port)
+    }
+
+    /// Before a connection is made or accepted.
+    func limitSegments() throws(Errno) { try setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: Self.internetSegmentMax) }
+
+    /// What has arrived, which stays there to be read; nil at the end of the stream.
+    func peek(atMost count: Int) throws(Errno) -> [UInt8]? {
+        defer { withExtendedLifetime(self) {} }
+        var bytes = [UInt8](repeating: 0, count: count)
+        let received = recv(number, &bytes, count, Int32(MSG_PEEK))
+        guard received >= 0 || errno == EAGAIN || errno == EINTR else { throw Errno(errno, "receive") }
+        return received == 0 ? nil : Array(bytes.prefix(max(0, received)))
+    }
+
+    /// Returns the endpoint with the port that the system chose, if that was 0.
+    private func bind(to endpoint: Endpoint) throws(Errno) -> Endpoint {
+        try setOption(SOL_SOCKET, SO_REUSEADDR, to: 1)
+        let code: Int32 = SocketAddress(endpoint).call { Glibc.bind(number, $0, $1) == 0 ? 0 : errno }
+        guard code == 0 else { throw Errno(code, "bind") }
+        guard let bound = SocketAddress.own(of: number)?.endpoint else {
+            throw Errno(errno, "get the socket's address")
+        }
+        return bound
     }
 
     /// Returns how many bytes the system took.
@@ -100,14 +133,14 @@ extension TCPSocket {
         return received == 0 ? nil : received
     }
 
-    private func tuneForLinks(_ settings: TLSSettings) throws(Errno) {
+    func tuneForLinks(_ settings: TLSSettings) throws(Errno) {
         let tcp = Int32(IPPROTO_TCP)
         try setOption(tcp, TCP_NODELAY, to: 1)
         try setOption(tcp, TCP_NOTSENT_LOWAT, to: Self.unsentBytesMax)
-        // Probes keep a router's mapping of an idle link alive, and find a peer that has gone.
+        // Probes keep a router's mapping of an idle link alive, which some forget after 30 s, and find a peer that has gone.
         try setOption(SOL_SOCKET, SO_KEEPALIVE, to: 1)
-        try setOption(tcp, TCP_KEEPIDLE, to: 60)
-        try setOption(tcp, TCP_KEEPINTVL, to: 10)
+        try setOption(tcp, TCP_KEEPIDLE, to: 20)
+        try setOption(tcp, TCP_KEEPINTVL, to: 2)
         try setOption(tcp, TCP_USER_TIMEOUT, to: Int32(clamping: settings.acknowledgementTimeout.wholeMilliseconds))
     }
 }
@@ -123,14 +156,10 @@ extension TCPSocket {
         let socket = try make(family: address.family)
         // Accepted connections inherit these options.
         try socket.tuneForLinks(settings)
-        try socket.setOption(SOL_SOCKET, SO_REUSEADDR, to: 1)
         if endpoint.ip.isIPv6 { try socket.setOption(Int32(IPPROTO_IPV6), IPV6_V6ONLY, to: 0) }
         if awaitsAddress { try socket.setOption(Int32(IPPROTO_IP), IP_FREEBIND, to: 1) }
-        let code: Int32 = address.call { Glibc.bind(socket.number, $0, $1) == 0 ? 0 : errno }
-        guard code == 0 else { throw Errno(code, "bind") }
+        let bound = try socket.bind(to: endpoint)
         guard Glibc.listen(socket.number, 128) == 0 else { throw Errno(errno, "listen") }
-        let bound = SocketAddress.own(of: socket.number)?.endpoint
-        guard let bound else { throw Errno(errno, "get the socket's address") }
         return (socket, bound)
     }
 

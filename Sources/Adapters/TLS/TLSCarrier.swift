@@ -4,8 +4,9 @@ import QuloudSystem
 
 /// Makes links over TCP and TLS 1.3. Each side shows a self-signed certificate of its node key, and the other side
 /// checks that key and nothing else.
-package final class TLSCarrier: LinkCarrier {
+package final class TLSCarrier: LinkCarrier, HolePuncher {
     let context: TLSContext
+    private let node: NodeID
 
     package convenience init(identity: Ed25519.KeyPair) throws(Failure) {
         try self.init(identity: identity, settings: TLSSettings())
@@ -13,6 +14,7 @@ package final class TLSCarrier: LinkCarrier {
 
     init(identity: Ed25519.KeyPair, settings: TLSSettings) throws(Failure) {
         context = try TLSContext(identity: identity, settings: settings)
+        node = NodeID(identity.publicKey)
     }
 
     package func resolve(_ name: String) async -> [IPAddress] {
@@ -20,19 +22,12 @@ package final class TLSCarrier: LinkCarrier {
     }
 
     package func dial(_ endpoint: Endpoint, expecting node: NodeID?) async throws(LinkError) -> any Link {
-        guard !Task.isCancelled else { throw Dial.cancelled(endpoint) }
-        let outcome = Handoff<Result<TLSLink, LinkError>>()
-        let dial = try Dial(endpoint, expecting: node, context: context)
-        do throws(Errno) {
-            try SystemThread.start { outcome.give(dial.link()) }
-        } catch {
-            throw LinkError(error, with: endpoint)
+        try await Dial(endpoint, expecting: node, context: context).run { (dial) throws(LinkError) in try dial.link() }
+    }
+
+    package func reservePort() throws(LinkError) -> any PunchPort {
+        do throws(Errno) { return try ReservedPort(of: node, context) } catch {
+            throw LinkError(.closed, "cannot reserve a port: \(error)")
         }
-        guard let result = await outcome.value() else {
-            // A link that is made all the same closes when `outcome` is released.
-            dial.cancel()
-            throw Dial.cancelled(endpoint)
-        }
-        return try result.get()
     }
 }

@@ -74,6 +74,9 @@ package final class TLSListener: Sendable {
         control.start(Acceptor.Handlers(admits: admits, accepted: accepted, failed: failed))
     }
 
+    /// Treats a connection to another port as one to its own.
+    func adopt(_ socket: TCPSocket, from remote: Endpoint) { control.add(socket, from: remote) }
+
     /// Frees the port and drops unverified connections; links stay open. It does not wait for the listener's thread, so
     /// a handshake that ends at the same moment may still reach `accepted`. Safe to repeat.
     package func close() {

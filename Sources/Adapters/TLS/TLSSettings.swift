@@ -6,6 +6,10 @@ struct TLSSettings: Sendable {
     var protocolName = "quloud-link/1"
     /// For connecting and the handshake together.
     var dialTimeout: Duration = .seconds(10)
+    /// The same for a simultaneous open, which is tried again after each refusal.
+    var punchTimeout: Duration = .seconds(5)
+    var punchTries = 100
+    var punchPause: Duration = .milliseconds(10)
     var lookupTimeout: Duration = .seconds(10)
     /// How long sent bytes may wait for the peer's machine before the kernel ends the link.
     var acknowledgementTimeout: Duration = .seconds(30)
@@ -17,6 +21,13 @@ struct TLSSettings: Sendable {
     var unverifiedPerSourceMax = 8
     /// AES-GCM is safe for 2^24.5 records under one key (RFC 8446, 5.5), and OpenSSL 3.0 does not count them.
     var recordsPerKey = 1 << 20
+
+    /// Whether a client's first bytes are a TLS handshake that asks for a link.
+    func asksForLink(_ bytes: [UInt8]) -> Bool {
+        let handshake: UInt8 = 22
+        let protocolEntry = [UInt8(clamping: protocolName.utf8.count)] + protocolName.utf8
+        return bytes.first == handshake && bytes.firstRange(of: protocolEntry) != nil
+    }
 
     /// The connection that has to make room for a new one, if any. The oldest goes, because a member needs only two
     /// round trips: turning the new one away would let idle strangers keep members out.

@@ -23,6 +23,11 @@ final class TLSStream: @unchecked Sendable {
     private var shown: NodeID?
     private var handshakeBytes = 0
     private var recordsUnderKey = 0
+    /// On a broker's port, it may come before the handshake. nil once that is known to be over.
+    private var greeting: BrokerGreeting?
+    private var firstSentAt: ContinuousClock.Instant?
+    /// From this side's first bytes to the end of the handshake.
+    private(set) var roundTrip: Duration?
 
     init(
         _ socket: TCPSocket, remote: Endpoint, as role: Role, context: TLSContext,
@@ -37,6 +42,7 @@ final class TLSStream: @unchecked Sendable {
         self.context = context
         self.session = session
         self.admits = admits
+        greeting = role == .dialler ? BrokerGreeting() : nil
     }
 
     deinit { withExtendedLifetime(context) { quloud_tls_free(session) } }
@@ -59,12 +65,21 @@ final class TLSStream: @unchecked Sendable {
             }
             try flush()
             if status == QULOUD_TLS_DONE { return try verifiedPeer() }
+            guard try skipGreeting() else { return nil }
             let room = context.settings.handshakeBytesMax - handshakeBytes
             guard room > 0 else { throw LinkError(.wrongPeer, "\(remote) is not a node: its handshake is too long") }
             let count = try fill(atMost: room)
             guard count > 0 else { return nil }
             handshakeBytes += count
         }
+    }
+
+    /// False while it has to wait for the socket.
+    private func skipGreeting() throws(LinkError) -> Bool {
+        do throws(Errno) {
+            if try greeting?.read(from: socket) == true { greeting = nil }
+        } catch { throw LinkError(error, with: remote) }
+        return greeting == nil
     }
 
     private func stepHandshake() -> Int32 {
@@ -88,6 +103,7 @@ final class TLSStream: @unchecked Sendable {
     private func verifiedPeer() throws(LinkError) -> NodeID {
         guard let shown, admits?(shown) == true else { throw handshakeFailure(QULOUD_TLS_UNTRUSTED) }
         admits = nil
+        roundTrip = firstSentAt.map { .now - $0 }
         return shown
     }
 
@@ -158,5 +174,6 @@ final class TLSStream: @unchecked Sendable {
             try socket.send(bytes, count: quloud_tls_output_count(session))
         }
         quloud_tls_output_sent(session, sent)
+        if sent > 0, firstSentAt == nil { firstSentAt = .now }
     }
 }

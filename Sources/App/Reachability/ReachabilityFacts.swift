@@ -62,7 +62,8 @@ package struct ReachabilityFacts: Sendable {
 
     var own: OwnNetwork {
         let subnets = isOnLoopback ? [] : interfaces.addresses.compactMap(\.subnet)
-        guard let link else { return OwnNetwork(subnets: subnets) }
+        let router = interfaces.gateway?.router
+        guard let link else { return OwnNetwork(subnets: subnets, router: router) }
         guard !isOnLoopback else { return OwnNetwork(addresses: [Self.address(link.host ?? "127.0.0.1", link.port)]) }
         let outerPort = mappedPort(.links) ?? link.port
         var addresses: [LinkAddress] = []
@@ -83,7 +84,7 @@ package struct ReachabilityFacts: Sendable {
             }
         }
         var known: Set<LinkAddress> = []
-        return OwnNetwork(addresses: addresses.filter { known.insert($0).inserted }, subnets: subnets)
+        return OwnNetwork(addresses: addresses.filter { known.insert($0).inserted }, subnets: subnets, router: router)
     }
 
     /// nats-server listens on both families whichever wildcard it is given.

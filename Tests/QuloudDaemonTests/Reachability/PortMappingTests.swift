@@ -31,9 +31,9 @@ import Testing
         #expect(throws: PortMappingError.taken([1, 2, 3, 4])) { try router.map() }
     }
 
-    @Test func aRouterWithoutLeasesGetsAPermanentMapping() throws {
+    @Test(arguments: [725, 402]) func aRouterWithoutLeasesGetsAPermanentMapping(code: Int32) throws {
         let router = Router()
-        router.refusal = { _, lease in lease == 0 ? 0 : 725 }
+        router.refusal = { _, lease in lease == 0 ? 0 : code }
         #expect(try router.map().isPermanent)
     }
 

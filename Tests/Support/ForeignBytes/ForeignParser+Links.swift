@@ -7,7 +7,7 @@ extension ForeignParser {
     /// What arrives on a direct link, and the addresses that lead to one.
     static let links: [ForeignParser] = [
         linkFrames, linkFragments, linkMessage, linkRequest, linkResponse, addressBook, ipLiteral, lanRecord,
-        rosterAddresses,
+        rosterAddresses, punchRequest, punchResponse,
     ]
 
     private static let linkHello: LinkHello = {
@@ -24,6 +24,7 @@ extension ForeignParser {
         let messages: [LinkMessage] = [
             .hello(linkHello), .ping, .pong, .cancel, .question(.retrieve, [1, 2, 3]), .get(request), .answer([1, 2]),
             .directions(.unknown), .directions(.relay), .directions(.holders([node, node])),
+            .introduce(node, punchOffer), .introduced(node, punchOffer),
         ]
         return messages.map { $0.frame(id: 7) }
     }()
@@ -98,6 +99,28 @@ extension ForeignParser {
         let message = SignedAnswer.signed(body, domain: LinkResponse.domain, request: hash, by: node.identity)
         let response = try LinkResponse.verified(message, from: node.id, request: hash)
         return .canonical(response.signed(by: node.identity, request: hash), message)
+    }
+
+    private static let punchOffer = PunchOffer(
+        ["2001:db8::1", "192.0.2.7"].compactMap { IPAddress(literal: $0) }.map { Endpoint($0, port: 40000) })
+
+    private static let punchRequest = ForeignParser("punch-request") {
+        [PunchRequest(context: ForeignKeys.context(for: try ForeignKeys.all().node.id), offer: punchOffer).encoded]
+    } parse: { bytes in
+        let request = try PunchRequest.parse(bytes)
+        let target = PunchRule.pair(punchOffer, with: request.offer, on: OwnNetwork())?.other
+        return .promise(target?.ip.scope ?? .global == .global && request.encoded == bytes, "a bad address or encoding")
+    }
+
+    /// The input is a response without its signature.
+    private static let punchResponse = ForeignParser("punch-response") {
+        let identity = try ForeignKeys.all().node.identity
+        return [Array(PunchResponse.signed(punchOffer, by: identity, request: ForeignKeys.requestHash).dropLast(64))]
+    } parse: { bytes in
+        let (node, hash) = (try ForeignKeys.all().node, ForeignKeys.requestHash)
+        let message = SignedAnswer.signed(bytes, domain: PunchResponse.domain, request: hash, by: node.identity)
+        let offer = try PunchResponse.verified(message, from: node.id, request: hash)
+        return .canonical(PunchResponse.signed(offer, by: node.identity, request: hash), message)
     }
 
     private static let addressBook = ForeignParser("address-book") {

@@ -12,7 +12,8 @@ from rounds import say
 from rows import Line, Spread
 
 # It shares its routers and machines with the household suite, and needs the modules of Debian's interpreter.
-ROUND = ["/usr/bin/python3", str(Path(__file__).resolve().parents[3] / "Tests/Household/measure_lines.py")]
+PYTHON, HOUSEHOLDS = "/usr/bin/python3", Path(__file__).resolve().parents[3] / "Tests/Household"
+ROUND_TRIPS = 40, 150
 SIZE = 30_000_000
 SECONDS_PER_MONTH = 30 * 86_400
 
@@ -42,14 +43,31 @@ def rows(size: int) -> list[Row]:
         Row("restore", "its restore", "s", 10, 7),
         Row("two-owners", f"two owners at once, {size / 2e6:g} MB each", "s", 25, 16),
         Row("idle", "host traffic per idle member and month", "GB", 0.5, 0.1, SECONDS_PER_MONTH / 1e9),
+        *(row for milliseconds in ROUND_TRIPS for row in long_rows(milliseconds)),
     ]
 
 
+def long_rows(milliseconds: int) -> list[Row]:
+    times = [Row(f"{work}-{milliseconds}{suffix}", f"{work} at 100 Mbit/s, {milliseconds} ms{loss}: time relative to iperf3",
+                 "", at_most, 1)
+             for suffix, loss, at_most in (("", "", 1.25), ("-loss", ", 1 % loss", 2)) for work in ("backup", "restore")]
+    delays = [Row(f"{name}-{milliseconds}", f"delay that a backup adds at 10 Mbit/s, {milliseconds} ms{note}", "ms", 100, 50)
+              for name, note in (("ping", ""), ("ping-cubic", ", BBR refused"))]
+    return times + delays
+
+
 def run_round(program: str, options: argparse.Namespace, size: int, idle_minutes: int) -> Figures:
+    figures = run_script("measure_lines.py", program, options, [options.households, size, idle_minutes * 60])
+    for milliseconds in ROUND_TRIPS:
+        figures |= run_script("measure_long_lines.py", program, options, [milliseconds, size * 8])
+    return figures
+
+
+def run_script(name: str, program: str, options: argparse.Namespace, numbers: list[int]) -> Figures:
     """In a new network, so that no node has links or measured paces yet."""
     with Sandbox(options.folder) as sandbox:
         done = subprocess.run(
-            [*ROUND, program, sandbox.folder, str(options.households), str(size), str(idle_minutes * 60)],
+            [PYTHON, str(HOUSEHOLDS / name), program, sandbox.folder, *map(str, numbers)],
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise Failure(done.stderr.strip()[-3000:])

@@ -104,6 +104,7 @@ class Bundle:
             write(self.folder / "share/systemd" / name, relocated(source))
         for name in "sysusers", "tmpfiles":
             write(self.folder / f"share/{name}.conf", relocated(f"quloud.{name}"))
+        write(self.folder / "share/modules.conf", relocated("modules/quloud.conf"))
         for name in "sendmail", "send-mails", "quloud-bucket":
             write(self.folder / "helpers" / name, relocated(name), 0o755)
 

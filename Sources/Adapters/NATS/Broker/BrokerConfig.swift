@@ -145,14 +145,15 @@ package struct BrokerConfig: Sendable, Equatable {
         return (lines + clusterLines).joined(separator: "\n") + "\n"
     }
 
-    /// Puts a forwarded client's address into the server's greeting, which precedes TLS. Members learn their public
+    /// Puts a forwarded client's address and port into the server's greeting, which precedes TLS. Members learn their public
     /// address from it.
-    package static func greeting(_ bytes: [UInt8], for client: String) -> [UInt8] {
+    package static func greeting(_ bytes: [UInt8], for client: String, port: UInt16) -> [UInt8] {
         func field(_ address: String) -> [UInt8] { Array("\"client_ip\":\"\(address)\"".utf8) }
         let old = field(innerHost)
         guard let start = bytes.indices.first(where: { bytes[$0...].starts(with: old) }) else { return bytes }
         var edited = bytes
-        edited.replaceSubrange(start..<(start + old.count), with: field(client))
+        edited.replaceSubrange(
+            start..<(start + old.count), with: field(client) + Array(",\"client_port\":\(port)".utf8))
         return edited
     }
 

@@ -361,13 +361,6 @@ package actor EmbeddedBroker {
         for name in try folder.names() where (try? folder.unlink(name)) == nil { try folder.removeTree(name) }
     }
 
-    /// Starts the server again on the same port, behind a front.
-    package func restart(behind front: @escaping Front) async throws(BrokerError) {
-        await stop()
-        self.front = front
-        try await start()
-    }
-
     /// Call it every few seconds in a cluster. Stops and empties a server that fails its checkup, so that its clients
     /// turn to another; the caller starts it again.
     package func tend() async {

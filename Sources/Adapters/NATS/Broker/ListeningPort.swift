@@ -31,7 +31,7 @@ package enum ListeningPort {
         }
     }
 
-    static func state(of port: UInt16, on host: String) -> State {
+    package static func state(of port: UInt16, on host: String) -> State {
         guard let address = try? SocketAddress.resolve(host, port: port, isPassive: true).first else { return .foreign }
         guard let socket = try? FileDescriptor.streamSocket(for: address) else { return .taken }
         do { try socket.startListening(at: address, waitingMax: 1) } catch {

@@ -81,11 +81,21 @@ final class BrokerSocket: Sendable {
 
     /// Makes the kernel probe the peer whenever the connection is idle. `SilenceRule` judges the outcome, so the
     /// kernel's own limit is generous.
-    func keepAlive() {
+    func keepAlive(afterSeconds idle: Int) {
         set(SOL_SOCKET, SO_KEEPALIVE, to: 1)
-        set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, to: Int32(SilenceRule.probeAfter))
+        set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, to: Int32(idle))
         set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, to: 2)
         set(Int32(IPPROTO_TCP), TCP_KEEPCNT, to: 90)
+    }
+
+    /// Beyond the LAN, asks for BBR, which does not take every lost packet for congestion.
+    func prepareForLoss() {
+        var info = tcp_info()
+        var length = socklen_t(MemoryLayout<tcp_info>.size)
+        guard getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_INFO, &info, &length) == 0, info.tcpi_rtt >= 10_000 else {
+            return
+        }
+        setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_CONGESTION, "bbr", 3)
     }
 
     /// Runs `ping`, which blocks until the PONG or a failure.

@@ -25,6 +25,7 @@ extension NATSCore {
         free(text)
         events.update { $0.clientIP = clientIP }
         let found = Self.findSocket(of: connection)
+        found?.prepareForLoss()
         socket.withLock { current in
             if let old = current { SilenceWatch.shared.remove(old) }
             current = found

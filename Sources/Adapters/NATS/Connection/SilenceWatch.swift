@@ -3,7 +3,7 @@ import Synchronization
 
 /// Applies `SilenceRule` to all broker connections of this process.
 ///
-/// Only the oldest connection to each broker sends keepalive probes. They speak for the line, and so for the others.
+/// Only the oldest connection to each broker probes often. It speaks for the line, and so for the others.
 final class SilenceWatch: Sendable {
     private struct Entry: Sendable {
         let id: UInt64
@@ -17,15 +17,20 @@ final class SilenceWatch: Sendable {
         var nextID: UInt64 = 0
         var isRunning = false
 
-        func probe(_ peer: [UInt8]) { entries.first { $0.socket.peer == peer }?.socket.keepAlive() }
+        func probe(_ peer: [UInt8]) {
+            entries.first { $0.socket.peer == peer }?.socket.keepAlive(afterSeconds: SilenceRule.probeAfter)
+        }
     }
 
     static let shared = SilenceWatch()
+    /// Some routers forget a connection that has been idle for 30 s.
+    private static let idleSecondsMax = 20
 
     private let state = Mutex(State())
     private let queue = DispatchQueue(label: "quloud.nats.silence")
 
     func add(_ socket: BrokerSocket, of core: NATSCore) {
+        socket.keepAlive(afterSeconds: Self.idleSecondsMax)
         let wasRunning: Bool = state.withLock { state in
             state.nextID += 1
             state.entries.append(Entry(id: state.nextID, socket: socket, core: core))

@@ -10,8 +10,6 @@ struct BrokerComponent: Component {
     let environment: NodeEnvironment
     let network: NodeNetwork
 
-    private var meter: RelayMeter { RelayMeter(limits: network.limits) }
-
     func run(with configuration: Configuration, _ startup: Startup) async throws {
         await network.disconnect(because: NodeNetwork.noBroker)
         // Only a holder would use the broker of a rescued node, which no other machine can reach.
@@ -23,10 +21,11 @@ struct BrokerComponent: Component {
         let provider: NATSProvider
         do {
             provider = try await NATSProvider.open(
-                configuration, directory: environment.directory, as: environment.keys.identity, meter: meter,
+                configuration, directory: environment.directory, as: environment.keys.identity,
+                front: BrokerFront(network: network),
                 log: environment.logger.noting)
         } catch  where environment.purpose == .daemon(requiresBroker: true) { throw FatalFailure(error) }
-        network.isMetered.set(await provider.broker?.hasFront == true)
+        network.isMetered.set(await provider.broker?.hasFront == true && configuration.limits.hasRateLimit)
         await startup.offer(provider, in: network.provider) {
             if environment.isDaemon, provider.hub != nil { await provider.keepRoom() }
         }
@@ -46,8 +45,10 @@ struct BrokerComponent: Component {
         guard unaffected.broker == new.broker, isSameName || old.broker.isShared && new.broker.isShared else {
             return false
         }
-        try await meter.apply(new.limits, to: broker, log: environment.logger.noting)
-        network.isMetered.set(await broker.hasFront)
+        let hasFront = await broker.hasFront
+        // A server that has the port to itself must give it up for a limit.
+        if !hasFront, new.limits.hasRateLimit, await !broker.config.listensOnLoopbackOnly { return false }
+        network.isMetered.set(hasFront && new.limits.hasRateLimit)
         return true
     }
 }

@@ -6,16 +6,16 @@ import QuloudNetwork
 import QuloudServices
 import QuloudTLS
 
-/// Applies the node's rate limits to its broker's connections from beyond the LAN. nats-server cannot limit them, so
-/// the node takes the broker's port and forwards it.
-struct RelayMeter: Sendable {
-    let limits: LinkLimits
+/// The node takes its broker's port and forwards it. That lets direct links share the port, and applies the rate limits
+/// to connections from beyond the LAN, which nats-server cannot do.
+struct BrokerFront: Sendable {
+    let network: NodeNetwork
 
-    /// nil where there is no limit, or no other machine can connect.
+    /// nil where the server listens by itself.
     func front(
         for broker: BrokerConfig, _ configured: Configuration.Limits, log: @escaping FabricLog
     ) -> EmbeddedBroker.Front? {
-        guard configured.hasRateLimit, !broker.listensOnLoopbackOnly else { return nil }
+        guard !broker.listensOnLoopbackOnly, configured.hasRateLimit || Self.sharesPort(broker) else { return nil }
         // nats-server takes 0.0.0.0 to include IPv6.
         let host = broker.listenHost == "0.0.0.0" ? "::" : broker.listenHost
         return { (port: UInt16, innerPort: UInt16) throws -> EmbeddedBroker.CloseFront in
@@ -24,10 +24,10 @@ struct RelayMeter: Sendable {
         }
     }
 
-    /// A running server gives up its port for the first limit, so its clients reconnect once. Later ones apply in place.
-    func apply(_ configured: Configuration.Limits, to broker: EmbeddedBroker, log: @escaping FabricLog) async throws {
-        guard await !broker.hasFront, let front = front(for: await broker.config, configured, log: log) else { return }
-        try await broker.restart(behind: front)
+    /// Links need members. The broker's service may use a low port, though the node may not.
+    private static func sharesPort(_ broker: BrokerConfig) -> Bool {
+        guard let port = broker.port, port < 1024 else { return broker.members != nil }
+        return broker.members != nil && ListeningPort.state(of: port, on: broker.listenHost) != .forbidden
     }
 
     private func forward(
@@ -38,11 +38,12 @@ struct RelayMeter: Sendable {
         }
         var handlers = Forwarder.Handlers()
         handlers.isMetered = { Self.isBeyondLAN($0) }
-        handlers.greeting = { BrokerConfig.greeting($0, for: $1.description) }
+        handlers.greeting = { BrokerConfig.greeting($0, for: $1.ip.description, port: $1.port) }
+        handlers.links = { [listener = network.listener] in listener.value }
         handlers.failed = { log(Note(.brokerDelayed, "cannot accept connections to the broker: \($0)")) }
         return try Forwarder(
-            host: host, port: port, to: Endpoint(loopback, port: innerPort), up: Self.meter(limits.up),
-            down: Self.meter(limits.down), handlers: handlers)
+            host: host, port: port, to: Endpoint(loopback, port: innerPort), up: Self.meter(network.limits.up),
+            down: Self.meter(network.limits.down), handlers: handlers)
     }
 
     private static func meter(_ limit: RateLimit) -> Forwarder.Meter {
@@ -53,8 +54,9 @@ struct RelayMeter: Sendable {
     /// True when in doubt, so that the limit holds.
     private static func isBeyondLAN(_ ip: IPAddress) -> Bool {
         guard ip.scope != .loopback else { return false }
-        guard let own = try? Interfaces.read().addresses else { return true }
-        return !own.contains { $0.ip == ip } && !OwnNetwork(subnets: own.compactMap { $0.subnet }).isLocal(ip)
+        guard let own = try? Interfaces.read() else { return true }
+        let lan = OwnNetwork(subnets: own.addresses.compactMap { $0.subnet }, router: own.gateway?.router)
+        return !own.addresses.contains { $0.ip == ip } && !lan.isLocal(ip)
     }
 }
 
@@ -63,5 +65,5 @@ extension Configuration.Limits {
         ((try? RateRule(up)) ?? RateRule(), (try? RateRule(down)) ?? RateRule())
     }
 
-    fileprivate var hasRateLimit: Bool { rules.up.hasLimit || rules.down.hasLimit }
+    var hasRateLimit: Bool { rules.up.hasLimit || rules.down.hasLimit }
 }

@@ -37,9 +37,9 @@ struct BrokerIdentity: Sendable {
     func writeCertificates() throws {
         let files = Self.files(directory)
         let authority = try keys.authorityCertificate()
-        // Clocks differ by some hours where nobody sets them.
-        let begin = SystemTime().now.advanced(by: .seconds(-86_400))
-        let own = try keys.brokerCertificate(from: begin, for: Self.span)
+        // It must stay valid if this machine has started with its clock ahead, and corrects it.
+        let age = max(.zero, SystemTime().now.since(FabricKeys.earliest))
+        let own = try keys.brokerCertificate(from: FabricKeys.earliest, for: age + Self.span)
         try DataDirectory(path: directory.broker).create()
         for (path, bytes, mode) in [
             (files.authorityFile ?? "", authority, 0o644), (files.certificateFile, own + authority, 0o644),

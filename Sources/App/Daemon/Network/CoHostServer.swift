@@ -8,13 +8,13 @@ import QuloudRuntime
 /// The nats-server of a co-host, and its connection to the broker host's own server.
 actor CoHostServer: CoHostMachine {
     private let environment: NodeEnvironment
-    private let meter: RelayMeter
+    private let front: BrokerFront
     private let routes: BrokerRoutes?
     private let host: NATSProvider
     private let line: StandingConnection
     private var broker: EmbeddedBroker?
 
-    init(_ environment: NodeEnvironment, provider: NATSProvider, limits: LinkLimits) {
+    init(_ environment: NodeEnvironment, provider: NATSProvider, front: BrokerFront) {
         let state = environment.directory.state
         var host = provider
         host.settings.routes = BrokerRoutes {
@@ -24,7 +24,7 @@ actor CoHostServer: CoHostMachine {
         }
         self.environment = environment
         self.host = host
-        meter = RelayMeter(limits: limits)
+        self.front = front
         routes = provider.settings.routes
         line = StandingConnection(to: host.settings)
     }
@@ -44,8 +44,6 @@ actor CoHostServer: CoHostMachine {
     func runs(in cluster: String?) async -> Bool {
         guard let broker else { return false }
         await broker.tend()
-        // A failure leaves it stopped, and the next start reports the reason.
-        try? await meter.apply(environment.configuration.value.limits, to: broker, log: environment.logger.noting)
         return await broker.runs(in: cluster)
     }
 
@@ -62,7 +60,7 @@ actor CoHostServer: CoHostMachine {
         if let broker { return try await broker.admit(logins, isDoorOpen: false) }
         config.members = logins
         let log = environment.logger.noting
-        let new = EmbeddedBroker(config, log: log, behind: meter.front(for: config, configuration.limits, log: log))
+        let new = EmbeddedBroker(config, log: log, behind: front.front(for: config, configuration.limits, log: log))
         try await new.start()
         broker = new
         // On its own server, this node does not notice when another host loses power.

@@ -34,11 +34,21 @@ struct Joining: Sendable {
         ("fabric.broker", "embedded"), ("fabric.ca_file", ""), ("fabric.tls_name", ""), ("fabric.nkey_seed_file", ""),
     ].map { ConfigurationOverride(key: $0.0, value: $0.1, flag: "leave") }
 
+    private func shownAuthority() async throws -> [UInt8] {
+        do throws(FabricError) { return try await BrokerDoor.authority(at: url) } catch {
+            guard error.kind == .unreachable else { throw error }
+            throw Failure(
+                .fabricUnreachable, error.description,
+                hint: "check the address, and that the host's node is running; from outside its LAN, its router must "
+                    + "forward TCP port \(address.port) to it")
+        }
+    }
+
     /// With the keys of the node in `directory`. What it writes there is of use only together with the configuration.
     func run(in directory: DataDirectory) async throws -> Welcome {
         let keys = try directory.nodeKeys()
         let login = try Ed25519.KeyPair(seed: keys.login)
-        let shown = try await BrokerDoor.authority(at: url)
+        let shown = try await shownAuthority()
         guard let authority = Certificates.fingerprint(pem: shown) else { throw JoinError.garbled }
         // What is there belongs to a fabric that the node is in until the new one has let it in.
         let trial = directory.authority + ".new"

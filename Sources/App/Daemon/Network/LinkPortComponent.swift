@@ -22,6 +22,8 @@ struct LinkPortComponent: Component {
         defer { listener?.close() }
         network.linkPort.set(listener?.port)
         defer { network.linkPort.set(nil) }
+        network.listener.set(configuration.links.usesAllAddresses ? listener : nil)
+        defer { network.listener.set(nil) }
         if let own = listener?.endpoint {
             let isAny = own.ip.bytes.allSatisfy { $0 == 0 }
             links.noteOwnEndpoint(isAny ? Endpoint(IPAddress(bytes: [127, 0, 0, 1]) ?? own.ip, port: own.port) : own)
@@ -65,5 +67,12 @@ struct LinkPortComponent: Component {
             note(Note(.linkPortFailed, "\(error); \(consequence)"))
             return other
         }
+    }
+}
+
+extension Configuration.Links {
+    /// A node that listens on one address, such as a VPN's, wants no link to come another way.
+    var usesAllAddresses: Bool {
+        HostAndPort(listen, allowingPortZero: true).map { $0.host == "0.0.0.0" || $0.host == "::" } ?? true
     }
 }

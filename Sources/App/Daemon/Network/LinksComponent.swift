@@ -72,12 +72,15 @@ struct LinksComponent: Component {
         settings.allowsLoopback = mode.allowsLoopback
         settings.relayLimits = { network.isMetered.value ? network.limits : nil }
         settings.network = { network.reachability.own }
-        settings.knownHosts = {
-            $0 == environment.friends.roster?.host ? network.provider.value?.brokerHosts ?? [] : []
-        }
+        settings.broker = { (environment.friends.roster?.host, network.provider.value?.brokerAddresses ?? []) }
         let identity = environment.keys.identity
+        let carrier = try TLSCarrier(identity: identity)
+        // A command beside its daemon borrows that one's links.
+        if !settings.isBesideDaemon, !mode.allowsLoopback {
+            settings.puncher = { environment.configuration.value.links.usesAllAddresses ? carrier : nil }
+        }
         let links = PeerLinks(
-            as: identity, over: try TLSCarrier(identity: identity), settings: settings, book: network.peers,
+            as: identity, over: carrier, settings: settings, book: network.peers,
             time: SystemTime(), entropy: SystemEntropy(), note: environment.logger.noting)
         links.use { (node, patience, request, accept) async throws(FabricError) in
             guard let control = network.control.value else { throw NodeNetwork.noBroker }

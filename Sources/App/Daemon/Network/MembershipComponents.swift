@@ -57,7 +57,7 @@ struct CoHostComponent: Component {
 
     func run(with configuration: Configuration, _ startup: Startup) async throws {
         guard let provider = network.provider.value, provider.settings.routes != nil else { return }
-        let server = CoHostServer(environment, provider: provider, limits: network.limits)
+        let server = CoHostServer(environment, provider: provider, front: BrokerFront(network: network))
         let service = try await CoHostService(on: server, context)
         await startup.offer(service, in: slot) { await service.run { await follower.catchUp() } }
     }

@@ -52,7 +52,7 @@ struct NATSProvider: Sendable {
     /// - Parameter identity: the node's, which signs what it sends.
     static func open(
         _ configuration: Configuration, directory: DataDirectory, as identity: Ed25519.KeyPair,
-        meter: RelayMeter? = nil, log: @escaping FabricLog
+        front: BrokerFront? = nil, log: @escaping FabricLog
     ) async throws -> NATSProvider {
         let node = NodeID(identity.publicKey)
         var fabric = FabricSettings()
@@ -87,7 +87,7 @@ struct NATSProvider: Sendable {
                 config.cluster = try hub.part(of: node, in: plan)
             }
             let broker = EmbeddedBroker(
-                config, log: log, behind: meter?.front(for: config, configuration.limits, log: log))
+                config, log: log, behind: front?.front(for: config, configuration.limits, log: log))
             try await broker.start()
             var settings = await broker.settings
             settings.inbox = FabricPermissions.inbox(of: node)
@@ -119,10 +119,8 @@ struct NATSProvider: Sendable {
     /// All URLs at which the broker may be, the configured ones first.
     var brokerURLs: [String] { settings.routes?.urls(after: settings.urls) ?? settings.urls }
 
-    /// The names and IP addresses in `brokerURLs`, without ports or brackets.
-    var brokerHosts: [String] {
-        var known: Set<String> = []
-        return brokerURLs.compactMap { HostAndPort(brokerURL: $0)?.host }.filter { known.insert($0).inserted }
+    var brokerAddresses: [LinkAddress] {
+        brokerURLs.compactMap { HostAndPort(brokerURL: $0) }.map { .name($0.host, port: $0.port) }
     }
 
     func close() async { await broker?.stop() }

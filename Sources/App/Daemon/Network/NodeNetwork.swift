@@ -5,6 +5,7 @@ import QuloudLinks
 import QuloudReachability
 import QuloudRuntime
 import QuloudServices
+import QuloudTLS
 
 /// What the roles reach other nodes through. The broker, links and connection components fill it.
 final class NodeNetwork: Sendable {
@@ -30,6 +31,8 @@ final class NodeNetwork: Sendable {
     let peers: PeerBook
     let reachability: Reachability
     let linkPort = Latest<UInt16?>(nil)
+    /// Takes the links that come to the broker's port.
+    let listener = Latest<TLSListener?>(nil)
 
     /// The node's limits, as they are configured now.
     let limits: LinkLimits
@@ -71,6 +74,7 @@ final class NodeNetwork: Sendable {
         var status = LinksStatus(
             port: linkPort.value, addresses: reachability.own.addresses, paths: paths, advice: advice)
         status.dropSourcePorts(of: paths)
+        status.mark(punched: links?.punchedPeers ?? [])
         return status
     }
 

@@ -2,6 +2,7 @@ import Glibc
 import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
+import QuloudFiles
 import QuloudServices
 import QuloudSystem
 
@@ -25,6 +26,7 @@ struct Surroundings: Sendable {
         if configuration.notifies.contains(where: { !$0.mail.isEmpty && $0.smtp.isEmpty }), !Self.hasSendmail {
             status.isSendmailMissing = true
         }
+        if SystemTime().now < FabricKeys.earliest { status.isClockUnset = true }
         status.brokerHoles = broker?.holes
         status.foldersOutsideVolumes = Container.foldersOutsideVolumes(configuration)
         status.certificates = certificateFiles.compactMap { file in

@@ -26,6 +26,7 @@ struct Doctor: Sendable {
         let warnings = configuration.warnings.map { Finding(.note, "configuration", $0.description) }
         let parts: [[Finding]] = [
             [configurationFinding], warnings, SiteAdvice.findings(configuration), user, keys, files, sets, disk, store,
+            congestionControl,
             broker, network, clock, volumes, distribution, await examineExtensions(),
         ]
         return parts.flatMap { $0 }
@@ -229,6 +230,20 @@ struct Doctor: Sendable {
                 .note, "package",
                 "this package is for Debian \(built), and its libraries get no updates on Debian \(running)",
                 hint: "install the package for Debian \(running) over it")
+        ]
+    }
+
+    private var congestionControl: [Finding] {
+        let path = Array("/proc/sys/net/ipv4/tcp_allowed_congestion_control".utf8)
+        guard !configuration.isBrokerOnLoopback,
+            let allowed = try? FileDescriptor.open(path, O_RDONLY).readToEnd(sizeMax: 4096),
+            allowed.firstRange(of: "bbr".utf8) == nil
+        else { return [] }
+        return [
+            Finding(
+                .note, "network",
+                "the kernel does not offer BBR, so transfers are very slow on a line that loses packets",
+                hint: "run `modprobe tcp_bbr` as root, outside any container, then restart the node")
         ]
     }
 

@@ -88,6 +88,13 @@ async function declareLost(name) {
   await loadOverview();
 }
 
+/** @type {Record<string, string>} */
+const obstacles = {
+  untried: "No direct link has been needed yet. The next backup tries to make one.",
+  unanswered: "Their machine is off, stores nothing for others, runs an older version, or has direct links turned off.",
+  unreachable: "The two routers allow no direct link. Forwarding TCP port 4223 on either of them fixes that.",
+};
+
 /** @type {(friend: Friend, isHost: boolean) => HTMLElement} */
 function friendCard(friend, isHost) {
   const { now, status } = overview;
@@ -99,6 +106,8 @@ function friendCard(friend, isHost) {
     h("header", {}, h("h2", {}, title, " ", friend.silentSeconds !== undefined && badge("attention", "Offline"), " ",
       link && friend.silentSeconds === undefined && badge("note", link.path === "direct" ? `Direct${link.isLocal ? " (LAN)" : ""}` : "Relayed")),
     access.isSignedIn && name && status.holder && action("Quota", () => setQuota(friend, name))),
+    link?.obstacle && friend.silentSeconds === undefined && more("Why relayed?", quiet(
+      "Your data passes through the broker host, still encrypted. That is slower, and works only while the host is on. ", obstacles[link.obstacle])),
     facts([
       ["Stores for you", bytes(friend.keepsForUsBytes ?? 0)],
       friend.keptHereBytes !== undefined && ["You store for them", bytes(friend.keptHereBytes) + (friend.grantBytes === undefined ? "" : ` of ${bytes(friend.grantBytes)}`)],

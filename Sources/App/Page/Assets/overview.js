@@ -3,7 +3,7 @@ import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show, start } from "./dialogs.js";
 import { addStoreButtons } from "./disks.js";
-import { address, card, h, more, notice, quiet, row, table } from "./dom.js";
+import { address, card, h, more, notice, prose, quiet, row, table } from "./dom.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, friendName } from "./format.js";
 import { icon } from "./icons.js";
@@ -83,13 +83,16 @@ function ownStores() {
 async function forecast(lost) {
   /** @type {IfLost} */
   const report = await get("if-lost", { lost });
-  const backups = report.backups.map(({ name, createdAt, isIndexLost, lostFiles, lostBytes, paths }) => findingLine(
-    lostFiles || isIndexLost ? "loss" : "good",
+  const backups = report.backups.map(({ name, createdAt, isIndexLost, lostFiles, lostBytes, blockedFiles, paths }) => findingLine(
+    lostFiles || isIndexLost ? "loss" : blockedFiles ? "attention" : "good",
     [h("b", {}, name), lostFiles ? `: ${count(lostFiles, "file")} (${bytes(lostBytes)}) could not be restored.` : ": no files would be lost."],
-    [isIndexLost && "The recovery phrase would not find this snapshot. ", `Snapshot of ${date(createdAt)}.`,
+    [blockedFiles ? `${count(blockedFiles, "file")} could not be restored until there is a broker again. ` : null,
+      isIndexLost && "The recovery phrase would not find this snapshot. ", `Snapshot of ${date(createdAt)}.`,
       paths.length > 0 && more(paths.length < lostFiles ? `The first ${paths.length} files` : "The files", h("pre", {}, paths.join("\n")))]));
   return [
     report.offlineHolders.length > 0 && notice("attention", `Also counted as lost, because they are offline: ${report.offlineHolders.join(", ")}.`),
+    report.backups.some((backup) => backup.blockedFiles) && notice("attention",
+      `Without the broker host, this machine has no lasting link to ${report.unreachableHolders?.join(", ")}. `, prose(report.remedy ?? "")),
     h("ul.list.findings", {}, backups, report.logs.map((log) => findingLine("loss", `Events of the log ${log} would be lost.`, null)),
       report.keys.map((key) => findingLine("loss", `${key.person} could not obtain the key to ${key.vault}.`, null))),
     report.losesMachine && quiet("Changes made since these snapshots would be lost too."),

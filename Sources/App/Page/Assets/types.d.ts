@@ -44,7 +44,7 @@ interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
   holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number; bucket?: Bucket };
   waiting?: string;
-  machine: { isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean }[] } };
+  machine: { isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean; obstacle?: string }[] } };
 }
 interface Day { proofs: number; failures: number; presence?: number }
 interface Friend {
@@ -63,8 +63,8 @@ interface Overview {
   logs: { name: string; events: number; waiting: number }[];
 }
 interface IfLost {
-  offlineHolders: string[]; losesMachine: boolean; logs: string[];
-  backups: { name: string; createdAt: number; isIndexLost: boolean; lostFiles: number; lostBytes: number; paths: string[] }[];
+  offlineHolders: string[]; losesMachine: boolean; logs: string[]; unreachableHolders?: string[]; remedy?: string;
+  backups: { name: string; createdAt: number; isIndexLost: boolean; lostFiles: number; lostBytes: number; blockedFiles?: number; paths: string[] }[];
   keys: { vault: string; person: string }[];
 }
 interface NodeEvent { event: string; time: number; severity: string; text: string; fields: Record<string, unknown> }

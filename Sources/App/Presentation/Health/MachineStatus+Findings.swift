@@ -5,7 +5,8 @@ import QuloudServices
 extension MachineStatus {
     /// - Parameter time: when they are told.
     package func findings(_ time: TimeText) -> [Finding] {
-        let single = [owner, volumes, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(\.self)
+        let single = [clock, owner, volumes, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(
+            \.self)
         let network: [Finding] = links?.findings ?? []
         let hosting: [Finding] = hub?.findings ?? []
         let ends = certificates.compactMap { finding(of: $0, time) }
@@ -82,6 +83,13 @@ extension MachineStatus {
             "the certificate in \(certificate.file) \(hasEnded ? "expired" : "expires") "
                 + time.words(certificate.endsAt) + (hasEnded ? ": nodes refuse to connect" : ""),
             hint: "replace it with a new certificate, then run `quloud reload`")
+    }
+
+    private var clock: Finding? {
+        guard isClockUnset == true else { return nil }
+        return Finding(
+            .attention, .clockOff, "this machine's clock shows a date before 2026, so TLS connections fail",
+            hint: "set the clock, \(OwnerStatus.clockExample); the node then connects by itself")
     }
 
     private var link: Finding? {

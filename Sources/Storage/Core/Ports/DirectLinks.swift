@@ -70,13 +70,16 @@ package struct OwnNetwork: Sendable, Equatable {
     package var addresses: [LinkAddress]
     /// Of its LAN interfaces. A VPN is none of them, because it runs over the internet line.
     package var subnets: [Subnet]
+    /// Some routers put their own address on the connections that they forward from the internet.
+    package var router: IPAddress?
 
-    package init(addresses: [LinkAddress] = [], subnets: [Subnet] = []) {
-        (self.addresses, self.subnets) = (addresses, subnets)
+    package init(addresses: [LinkAddress] = [], subnets: [Subnet] = [], router: IPAddress? = nil) {
+        (self.addresses, self.subnets, self.router) = (addresses, subnets, router)
     }
 
     /// A public IPv4 subnet is shared with the provider's other customers, so it is no LAN.
     package func isLocal(_ ip: IPAddress) -> Bool {
-        (ip.scope == .privateNetwork || ip.scope == .global && ip.isIPv6) && subnets.contains { $0.contains(ip) }
+        guard ip != router else { return false }
+        return (ip.scope == .privateNetwork || ip.scope == .global && ip.isIPv6) && subnets.contains { $0.contains(ip) }
     }
 }

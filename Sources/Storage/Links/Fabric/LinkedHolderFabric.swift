@@ -90,7 +90,7 @@ package final class LinkedHolderFabric: CheckingFabric {
         do throws(FabricError) {
             try await relay.serve(as: node) { [links] question in
                 switch question.kind {
-                case .link: links.answer(linkRequest: question)
+                case .link: await links.answer(linkRequest: question)
                 case .chain: nil
                 default: await answer(links.settings.relayLimits() == nil ? question : Self.asLocal(question))
                 }

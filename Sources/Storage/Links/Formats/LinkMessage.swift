@@ -15,8 +15,15 @@ package enum LinkMessage: Sendable, Equatable {
     case directions(ChunkDirections)
     /// A signed `TakeoverNotice`.
     case notice([UInt8])
+    /// Asks the receiver to pass an offer on to this member, and its answer back.
+    case introduce(NodeID, PunchOffer)
+    /// This member's offer, passed on.
+    case introduced(NodeID, PunchOffer)
 
-    private enum Kind: UInt8 { case hello = 1, ping, pong, cancel, question, get, answer, directions, notice }
+    private enum Kind: UInt8 {
+        case hello = 1
+        case ping, pong, cancel, question, get, answer, directions, notice, introduce, introduced
+    }
 
     package func frame(id: UInt32) -> LinkFrame {
         var writer = WireWriter()
@@ -40,6 +47,10 @@ package enum LinkMessage: Sendable, Equatable {
         case .directions(let directions):
             kind = .directions
             directions.write(to: &writer)
+        case .introduce(let node, let offer), .introduced(let node, let offer):
+            kind = if case .introduce = self { .introduce } else { .introduced }
+            writer.put(node)
+            offer.write(to: &writer)
         }
         return LinkFrame(kind: kind.rawValue, id: id, body: writer.take())
     }
@@ -60,6 +71,8 @@ package enum LinkMessage: Sendable, Equatable {
         case .hello: message = .hello(try LinkHello(from: &reader))
         case .get: message = .get(try ChunkRequest(from: &reader))
         case .directions: message = .directions(try ChunkDirections(from: &reader))
+        case .introduce: message = .introduce(try reader.id(), try PunchOffer(from: &reader))
+        case .introduced: message = .introduced(try reader.id(), try PunchOffer(from: &reader))
         case .question:
             let name = String(decoding: try reader.short(), as: UTF8.self)
             guard reader.remaining <= Limits.messageSizeMax else { throw .outOfRange("size of a request") }

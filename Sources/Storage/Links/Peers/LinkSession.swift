@@ -37,6 +37,8 @@ final class LinkSession: Sendable {
     private static let watchedFor: Duration = .seconds(30)
 
     let isIncoming: Bool
+    /// Both sides dialled at the same time.
+    let isPunched: Bool
     var isLocal: Bool { isOnLAN || leadsToLAN.value }
     /// This is a command's link to its daemon, which has a link to the peer on the LAN.
     let leadsToLAN = Latest(false)
@@ -50,8 +52,9 @@ final class LinkSession: Sendable {
     private let greeted = Promise<LinkHello>()
     private let state: Mutex<State>
 
-    init(_ link: any Link, isIncoming: Bool, isLocal: Bool, time: any TimeSource) {
+    init(_ link: any Link, isIncoming: Bool, isPunched: Bool = false, isLocal: Bool, time: any TimeSource) {
         (self.link, self.isIncoming, isOnLAN, self.time) = (link, isIncoming, isLocal, time)
+        self.isPunched = isPunched
         openedAt = time.uptime
         state = Mutex(State(usedAt: time.uptime))
     }
@@ -186,7 +189,7 @@ final class LinkSession: Sendable {
         case .cancel: state.withLock { $0.working[frame.id] }?.cancel()
         case .pong, .answer, .directions:
             state.withLock { $0.waiting[frame.id] }?.fulfil(.success(Response(message: message, took: took)))
-        case .question, .get, .notice: work(on: message, frame.id, handlers)
+        case .question, .get, .notice, .introduce, .introduced: work(on: message, frame.id, handlers)
         }
     }
 

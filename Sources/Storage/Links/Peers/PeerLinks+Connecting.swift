@@ -42,6 +42,10 @@ extension PeerLinks {
     package func survey() async {
         let unlinked = members.sorted().filter { sessions(with: $0).isEmpty }.prefix(Self.keptMax)
         let attempts = unlinked.compactMap { attempt($0, isForced: true) }
+        // A port may have been opened since.
+        let punched = punchedPeers.sorted().prefix(Self.keptMax)
+        for peer in punched { spawn { [self] in await replacePunched(peer) } }
+        if !punched.isEmpty { try? await time.sleep(for: Self.patience / 2) }
         for attempt in attempts { await wait(for: attempt) }
     }
 
@@ -115,7 +119,8 @@ extension PeerLinks {
     }
 
     /// Answers a `link` request, and dials back, since the other side may be unable to reach this one.
-    func answer(linkRequest question: Question) -> [UInt8]? {
+    func answer(linkRequest question: Question) async -> [UInt8]? {
+        if let request = try? PunchRequest.parse(question.request) { return await answer(request, in: question) }
         guard let peer = question.sender, members.contains(peer),
             let request = try? LinkRequest.parse(question.request),
             (try? request.context.check(at: node, question: question, now: time.now)) != nil
@@ -134,7 +139,7 @@ extension PeerLinks {
                 let isLinked = sessions(with: peer).contains {
                     $0.hello?.incarnation == theirs.incarnation && $0.openedAt >= askedAt
                 }
-                guard !isLinked, await !dial(peer, at: theirs.addresses) else { return }
+                guard !isLinked, await !dialEverywhere(peer, at: theirs.addresses) else { return }
                 state.withLock { $0.peers[peer]?.obstacle = .unreachable }
             }
         }

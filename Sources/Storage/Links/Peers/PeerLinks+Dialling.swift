@@ -7,6 +7,9 @@ extension PeerLinks {
     private static let exchangePatience: Duration = .seconds(3)
     /// The peer dials back when it gets this node's addresses.
     private static let dialBackPatience: Duration = .seconds(3)
+    /// A link to an open port is better than a punched one, and one on the LAN better than one through the router.
+    private static let punchDelay: Duration = .milliseconds(1000)
+    private static let brokerPortDelay: Duration = .milliseconds(300)
 
     /// Dials the remembered addresses, and asks for new ones unless that succeeds at once. Ends when any link opens.
     /// Returns what is to blame if none does.
@@ -17,7 +20,7 @@ extension PeerLinks {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { (try? await isLinked.value()) != nil }
             group.addTask { [self] in
-                async let isDialled = dial(peer, at: remembered)
+                async let isDialled = dialEverywhere(peer, at: remembered)
                 if settings.isBesideDaemon {
                     if entry.worked != nil { try? await time.sleep(for: .seconds(1)) }
                     if await connectThroughDaemon(to: peer) { return true }
@@ -28,11 +31,14 @@ extension PeerLinks {
                 if !remembered.isEmpty { try? await time.sleep(for: .milliseconds(500)) }
                 guard !Task.isCancelled,
                     let told = try? await exchangeAddresses(with: peer, patience: Self.exchangePatience)
-                else { return false }
+                else { return await punch(peer, overRelay: false) }
                 obstacle.set(.unreachable)
                 learn(told, of: peer)
                 async let isDialled = dial(peer, at: told.filter { !remembered.contains($0) })
-                try? await time.sleep(for: Self.dialBackPatience)
+                let end = time.uptime + Self.dialBackPatience
+                try? await time.sleep(for: Self.punchDelay)
+                if await punch(peer, overRelay: true) { return true }
+                try? await time.sleep(for: max(.zero, end - time.uptime))
                 return await isDialled
             }
             // The first task ends only with success, so two failures end the attempt.
@@ -60,13 +66,34 @@ extension PeerLinks {
         return told.value
     }
 
+    /// The broker host also takes links on its broker's port, which may be the only one that its router forwards.
+    func dialEverywhere(_ peer: NodeID, at addresses: [LinkAddress]) async -> Bool {
+        let broker = settings.broker()
+        guard broker.host == peer else { return await dial(peer, at: addresses) }
+        return await withTaskGroup(of: Bool.self) { group in
+            group.addTask { [self] in await dial(peer, at: addresses) }
+            for (index, address) in broker.addresses.prefix(DialPlan.namesMax).enumerated() {
+                group.addTask { [self] in
+                    do { try await time.sleep(for: Self.brokerPortDelay * (index + 1)) } catch { return false }
+                    let found = await endpoints(of: address, allowsLoopback: false)
+                    return await race(found.filter { !addresses.contains(.endpoint($0)) }, to: peer)
+                }
+            }
+            defer { group.cancelAll() }
+            return await group.contains(true)
+        }
+    }
+
     /// Races the addresses, each with a head start over the next. True once one of them has given a link.
     func dial(_ peer: NodeID, at addresses: [LinkAddress]) async -> Bool {
         var (endpoints, names): ([Endpoint], [LinkAddress]) = ([], [])
         for address in addresses {
             if case .endpoint(let endpoint) = address { endpoints.append(endpoint) } else { names.append(address) }
         }
-        if let port = addresses.last?.port { names += settings.knownHosts(peer).map { .name($0, port: port) } }
+        let broker = settings.broker()
+        if broker.host == peer, let port = addresses.last?.port {
+            for case .name(let host, _) in broker.addresses { names.append(.name(host, port: port)) }
+        }
         let plan = DialPlan.order(
             endpoints, worked: book.value.peers[peer]?.worked, own: settings.network(),
             allowsLoopback: settings.allowsLoopback)
@@ -97,9 +124,11 @@ extension PeerLinks {
     }
 
     /// Outlives a cancelled attempt. The peer may already rely on this link, and have given up its own for it.
-    private func greet(_ link: any Link) -> Promise<Bool> {
+    func greet(_ link: any Link, isPunched: Bool = false) -> Promise<Bool> {
         let isOpen = Promise<Bool>()
-        let isStarted = spawn { [self] in isOpen.fulfil(.success((try? await adopt(link, isIncoming: false)) != nil)) }
+        let isStarted = spawn { [self] in
+            isOpen.fulfil(.success((try? await adopt(link, isIncoming: false, isPunched: isPunched)) != nil))
+        }
         if !isStarted { isOpen.fulfil(.success(false)) }
         return isOpen
     }

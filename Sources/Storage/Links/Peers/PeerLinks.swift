@@ -17,8 +17,10 @@ package struct LinkSettings: Sendable {
     /// The limits that this node's own broker applies. Its chunks on the relay must not count against them twice.
     package var relayLimits: @Sendable () -> LinkLimits? = { nil }
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
-    /// Host names of a peer besides those that it tells: the broker host may not know its own public address.
-    package var knownHosts: @Sendable (NodeID) -> [String] = { _ in [] }
+    /// The broker host, and where this node reaches its broker. The host may not know its own public address.
+    package var broker: @Sendable () -> (host: NodeID?, addresses: [LinkAddress]) = { (nil, []) }
+    /// nil if this process punches no holes.
+    package var puncher: @Sendable () -> (any HolePuncher)? = { nil }
 
     package init() {}
 }
@@ -59,6 +61,7 @@ package final class PeerLinks: Sendable {
         var forwarding: [MailboxID: Int] = [:]
         var tasks: [UInt64: Task<Void, Never>] = [:]
         var lastTask: UInt64 = 0
+        var punches = PunchBudget()
         var isRelayAway = false
         var isClosed = false
         /// Ends the pause of `run`.
@@ -188,10 +191,12 @@ package final class PeerLinks: Sendable {
 
     /// - Parameter prepare: runs before anybody else can use the link.
     func adopt(
-        _ link: any Link, isIncoming: Bool, prepare: (LinkSession) async throws(LinkError) -> Void = { _ in }
+        _ link: any Link, isIncoming: Bool, isPunched: Bool = false,
+        prepare: (LinkSession) async throws(LinkError) -> Void = { _ in }
     ) async throws(LinkError) {
         let session = LinkSession(
-            link, isIncoming: isIncoming, isLocal: settings.network().isLocal(link.remote.ip), time: time)
+            link, isIncoming: isIncoming, isPunched: isPunched, isLocal: settings.network().isLocal(link.remote.ip),
+            time: time)
         try await session.open(saying: hello, handlers)
         do throws(LinkError) { try await prepare(session) } catch {
             session.close(error)
@@ -216,7 +221,7 @@ package final class PeerLinks: Sendable {
         let day = UInt32(clamping: time.now.milliseconds / 86_400_000)
         remember(link.peer) { entry in
             (entry.linkedOn, entry.isRelayed) = (day, false)
-            if !isIncoming { entry.worked = link.remote }
+            if !isIncoming, !isPunched { entry.worked = link.remote }
         }
     }
 
@@ -297,6 +302,10 @@ package final class PeerLinks: Sendable {
             await session.respond(.answer(answer), to: id)
             countForwarding(-1, of: run)
         case .notice(let bytes): keep(notice: bytes, from: session)
+        case .introduce(let peer, let offer) where rights != .guest:
+            await session.respond(.answer(await introduce(session, to: peer, offering: offer).encoded), to: id)
+        case .introduced(let peer, let offer) where rights != .guest:
+            await session.respond(.answer(await join(offer, of: peer, through: session.peer).encoded), to: id)
         default: break
         }
     }

@@ -21,6 +21,8 @@ package struct LinksStatus: Codable, Sendable, Equatable {
         package var path: Path
         /// Whether a direct link stays on the LAN.
         package var isLocal: Bool?
+        /// True if neither side has an open port, so that a new link needs the broker or a common linked peer.
+        package var isPunched: Bool?
         /// The other end of a direct link, as `address:port`; only the address if the peer dialled.
         package var address: String?
         /// Why there is no link: "untried", "unanswered" (offline, too old, or links are off) or "unreachable".
@@ -52,6 +54,13 @@ package struct LinksStatus: Codable, Sendable, Equatable {
     }
 
     package func peer(_ node: String) -> Peer? { peers.first { $0.node == node } }
+
+    package mutating func mark(punched: Set<NodeID>) {
+        let nodes = punched.map(\.description)
+        for index in peers.indices where peers[index].path == .direct && nodes.contains(peers[index].node) {
+            peers[index].isPunched = true
+        }
+    }
 
     /// What to do so that peers on the internet can dial this node; nil if one has, or if the node does not listen.
     package var portRemedy: String? {

@@ -58,6 +58,10 @@ extension IfLostReport {
         let names = holders.map(SafeText.line)
         lines.append("assuming the loss of " + ((losesMachine ? ["this machine"] : []) + names).joined(separator: ", "))
         if !offlineHolders.isEmpty { lines.append("\(HumanText.offline(offlineHolders)) and also counted as lost") }
+        if let unreachableHolders {
+            let list = unreachableHolders.map(SafeText.line).joined(separator: ", ")
+            lines.append("without the broker host, this node has no lasting link to \(list)")
+        }
         for backup in backups {
             let name =
                 "\(SafeText.line(backup.name)) (snapshot \(shortID(backup.snapshot)) of \(time.date(backup.createdAt)))"
@@ -69,18 +73,24 @@ extension IfLostReport {
             lines += backup.paths.map { "  " + SafeText.line($0.text) }
             let more = backup.lostFiles - backup.paths.count
             if more > 0 { lines.append("  and \(HumanText.count(more, "more file")), not listed") }
+            if let blocked = backup.blockedFiles {
+                lines.append(
+                    "  \(HumanText.count(blocked, "file")) could not be restored until there is a broker again")
+            }
         }
         lines += logs.map { "log \(SafeText.line($0)): events would be lost" }
         lines += keys.map {
             SafeText.line("vault \($0.vault): \($0.person) could not obtain the key: \($0.problem ?? "")")
         }
+        if let remedy, backups.contains(where: { $0.blockedFiles != nil }) { lines.append("hint: \(remedy)") }
         if backups.isEmpty, logs.isEmpty { lines.append("there are no snapshots") }
         if losesMachine { lines.append("changes made since these snapshots would also be lost") }
         return lines.joined(separator: "\n")
     }
 
     package var shortfall: Failure? {
-        logs.isEmpty && keys.isEmpty && !backups.contains { $0.lostFiles > 0 || $0.isIndexLost }
+        logs.isEmpty && keys.isEmpty
+            && !backups.contains { $0.lostFiles > 0 || $0.isIndexLost || $0.blockedFiles != nil }
             ? nil : Failure(.partly, [])
     }
 }

@@ -4,13 +4,18 @@ import QuloudServices
 extension LinksStatus {
     var table: String {
         var table = Table([("peer", .left), ("path", .left), ("details", .left)])
-        for peer in peers { table.add([peer.title, peer.pathText, peer.address ?? peer.obstacle?.text ?? ""]) }
+        for peer in peers { table.add([peer.title, peer.pathText, peer.details]) }
         return table.text
     }
 }
 
 extension LinksStatus.Peer {
     var title: String { nodeText(node, name) }
+
+    fileprivate var details: String {
+        guard let address else { return obstacle?.text ?? "" }
+        return isPunched == true ? "\(address), through two closed routers" : address
+    }
 
     package var pathText: String { path.text(isLocal: isLocal) }
 }

@@ -20,6 +20,11 @@ package struct IPAddress: Hashable, Sendable {
         self.bytes = isMapped ? Array(bytes.suffix(4)) : bytes
     }
 
+    private init(zeros count: Int) { bytes = [UInt8](repeating: 0, count: count) }
+
+    /// 0.0.0.0, or ::.
+    package static func any(isIPv6: Bool) -> IPAddress { IPAddress(zeros: isIPv6 ? 16 : 4) }
+
     package var isIPv6: Bool { bytes.count == 16 }
 
     package var scope: Scope {

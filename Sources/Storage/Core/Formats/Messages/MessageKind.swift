@@ -50,6 +50,8 @@ package enum MessageKind: UInt8, Sendable {
     case repairResponse = 48
     case instalment = 49
     case neighbourRequest = 50
+    case punchRequest = 51
+    case punchResponse = 52
     case clusterRequest = 56
     case clusterPlan = 57
     case hostOffer = 58

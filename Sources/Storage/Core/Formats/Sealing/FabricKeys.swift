@@ -8,6 +8,8 @@ package struct FabricKeys: Sendable {
     private static let authorityName = "Quloud fabric"
     /// 2026-01-01 to 2126-01-01, so that the authority is the same whenever it is made.
     static let authoritySpan = Certificates.Span(begin: 1_767_225_600, end: 4_922_899_200)
+    /// No certificate of a network is valid earlier, so a clock that is behind this is wrong.
+    package static let earliest = Timestamp(seconds: authoritySpan.begin)
 
     private let authority: SecretBytes
     private let broker: SecretBytes

@@ -36,6 +36,14 @@ package struct IfLostRequest: Operation {
             lost: lost, holders: try await node.names(of: gone.sorted()), losesMachine: losesMachine,
             offlineHolders: try await node.names(of: offline.filter { !gone.contains($0) }))
         let survey = try await RestoreSurvey(owner.context, without: gone.union(unlinked))
+        let hostLoss = await HostLoss(of: gone, holders: holding.filter { !offline.contains($0) }, in: node)
+        var withoutRelay: RestoreSurvey?
+        if let hostLoss, !losesMachine {
+            report.unreachableHolders = try await node.names(of: hostLoss.unreachable.sorted())
+            report.remedy = hostLoss.remedy
+            withoutRelay = try await RestoreSurvey(
+                owner.context, without: gone.union(unlinked).union(hostLoss.unreachable))
+        }
         var room = Self.listedMax
         let all = try await owner.context.catalog.snapshots()
         // The files of a folder that has shrunk are only in its last whole snapshot.
@@ -53,6 +61,12 @@ package struct IfLostRequest: Operation {
                 backup.lostBytes += size
                 if backup.paths.count < room { backup.paths.append(RawText(bytes: snapshot.base.appending(path))) }
             }
+            var unavailable = 0
+            try await withoutRelay?.unrestorableFiles(of: snapshot, ManifestReader(owner.context), isIndexLost: false) {
+                _, _ in
+                unavailable += 1
+            }
+            if unavailable > backup.lostFiles { backup.blockedFiles = unavailable - backup.lostFiles }
             room -= backup.paths.count
             report.backups.append(backup)
         }
@@ -99,6 +113,8 @@ package struct IfLostReport: Codable, Sendable, Equatable {
         package var isIndexLost: Bool
         package var lostFiles = 0
         package var lostBytes: Int64 = 0
+        /// Files that would still be stored, but only at `unreachableHolders`; nil if there are none.
+        package var blockedFiles: Int?
         /// The lost files; at most 100,000 in the whole report.
         package var paths: [RawText] = []
     }
@@ -109,6 +125,10 @@ package struct IfLostReport: Codable, Sendable, Equatable {
     package var losesMachine: Bool
     /// Other holders that do not count, because they are offline now.
     package var offlineHolders: [String]
+    /// If the broker host is lost: the holders that are not known to be reachable without it; nil if there are none.
+    package var unreachableHolders: [String]?
+    /// How to reach them without the broker host.
+    package var remedy: String?
     package var backups: [Backup] = []
     /// Event logs that would lose events.
     package var logs: [String] = []
