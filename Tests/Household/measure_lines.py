@@ -30,11 +30,14 @@ SETTLING_SECONDS = 60
 
 
 def set_up(internet, households):
-    """A host that holds nothing, and members that own and hold. Only the broker's port is forwarded."""
+    """A host that holds nothing, and members that own and hold, each with its link port forwarded."""
     hub = peers.found(internet)
+    has_links = hub.sudo("quloud config get links.enabled", None).status == 0
     members = [Machine(peers.household(internet), f"member-{number}") for number in range(1, households + 1)]
     for member in members:
         peers.join(hub, member, QUORUM)
+        if has_links:
+            peers.open_link_port(member)
     for member in members:
         readme.start(member)
     return hub, members

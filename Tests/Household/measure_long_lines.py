@@ -74,7 +74,9 @@ def measure(program, folder, round_trip, size):
     holder.home.forward(IPERF_PORT, holder.address)
     for home in homes:
         home.shape(100, 100)
+    before = hub.home.bytes_on_line()
     figures = speeds(owner, holder, size, f"{round_trip}")
+    figures[f"host-{round_trip}"] = (hub.home.bytes_on_line() - before) / size
     # Each router loses what comes from the line, where packets are no longer joined.
     loss = "iifname wan numgen random mod 100 lt 1"
     with homes[0].dropping(loss), homes[1].dropping(loss):

@@ -57,7 +57,9 @@ final class Dial: Sendable {
             triesLeft -= 1
             do throws(LinkError) {
                 let (stream, peer) = try verifiedStream(as: role, until: deadline)
-                return try TLSLink(stream, peer: peer, isPunched: true)
+                // Where the first packets have crossed, the kernel has measured only a part of the round trip.
+                stream.socket.prepareForLoss()
+                return try TLSLink(stream, peer: peer)
             } catch {
                 guard error.kind == .refused, triesLeft > 0, .now < deadline else { throw error }
                 // Uneven, or the two sides could miss each other in step.

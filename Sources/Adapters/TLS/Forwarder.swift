@@ -107,8 +107,6 @@ private final class Flow {
     var editFirst: (([UInt8]) -> [UInt8])?
     /// Sees the first bytes before they are read. Returns true if it has taken the source over.
     var divert: (([UInt8]) -> Bool)?
-    /// Of the target.
-    var line: LineControl?
     private var pending: ArraySlice<UInt8> = []
     private(set) var isSourceOver = false
     /// The opposite flow goes on, because the target's last words may say why it left.
@@ -153,7 +151,6 @@ private final class Flow {
             return try? target.send(start, count: bytes.count)
         }
         isTargetOver = sent == nil
-        if count > TLSStream.recordBytesMax { line?.adjust() }
         pending = pending.dropFirst(sent ?? pending.count)
         if pending.isEmpty { pending = [] }
         return count
@@ -236,7 +233,7 @@ private final class Forwarding {
         }
         let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
         let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
-        if isMetered { up.line = LineControl(client) }
+        if client.isDistant { client.prepareForLoss() }
         let greeting = handlers.greeting
         up.editFirst = { greeting($0, remote) }
         let down = Flow(from: client, to: inner, through: isMetered ? gates[1] : nil)

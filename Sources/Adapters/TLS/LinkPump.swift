@@ -13,7 +13,6 @@ final class LinkPump {
     private let stream: TLSStream
     private let control: LinkControl
     private var handlers: LinkControl.Handlers?
-    private var line: LineControl
 
     private var assembler = FrameAssembler()
     private var record = [UInt8](repeating: 0, count: TLSStream.recordBytesMax)
@@ -27,10 +26,9 @@ final class LinkPump {
     private var fragmentsPerBatch = 1
     private var lastBatch = ContinuousClock.now
 
-    init(_ stream: TLSStream, _ control: LinkControl, isPunched: Bool) {
+    init(_ stream: TLSStream, _ control: LinkControl) {
         self.stream = stream
         self.control = control
-        line = LineControl(stream.socket, handshake: isPunched ? stream.roundTrip : nil)
     }
 
     /// Returns when the link has ended, and either `closed` has been called or no user is left to start the link.
@@ -133,7 +131,6 @@ final class LinkPump {
         let batch = control.takeBatch(fragmentsMax: isWritable ? nextBatchSize() : 0)
         try encrypt(batch)
         try flush()
-        if !batch.fragments.isEmpty { line.adjust() }
     }
 
     private func nextBatchSize() -> Int {

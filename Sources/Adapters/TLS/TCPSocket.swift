@@ -59,7 +59,7 @@ final class TCPSocket: Sendable {
         return TCPSocket(number)
     }
 
-    func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
+    private func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
         var value = value
         guard setsockopt(number, level, option, &value, socklen_t(MemoryLayout<Int32>.size)) == 0 else {
             throw Errno(errno, "set socket option \(option)")
@@ -93,6 +93,17 @@ extension TCPSocket {
 
     /// Before a connection is made or accepted.
     func limitSegments() throws(Errno) { try setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: Self.internetSegmentMax) }
+
+    /// Whether the other side is further away than a LAN, where the system's congestion control does as well.
+    var isDistant: Bool {
+        // `tcpi_min_rtt` is the last of these words, in microseconds.
+        var info = [UInt32](repeating: 0, count: 38)
+        var size = socklen_t(info.count * MemoryLayout<UInt32>.size)
+        return getsockopt(number, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0 && info[37] >= 3000
+    }
+
+    /// Asks for BBR, which does not take every lost packet for congestion. `quloud doctor` says if the kernel lacks it.
+    func prepareForLoss() { setsockopt(number, Int32(IPPROTO_TCP), TCP_CONGESTION, "bbr", 3) }
 
     /// What has arrived, which stays there to be read; nil at the end of the stream.
     func peek(atMost count: Int) throws(Errno) -> [UInt8]? {

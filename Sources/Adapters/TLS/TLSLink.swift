@@ -9,10 +9,11 @@ final class TLSLink: Link {
     private let control: LinkControl
 
     /// Takes over a stream that has finished its handshake.
-    init(_ stream: TLSStream, peer: NodeID, isPunched: Bool = false) throws(LinkError) {
+    init(_ stream: TLSStream, peer: NodeID) throws(LinkError) {
+        if stream.socket.isDistant { stream.socket.prepareForLoss() }
         let control = try LinkError.catching(with: stream.remote) { () throws(Errno) -> LinkControl in
             let control = LinkControl(poller: try Poller(), remote: stream.remote)
-            try SystemThread.start { LinkPump(stream, control, isPunched: isPunched).run() }
+            try SystemThread.start { LinkPump(stream, control).run() }
             return control
         }
         self.peer = peer

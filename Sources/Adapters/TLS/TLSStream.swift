@@ -25,9 +25,6 @@ final class TLSStream: @unchecked Sendable {
     private var recordsUnderKey = 0
     /// On a broker's port, it may come before the handshake. nil once that is known to be over.
     private var greeting: BrokerGreeting?
-    private var firstSentAt: ContinuousClock.Instant?
-    /// From this side's first bytes to the end of the handshake.
-    private(set) var roundTrip: Duration?
 
     init(
         _ socket: TCPSocket, remote: Endpoint, as role: Role, context: TLSContext,
@@ -103,7 +100,6 @@ final class TLSStream: @unchecked Sendable {
     private func verifiedPeer() throws(LinkError) -> NodeID {
         guard let shown, admits?(shown) == true else { throw handshakeFailure(QULOUD_TLS_UNTRUSTED) }
         admits = nil
-        roundTrip = firstSentAt.map { .now - $0 }
         return shown
     }
 
@@ -174,6 +170,5 @@ final class TLSStream: @unchecked Sendable {
             try socket.send(bytes, count: quloud_tls_output_count(session))
         }
         quloud_tls_output_sent(session, sent)
-        if sent > 0, firstSentAt == nil { firstSentAt = .now }
     }
 }

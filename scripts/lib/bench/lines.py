@@ -53,7 +53,8 @@ def long_rows(milliseconds: int) -> list[Row]:
              for suffix, loss, at_most in (("", "", 1.25), ("-loss", ", 1 % loss", 2)) for work in ("backup", "restore")]
     delays = [Row(f"{name}-{milliseconds}", f"delay that a backup adds at 10 Mbit/s, {milliseconds} ms{note}", "ms", 100, 50)
               for name, note in (("ping", ""), ("ping-cubic", ", BBR refused"))]
-    return times + delays
+    host = Row(f"host-{milliseconds}", f"bytes on the host's line per byte, one open port, {milliseconds} ms", "", 0.05, 0.01)
+    return [host, *times, *delays]
 
 
 def run_round(program: str, options: argparse.Namespace, size: int, idle_minutes: int) -> Figures:
