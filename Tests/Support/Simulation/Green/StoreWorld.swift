@@ -143,7 +143,10 @@ final class StoreWorld {
         try await restart()
         try await runSchedule()
         guard try await status().isGreen else { return }
-        try await checkRecovery(from: [], withPeers: true, words: words, "status is green after peers have joined")
+        // A bucket that fills the quorum by itself leaves nothing for the peers to store.
+        let counted = stores.filter { $0.own.role == .counted }
+        let needed = counted.count >= owner.service.context.settings.copies ? counted : []
+        try await checkRecovery(from: needed, withPeers: true, words: words, "status is green after peers have joined")
         reach(.storeJoined)
     }
 
