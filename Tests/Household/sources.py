@@ -145,6 +145,15 @@ def story(internet):
         found = shell("cd /srv/site; stat -c %U:%a . a; ls -A a").split()
         expect(found == ["root:755", "ada:755", "extra", "page"], f"the folders have their owners: {found}")
 
+    def root_restores_a_device_so_that_it_can_be_undone():
+        shell("mkdir /srv/jail; cd /srv/jail; mknod null c 1 3; echo kept >file")
+        snapshot = back_up("/srv/jail")["snapshot"]
+        shell("cd /srv/jail; rm null; echo later >null")
+        report = nas.json(f"quloud restore {snapshot} --to / --overwrite --undoable")[-1]
+        expect(nas.path("/srv/jail/null").is_char_device(), "the device is back")
+        nas.sudo(f"quloud restores undo {report['undoable']['id']}")
+        expect(nas.path("/srv/jail/null").read_text() == "later\n", "the undo returns the file")
+
     def nothing_is_deleted_for_a_snapshot_that_cannot_tell():
         shell("mkdir -p /srv/some/raw /srv/unmounted; echo 1 >/srv/some/file")
         excluding, empty = back_up("/srv/some --exclude raw/"), back_up("/srv/unmounted --as /srv/some/raw", 3)
@@ -192,5 +201,6 @@ def story(internet):
     yield mail_goes_out_only_over_tls
     yield extra_files_are_moved_aside_and_come_back
     yield root_finishes_what_the_helper_has_left
+    yield root_restores_a_device_so_that_it_can_be_undone
     yield nothing_is_deleted_for_a_snapshot_that_cannot_tell
     yield a_file_is_removed_from_the_history

@@ -49,7 +49,7 @@ def set_up(internet):
     readme.start(hub)
     machines = [hub, *(add_member(hub, name) for name in ("garden", "attic"))]
     for machine in machines:
-        hub.home.router.shell(SHAPE.format(device=machine.port, kilobits=LAN_KILOBITS))
+        hub.home.router.shell(SHAPE.format(device=machine.port, kilobits=LAN_KILOBITS, buffer=100))
     return machines
 
 
