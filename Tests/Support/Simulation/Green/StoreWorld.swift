@@ -74,8 +74,15 @@ final class StoreWorld {
         switch episode {
         case .backup: try await backUp()
         case .swap:
+            try await examine(thoroughly: false)
             for store in stores.prefix(2) { store.place.setPlugged(store.place === disk) }
             try await backUp()
+            // The other disk comes by, too briefly to catch up.
+            for store in stores { store.place.setPlugged(true) }
+            await owner.service.context.stores.lookAgain.value()
+            try? await owner.service.publishHead()
+            for store in stores.prefix(2) { store.place.setPlugged(store.place === disk) }
+            try await examine(thoroughly: true)
         case .pull:
             let (clock, delay) = (stage.clock, draw { $0.milliseconds(0...400) })
             let pull = Task {
