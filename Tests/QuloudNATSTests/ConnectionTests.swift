@@ -4,6 +4,17 @@ import Testing
 
 @Suite(.timeLimit(.minutes(10)))
 struct ConnectionTests {
+    /// Otherwise a holder would go on listening to a connection that a reload has replaced.
+    @Test(arguments: NATSServers.all)
+    func aSubscriptionEndsWithItsConnection(_ binary: String) async throws {
+        let server = try await NATSServerProcess.start(binary)
+        defer { withExtendedLifetime(server) {} }
+        let connection = try await NATSConnection.connect(NATSSettings(urls: [server.url]))
+        let questions = try await connection.subscribe("echo.*")
+        await connection.close()
+        #expect(try await questions.next(until: nil) == nil)
+    }
+
     @Test(arguments: NATSServers.all)
     func requestGetsItsReplyAndHeaders(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(binary)

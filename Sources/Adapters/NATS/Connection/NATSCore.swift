@@ -14,6 +14,8 @@ final class NATSCore: @unchecked Sendable {
         let countMax: Int
         let bytesMax: Int
         var handle: OpaquePointer?
+        /// Tells its reader that nothing more will come.
+        var end: @Sendable () -> Void = {}
     }
 
     let settings: NATSSettings
@@ -121,8 +123,9 @@ final class NATSCore: @unchecked Sendable {
     private func close() {
         guard !closing else { return }
         closing = true
-        for id in subscriptions.keys {
+        for (id, subscription) in subscriptions {
             CallbackRegistry.remove(id)
+            subscription.end()
         }
         let old = (handle, subscriptions.values.compactMap(\.handle))
         handle = nil

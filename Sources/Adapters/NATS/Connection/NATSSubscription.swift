@@ -1,7 +1,7 @@
 import Dispatch
 
 extension NATSConnection {
-    /// Listens on `subject` (wildcards allowed), across reconnects, until the subscription is closed or let go.
+    /// Listens on `subject` (wildcards allowed), across reconnects, until it or the connection is closed, or it is let go.
     ///
     /// Bounded: what the reader does not take in time is dropped, counted, and reported as a `slowConsumer` event.
     package func subscribe(
@@ -21,7 +21,11 @@ extension NATSConnection {
         do throws(NATSError) {
             try await onQueue { core throws(NATSError) in
                 let limits = (max(countMax, 64), max(bytesMax, 4 << 20))
-                try core.subscribe(id, .init(subject: subject, countMax: limits.0, bytesMax: limits.1, handle: nil))
+                try core.subscribe(
+                    id,
+                    .init(
+                        subject: subject, countMax: limits.0, bytesMax: limits.1, handle: nil,
+                        end: { mailbox.finish(nil) }))
             }
         } catch {
             // After a cancellation the queue still makes the subscription.
