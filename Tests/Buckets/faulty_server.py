@@ -81,7 +81,9 @@ class Handler(BaseHTTPRequestHandler):
             self.reply(200, headers=ETAG)
         elif path.endswith("/requests"):
             self.reply(200, "\n".join(requests).encode(), ETAG)
-        elif (fault := self.next_fault()) not in (None, "endless", "unordered", "tokenless"):
+        elif (fault := self.next_fault()) == "signed" and self.headers["x-amz-content-sha256"] == "UNSIGNED-PAYLOAD":
+            self.refuse(403, "AccessDenied")
+        elif fault not in (None, "endless", "unordered", "tokenless", "signed"):
             self.misbehave(fault)
         elif query:
             self.list(path, query, fault)

@@ -36,6 +36,16 @@ import Testing
         }
     }
 
+    @Test func aPolicyAgainstUnsignedPayloadsIsObeyed() async throws {
+        try await TestServer.with("faulty") { server in
+            let client = try server.client()
+            let pack = [UInt8](repeating: 7, count: S3Client.objectMax + 1)
+            try await server.inject("PUT /pack 99 signed")
+            for name in ["pack1", "pack2"] { try await client.put(name, pack) }
+            #expect(try await server.requests().count { $0.contains("/pack") } == 3, "only the first is tried unsigned")
+        }
+    }
+
     @Test func aServerErrorForOneObjectIsNotAnOutage() async throws {
         try await withStore { server, store in
             try await server.inject("GET /00/ 99 503:SlowDownRead")

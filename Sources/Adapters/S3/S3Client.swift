@@ -18,6 +18,7 @@ package final class S3Client: Sendable {
     private let credentials = Mutex<S3Credentials?>(nil)
     private let closed = Flag()
     private let versioned = Flag()
+    private let needsSignedPayloads = Flag()
     /// For a view of the past: the version of each key, and the keys in order.
     let pinned = Mutex<(versions: [String: String], keys: [String])?>(nil)
     let time: any TimeSource
@@ -138,6 +139,10 @@ package final class S3Client: Sendable {
         }
         let start = time.uptime
         var attempt = 0
+        var request = request
+        // A service computes MD5 anyway, and SHA-256 of a pack would cost both sides more than all the rest.
+        let isPack = request.body.count > Self.objectMax
+        request.hasUnsignedPayload = isPack && !needsSignedPayloads.isRaised
         while true {
             attempt += 1
             let fault: S3Fault
@@ -147,10 +152,18 @@ package final class S3Client: Sendable {
             switch await exchange(request, credentials) {
             case .success(let response):
                 if response.version != nil { versioned.raise() }
-                if let value = accept(response) { return value }
+                if let value = accept(response) {
+                    if isPack, !request.hasUnsignedPayload { needsSignedPayloads.raise() }
+                    return value
+                }
                 message = S3Fault.message(of: response, hiding: credentials)
                 (fault, retryAfter) = (S3Fault(response, hiding: credentials), response.retryAfter)
             case .failure(let error): fault = error
+            }
+            // A bucket's policy may deny unsigned payloads, and the service may say so by hanging up.
+            if request.hasUnsignedPayload, !fault.isTransient || attempt > 1 {
+                request.hasUnsignedPayload = false
+                continue
             }
             let pause = settings.pause(
                 afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))

@@ -10,10 +10,8 @@ extension S3Request {
     func signedHeaders(_ settings: S3Settings, _ credentials: S3Credentials) -> [String] {
         let moment = Self.currentTime()
         var all = headers
-        // A service computes MD5 anyway, and SHA-256 of a pack would cost both sides more than all the rest.
-        let isPack = body.count > S3Client.objectMax
-        if isPack, all["content-md5"] == nil { all["content-md5"] = checksum }
-        let payloadHash = isPack && all["content-md5"] != nil ? "UNSIGNED-PAYLOAD" : SHA256.hash(body).hex
+        if hasUnsignedPayload, all["content-md5"] == nil { all["content-md5"] = checksum }
+        let payloadHash = hasUnsignedPayload && all["content-md5"] != nil ? "UNSIGNED-PAYLOAD" : SHA256.hash(body).hex
         all["host"] = settings.endpoint.authority
         all["x-amz-date"] = moment
         all["x-amz-content-sha256"] = payloadHash

@@ -9,6 +9,8 @@ struct S3Request: Sendable {
     var headers: [String: String] = [:]
     var body: [UInt8] = []
     var responseMax = 4 << 20
+    /// Only its MD5 is signed.
+    var hasUnsignedPayload = false
 
     func path(in address: BucketAddress) -> String {
         "/" + address.bucket + (key.map { "/" + address.prefix + $0 } ?? "")
