@@ -15,6 +15,19 @@ import Testing
             })
     }
 
+    /// A chunk that was pruned and uploaded again has each piece on two nodes.
+    @Test func asManyCountAsCan() {
+        let nodes: [UInt64] = [5, 6, 7, 8, 9]
+        for first in 0..<5 {
+            for shift in 1..<5 {
+                let found = (0..<5).map {
+                    (UInt64($0), [nodes[($0 * 2 + first) % 5], nodes[($0 * 2 + first + shift) % 5]])
+                }
+                #expect(Set(chosen(Dictionary(uniqueKeysWithValues: found)).values) == Set(nodes), "\(found)")
+            }
+        }
+    }
+
     @Test func eachNodeCountsOnce() {
         #expect(chosen([1: [5], 2: [5, 6], 3: [5, 6, 7]]) == [1: 5, 2: 6, 3: 7])
         #expect(chosen([1: [5], 2: [5]]) == [1: 5])
