@@ -9,11 +9,14 @@ import Testing
 /// Changes every key of the configuration, and changes it back, on a node that is backing up.
 @Suite(.timeLimit(.minutes(20))) struct EveryKeyTests {
     /// They replace the owner role, or the way in which it reaches holders.
-    private static let interrupting: Set = ["owner.enabled", "owner.read_only", "links.enabled", "fabric.broker"]
+    private static let interrupting: Set = [
+        "owner.enabled", "owner.read_only", "links.enabled", "fabric.broker", "strangers.store",
+    ]
 
     /// What the node says instead of applying them.
     private static let refused = [
-        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory",
+        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory", "strangers.capacity": "not open",
+        "strangers.store": "not open", "strangers.link": "joined with a link", "strangers.pseudonymous": "second node",
     ]
 
     /// No component has them, because each command reads them anew.
@@ -109,6 +112,8 @@ import Testing
             "page.token_file": secret, "search.runtime": "'\(folder)'", "backup.keep.within": "'2d'",
             "worker.runtime": "'\(folder)'", "worker.tpm": "'device:/dev/null'",
             "attestation.ca_files": "['\(folder)/ca.pem']", "tables.evaluate_for": "['member']",
+            "strangers.blob_dir": "'\(folder)/strangers'",
+            "strangers.link": "'quloud://127.0.0.1:9/\(String(repeating: "ab", count: 32))'",
             "bfv.folder": "'\(folder)'",
             "backup.name": "'renamed'", "backup.paths": "['\(folder)/documents/many']", "backup.schedule": "'yearly'",
             "backup.excludes": "['*.tmp']", "backup.exclude_file": "'\(folder)/excludes'", "backup.tags": "['a']",

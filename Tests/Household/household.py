@@ -40,6 +40,7 @@ import rooms
 import routers
 import service
 import sources
+import strangers
 import tables
 import tour
 import versions
@@ -52,7 +53,7 @@ from story import PATIENCE, Skipped, transcript
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 STORIES = {
-    "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
+    "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
@@ -66,7 +67,7 @@ STORIES = {
 }
 # One story for each feature.
 SHORT_FORM = [
-    "rooms", "tour", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
+    "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "one-port",

@@ -91,6 +91,13 @@ class Tour:
         for action in "takeover", "follow attic":
             self.sudo(f"quloud hub {action}", 2).says("hub is online")
 
+    def a_network_is_closed_to_strangers(self):
+        self.sudo("quloud strangers").says("neither hosts")
+        for action in "open", "close", "off", "expel 0123abcd":
+            self.sudo(f"quloud strangers {action}", 10).says("hub")
+        self.sudo("quloud strangers offer 1GiB", 2).says("not open to strangers")
+        self.sudo("quloud strangers store off")
+
     def a_changed_file_is_backed_up_and_found(self):
         self.garden.write(f"{PICTURES}/beach.jpg", "the same beach, a year later\n")
         report = self.json("quloud backup documents")[0]

@@ -39,8 +39,8 @@ import Testing
     ])
     func anInvitationIsReadAsItWasPasted(text: String) throws {
         let invitation = try SetupPlan.invitation(text)
-        #expect(
-            invitation.address?.description == "hub.example:4222" && invitation.code.description == "7-river-ladder")
+        let address = HostAndPort("hub.example:4222", allowingPortZero: false)
+        #expect(invitation == .invitation(address: address, try InviteCode(typed: "7-river-ladder")))
     }
 
     @Test(arguments: ["", "quloud join", "hub.example", "hub.example 7-river"])

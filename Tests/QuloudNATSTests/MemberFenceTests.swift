@@ -162,6 +162,47 @@ import Testing
         await broker.stop()
     }
 
+    @Test(arguments: NATSServers.all) func strangersAreFencedInTheirOwnAccount(_ binary: String) async throws {
+        let folder = try TestFolder()
+        let (friend, stranger) = (try Ed25519.KeyPair.test(100), try Ed25519.KeyPair.test(101))
+        let (me, roles) = (try Self.token(10), Set([MemberRole.own, .hold]))
+        var config = BrokerConfig(directory: folder.path + "/broker")
+        config.serverPath = binary
+        config.members = [.init(key: NKeySeed.publicText(friend.publicKey), permissions: .member(me, roles))]
+        config.strangers = .init(password: "secret")
+        let broker = EmbeddedBroker(config)
+        try await broker.start()
+        // A key that a member has too must not make the server reject the list.
+        let logins = [stranger, friend].map {
+            BrokerConfig.Member(key: NKeySeed.publicText($0.publicKey), permissions: .stranger(me, roles))
+        }
+        try await broker.admit(strangers: logins, linkPasswords: ["link"])
+        let port = await broker.listeningPort
+        let wanted = Set(Self.lines.filter { !$0.roles.isDisjoint(with: roles) }.flatMap(\.subjects))
+        for login in [friend, stranger] { #expect(try allowed(port, login, me) == wanted) }
+
+        let members = try await NATSConnection.connect(await broker.settings)
+        let heard = try await members.subscribe("quloud.v2.>")
+        _ = try await JetStream(members).accountInfo()
+        let line = try PlainClient(port: port, login: stranger)
+        for kind in QuestionKind.allCases {
+            #expect(
+                try line.isTaken("PUB \(FabricSubjects.question(kind, to: me, from: me)) 1\r\n?\r\n")
+                    == kind.isForStrangers)
+        }
+        try await members.publish("quloud.v2.end")
+        #expect(try await heard.next(until: nil)?.subject == "quloud.v2.end", "nothing crosses the accounts")
+
+        let system = try await NATSConnection.connect(await broker.settings(in: .system))
+        let clients = try await ServerClient.newest(2, over: system)
+        #expect(clients.contains { $0.account == "strangers" && $0.authorizedUser == logins[0].key }, "\(clients)")
+        try await broker.admit(strangers: [], linkPasswords: [])
+        #expect((try? line.isTaken("")) != true, "an expelled stranger is cut off")
+        await members.close()
+        await system.close()
+        await broker.stop()
+    }
+
     /// Those subjects that the server does not refuse.
     /// - Parameter login: nil for a guest.
     private func allowed(_ port: UInt16, _ login: Ed25519.KeyPair?, _ me: NodeID) throws -> Set<String> {

@@ -54,7 +54,8 @@ private final class Node: OperationRunner {
 
     @Test(arguments: [
         ("phrase", ""), ("forget", #""snapshots":["a"],"#), ("members/remove", #""name":"a","#),
-        ("members/lost", #""name":"a","#), ("members/invite", #""name":"a","replaces":true,"#),
+        ("members/lost", #""name":"a","#), ("strangers/expel", #""name":"a","#),
+        ("members/invite", #""name":"a","replaces":true,"#),
         ("restores/undo", #""restore":"a","#), ("staging/clear", ""), ("friends-data/move", #""disk":"/a","#),
         ("members/join", #""invitation":"a","#), ("accept", #""set":"a","#),
         ("pin", #""snapshots":["a"],"isPinned":false,"#),

@@ -27,6 +27,10 @@ package final class Forwarder: Sendable {
         package var greeting: @Sendable ([UInt8], Endpoint) -> [UInt8] = { bytes, _ in bytes }
         /// nil while the node takes no links.
         package var links: @Sendable () -> TLSListener? = { nil }
+        /// Further meters for one connection. Gets the port that the server sees, and a way to end the connection.
+        package var meters: @Sendable (UInt16, _ close: @escaping @Sendable () -> Void) -> (up: Meter, down: Meter)? = {
+            _, _ in nil
+        }
         /// Gets an error once, until a connection is accepted again.
         package var failed: @Sendable (Errno) -> Void = { _ in }
 
@@ -104,6 +108,8 @@ private final class Flow {
     let source: TCPSocket
     let target: TCPSocket
     let gate: Gate?
+    /// Of this flow alone.
+    var ownGate: Gate?
     var editFirst: (([UInt8]) -> [UInt8])?
     /// Sees the first bytes before they are read. Returns true if it has taken the source over.
     var divert: (([UInt8]) -> Bool)?
@@ -120,7 +126,7 @@ private final class Flow {
 
     var interest: (TCPSocket, Readiness) {
         guard pending.isEmpty else { return (target, Readiness(write: true)) }
-        return (source, Readiness(read: !isTargetOver && (gate?.isOpen ?? true)))
+        return (source, Readiness(read: !isTargetOver && (gate?.isOpen ?? true) && (ownGate?.isOpen ?? true)))
     }
 
     /// Call it when the source is readable.
@@ -136,7 +142,9 @@ private final class Flow {
     func advance(reading limit: Int, through space: UnsafeMutableRawBufferPointer) -> Int {
         var count = 0
         if pending.isEmpty, let start = space.baseAddress {
-            guard let received = try? source.receive(into: start, count: min(limit, space.count)) else {
+            let allowance = ownGate?.meter.allowance().map { max($0, Forwarding.sliceMin) }
+            guard let received = try? source.receive(into: start, count: min(limit, space.count, allowance ?? .max))
+            else {
                 isSourceOver = true
                 return 0
             }
@@ -145,6 +153,7 @@ private final class Flow {
             pending = ArraySlice(editFirst?(bytes) ?? bytes)
             editFirst = nil
             count = received
+            if allowance != nil { ownGate?.pay(received) }
         }
         let sent: Int? = pending.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Int? in
             guard let start = bytes.baseAddress else { return 0 }
@@ -162,7 +171,7 @@ private final class Forwarding {
     /// Strangers must not use up the descriptors that the node needs for its own work.
     private static let connectionsMax = 4096
     /// About one packet, and enough for a whole greeting.
-    private static let sliceMin = 1400
+    static let sliceMin = 1400
 
     private let listener: TCPSocket
     private let server: Endpoint
@@ -241,6 +250,11 @@ private final class Forwarding {
             guard Forwarder.settings.asksForLink(first) else { return false }
             links()?.adopt(client, from: remote)
             return true
+        }
+        let port = SocketAddress.own(of: inner.number)?.port ?? 0
+        if let meters = handlers.meters(port, { [weak inner] in inner?.stopListening() }) {
+            up.ownGate = Gate(meters.up, control.poller)
+            down.ownGate = Gate(meters.down, control.poller)
         }
         connections.append([up, down])
         isFailing = false

@@ -11,7 +11,8 @@ package enum BrowserKeys {
         [
             "node.label", "broker.public_host", "links.map_ports", "holder.capacity", "holder.reserve_free",
             "holder.grant", "owner.quorum", "owner.pieces", "limits.up", "limits.down", "page.listen", "page.hosts",
-            "page.own_certificate", "broker.listen",
+            "page.own_certificate", "broker.listen", "strangers.door", "strangers.max", "strangers.rate",
+            "strangers.link_number", "strangers.capacity", "strangers.grant", "strangers.store",
         ])
     package static let set = keys(
         ConfigurationKey.backupKeys, \.name,
@@ -69,6 +70,8 @@ package enum BrowserKeys {
         case "holder.capacity" where text.contains("."), "holder.grant" where text.contains("."),
             "holder.reserve_free" where text.contains("."),
             "exclude_larger_than" where text.contains("."):
+            ByteSize.doubt(about: text)
+        case "strangers.capacity" where text.contains("."), "strangers.grant" where text.contains("."):
             ByteSize.doubt(about: text)
         case "broker.public_host": ConfigurationCheck.publicHost(text).map { "\"\(text.prefix(100))\" \($0)" }
         case "broker.listen" where !text.hasPrefix("0.0.0.0:"):

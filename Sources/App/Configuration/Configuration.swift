@@ -12,6 +12,7 @@ package struct Configuration: Sendable, Equatable {
     package var broker = Broker()
     package var links = Links()
     package var holder = Holder()
+    package var strangers = Strangers()
     package var owner = Owner()
     package var audit = Audit()
     package var heal = Heal()

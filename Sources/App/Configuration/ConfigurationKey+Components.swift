@@ -11,8 +11,12 @@ extension ConfigurationKey {
         case "node.region": [.holder]
         case "fabric.patience": [.owner]
         case "fabric.broker", "broker.listen", "broker.public_host", "broker.tls_cert_file":
-            [.broker, .links, .linkPort, .hosting, .owner, .holder]
+            [.broker, .links, .linkPort, .hosting, .owner, .holder, .strangerStore]
         case "broker.server", "broker.memory_max", "broker.store_max": [.broker, .coHost]
+        case "strangers.door": [.broker, .strangerDoor, .strangers]
+        case "strangers.capacity", "strangers.grant", "strangers.notice": [.strangers, .strangerStore]
+        case "strangers.blob_dir": [.strangerStore, .owner]
+        case "strangers.store", "strangers.link", "strangers.pseudonymous": [.strangers, .owner]
         case "links.enabled": [.links]
         case "links.map_ports": [.linkPort, .hosting]
         case "holder.blob_dir": [.holder, .owner]
@@ -29,7 +33,8 @@ extension ConfigurationKey {
 
     /// By section.
     private static let components: [String: Set<ComponentName>] = [
-        "fabric": [.broker], "broker": [.broker], "links": [.linkPort], "holder": [.holder], "owner": [.owner],
+        "fabric": [.broker], "broker": [.broker], "links": [.linkPort], "strangers": [.strangerDoor],
+        "holder": [.holder], "owner": [.owner],
         "audit": [.owner], "heal": [.owner], "drill": [.owner], "limits": [.process], "page": [.page],
         "log": [.eventLogs], "worker": [.jobs], "attestation": [.jobs], "tables": [.rooms], "bfv": [.rooms],
         backup: [.owner], notify: [.notifications], store: [.owner],

@@ -5,7 +5,8 @@ import QuloudServices
 extension ConfigurationKey {
     /// Every key there is, in the order of the example file.
     package static let all: [ConfigurationKey] =
-        nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + bucketKeys + ownerKeys + auditKeys + limitKeys
+        nodeKeys + fabricKeys + brokerKeys + linkKeys + holderKeys + bucketKeys + strangerKeys + ownerKeys + auditKeys
+        + limitKeys
         + pageKeys
         + logKeys + searchKeys + workerKeys + tableKeys
 
@@ -21,6 +22,7 @@ extension ConfigurationKey {
         ("broker", "The embedded broker. A co-host uses only server, memory_max and store_max."),
         ("links", "Direct links, over which members exchange data without the broker. Requires invitations."),
         ("holder", "The holder role: storing encrypted chunks for peers."),
+        ("strangers", "Open networks, which anybody can join with a link; see `quloud help strangers`."),
         ("owner", "The owner role: backing up this machine's folders."),
         ("audit", "Audits, in which holders prove that they still store every byte."),
         ("heal", "Repair: replacing lost copies."),

@@ -7,7 +7,7 @@ enum ConfigurationRules {
     static func complaints(about configuration: Configuration) -> [(key: String, message: String)] {
         fabric(configuration.fabric) + broker(configuration) + roles(configuration) + sets(configuration)
             + notifies(configuration.notifies) + page(configuration.page) + models(configuration)
-            + bucket(configuration.holder) + stores(configuration)
+            + bucket(configuration.holder) + stores(configuration) + strangers(configuration)
     }
 
     private static func bucket(_ holder: Configuration.Holder) -> [(key: String, message: String)] {
@@ -114,7 +114,9 @@ enum ConfigurationRules {
                 ("audit.grace", "[audit] grace: \(bounds.0) is less than retry_after, which is \(bounds.1)"))
         }
         // A node with an embedded broker and no role is a hub for others.
-        if !configuration.owner.enabled, !configuration.holder.enabled, configuration.fabric.broker != .embedded {
+        if !configuration.owner.enabled, !configuration.holder.enabled, configuration.fabric.broker != .embedded,
+            !configuration.isStranger
+        {
             let message = "the node is not an owner, a holder or a broker host; enable at least one role"
             complaints.append(("holder.enabled", "[holder] enabled: \(message)"))
         }

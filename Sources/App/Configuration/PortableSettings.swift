@@ -16,7 +16,7 @@ package struct PortableSettings: Sendable {
     private static let localSections: Set = ["fabric", "broker", "page", "search", "worker", "attestation", "bfv"]
     private static let localKeys: Set = [
         "node.data_dir", "holder.enabled", "holder.blob_dir", "holder.allow_unsafe_filesystem", "owner.enabled",
-        "owner.passphrase_file", "owner.read_only",
+        "owner.passphrase_file", "owner.read_only", "strangers.link", "strangers.blob_dir",
         "holder.store", "holder.s3_endpoint", "holder.s3_region", "holder.s3_credentials_file", "holder.s3_read_limit",
         // Consent to open ports is for one router. The other [links] keys are privacy choices, which must come back.
         "links.listen", "links.public_host", "links.map_ports",
@@ -33,6 +33,7 @@ package struct PortableSettings: Sendable {
     }
 
     package var backups: [Configuration.Backup] { configuration.backups }
+    package var storesWithStrangers: Bool { configuration.strangers.store }
     package var notifies: [Configuration.Notify] { configuration.notifies }
 
     package var stores: [Configuration.Store] { configuration.stores.filter { !$0.isReadOnly } }

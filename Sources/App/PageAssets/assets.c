@@ -105,6 +105,9 @@ static const struct {
     {"state.js", (text){
 #embed "../Page/Assets/state.js" suffix(, 0)
     }},
+    {"strangers.js", (text){
+#embed "../Page/Assets/strangers.js" suffix(, 0)
+    }},
 };
 
 const unsigned char *quloud_page_asset(const char *name) {

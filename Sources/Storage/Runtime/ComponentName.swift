@@ -3,6 +3,9 @@ package enum ComponentName: String, Codable, Sendable, CaseIterable {
     case process, page, notifications, membership, broker, links
     case linkPort = "link_port"
     case coHost = "co_host"
+    case strangerDoor = "stranger_door"
+    case strangers
+    case strangerStore = "stranger_store"
     case connection
     case databases, search, sharing, objects, jobs, rooms, delegation
     case eventLogs = "event_logs"
@@ -19,6 +22,9 @@ package enum ComponentName: String, Codable, Sendable, CaseIterable {
         case .linkPort: "the port for direct links"
         case .coHost: "this node's server of the broker cluster"
         case .connection: "the connection to the broker"
+        case .strangerDoor: "the service for strangers"
+        case .strangers: "the connection to strangers"
+        case .strangerStore: "the store for strangers"
         case .takeover: "the announcement of this node's takeover"
         case .hosting: "the service for members"
         case .delegation: "delegated repair"

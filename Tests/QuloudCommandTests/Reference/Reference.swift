@@ -93,6 +93,7 @@ enum Reference {
         ("restore --delete --dry-run", [RestoreChangesReport.self]),
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
         ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
+        ("strangers", [StrangerStatus.self]),
         ("friends admit", [AdmitReport.self]), ("status --if-lost", [IfLostReport.self]),
         ("delegate", [DelegatesReport.self]), ("delegate add", [GivenTokenReport.self]),
         ("delegate revoke", [GivenTokenReport.self]), ("delegate decline", [DelegatesReport.self]),

@@ -15,6 +15,15 @@ import Testing
 
     private func nodes(_ candidates: Candidates) -> [NodeID] { candidates.withRoom.map(\.node) }
 
+    @Test func strangersFollowFriendsAndGainNothingBySpeed() throws {
+        var candidates = Candidates()
+        candidates.update(with: try answers(1, 2) + [answer(3, label: "barn"), answer(4, label: "barn")])
+        let order = CandidateOrder.order(
+            candidates.withRoom, outstanding: [.numbered(2): 5, .numbered(3): 8, .numbered(4): 9], count: 2,
+            draws: [0.2, 0.1, 0.9, 0.9], strangers: [.numbered(1), .numbered(2)])
+        #expect(order == [3, 4, 2, 1].map { NodeID.numbered($0) })
+    }
+
     /// After a broker was away, its nodes come back one after the other.
     @Test func whoIsSilentOnceStaysACandidate() throws {
         var candidates = Candidates()

@@ -130,7 +130,7 @@ import Testing
     private static let builtOnOthers = [
         ImportSnapshotRequest.name, ExportRequest.name, CardAuditRequest.name, AddDelegateRequest.name,
         RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name, EjectStoreRequest.name,
-        UndoableRestoreRequest.name, RestoreChangesRequest.name,
+        UndoableRestoreRequest.name, RestoreChangesRequest.name, SpareStrangersRequest.name,
     ]
 
     @Test func everyOperationHasARow() {

@@ -242,7 +242,8 @@ import Testing
     /// only that the commands in their hints exist.
     private static let elsewhere: Set<Finding.Name> = [
         .ownStoreAway, .ownStoreBehind, .ownStoreFailed, .ownStoreFull, .ownStoreOldPhrase, .ownStoreSameDisk,
-        .bucketRules, .bucketUnlocked, .bucketCostly, .snapshotsUnlearnt, .historyForked, .holderClockOff,
+        .bucketRules, .bucketUnlocked, .bucketCostly, .strangersOnly, .snapshotsUnlearnt, .historyForked,
+        .holderClockOff,
         .holderAvoided,
         .clockOff, .volumeMissing, .brokerAway, .brokerRefuses, .brokerStuck, .brokerOutdated, .brokerTwice,
         .brokerTakeover,

@@ -3,7 +3,8 @@ import QuloudCrypto
 
 extension ForeignParser {
     /// What comes from strangers at the door of a broker, and what people type to get in.
-    static let guests = [doorMessage, inviteCode, roster, rosterDelta, rosterNotice, fabricEscrow] + hosting
+    static let guests =
+        [doorMessage, inviteCode, roster, rosterDelta, rosterNotice, fabricEscrow] + hosting + strangers
 
     private static let invitation = Invitation(
         code: InviteCode(number: 7, words: ["river", "ladder"]), name: "garden",

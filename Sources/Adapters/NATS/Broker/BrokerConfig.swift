@@ -66,6 +66,8 @@ package struct BrokerConfig: Sendable, Equatable {
     package var members: [Member]?
     /// Strangers are heard.
     package var isDoorOpen = false
+    /// nil unless the network is open. Cannot be set or removed while the server runs.
+    package var strangers: Strangers?
     /// Behind a forwarder, the server itself listens on this port of `innerHost`.
     var innerPort: UInt16?
     package var cluster: Cluster?
@@ -121,18 +123,14 @@ package struct BrokerConfig: Sendable, Equatable {
             "write_deadline: \"120s\"",
             "lame_duck_duration: \"30s\"",
             "lame_duck_grace_period: \"1s\"",
-            "authorization {",
-            "  users: [",
-            "    { user: \(Self.userName(login.user)), password: \(Self.quoted(login.password)) }",
         ]
-        lines += users
+        let own = "    { user: \(Self.userName(login.user)), password: \(Self.quoted(login.password)) }"
+        lines += accountLines([own] + users)
         lines += [
-            "  ]",
-            "}",
             "jetstream {",
             "  store_dir: \"store\"",
             "  max_memory_store: \(memoryStoreMax)",
-            "  max_file_store: \(fileStoreMax)",
+            "  max_file_store: \(fileStoreMax + (strangers == nil ? 0 : Strangers.storeMax))",
         ]
         // Each holder is a consumer, and these versions allow a stream 1,000 by default.
         if version >= ServerVersion(2, 15, 0) { lines.append("  limits { default_max_consumers: 1000000 }") }
@@ -161,7 +159,7 @@ package struct BrokerConfig: Sendable, Equatable {
 
     /// An escape makes the server copy the name. A plain string would share the text of the whole file, and the server's
     /// record of closed connections would keep one version of the file in memory for every join.
-    private static func userName(_ name: String) -> String {
+    static func userName(_ name: String) -> String {
         let escapes = name.prefix(1).utf8.map { "\\x" + String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }
         return "\"" + escapes.joined() + quoted(String(name.dropFirst())).dropFirst()
     }
@@ -171,7 +169,7 @@ package struct BrokerConfig: Sendable, Equatable {
         guard let members else { return [] }
         let door = FabricPermissions.door(isOpen: isDoorOpen).text
         return ["    { user: \(Self.door), password: \(Self.door), permissions: \(door) }"]
-            + members.map { "    { nkey: \($0.key), permissions: \($0.permissions.text) }" }
+            + members.map(\.line)
     }
 
     /// Where this machine reaches the broker.

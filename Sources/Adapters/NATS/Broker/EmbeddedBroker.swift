@@ -37,6 +37,7 @@ package actor EmbeddedBroker {
     private var stopping = false
     /// The configuration and certificates of the last reload that the server confirmed.
     private var loaded: [ServerFile: [UInt8]] = [:]
+    private let reloading = ByteGate(capacity: 1)
     private var checkup = ServerCheckup()
     private var checkedAt = ContinuousClock.now
     private var listeners: [AsyncStream<State>.Continuation] = []
@@ -86,10 +87,27 @@ package actor EmbeddedBroker {
     package var listeningPort: UInt16 { port }
 
     /// Lets these log in, and nobody else any more; those that stay are not disturbed. Certificates are read anew, too.
-    /// Returns once the server has the change. Calls must not overlap.
+    /// Returns once the server has the change.
     /// - Parameter isDoorOpen: whether strangers are heard.
     package func admit(_ members: [BrokerConfig.Member], isDoorOpen: Bool) async throws(BrokerError) {
         (config.members, config.isDoorOpen) = (members, isDoorOpen)
+        try await reload()
+    }
+
+    /// The same for the strangers' account.
+    package func admit(strangers: [BrokerConfig.Member], linkPasswords: [String]) async throws(BrokerError) {
+        config.strangers?.logins = strangers
+        config.strangers?.linkPasswords = linkPasswords
+        try await reload()
+    }
+
+    package func settings(in account: BrokerConfig.Account) -> NATSSettings {
+        config.hostSettings(in: account, port: port)
+    }
+
+    private func reload() async throws(BrokerError) {
+        guard (try? await reloading.enter(1)) != nil else { return }
+        defer { reloading.leave(1) }
         // A server that starts reads the newest files by itself.
         guard case .running = state, let child else { return }
         let inputs = try serverFiles()
@@ -169,10 +187,11 @@ package actor EmbeddedBroker {
         let confinement = try await place.open()
         config.version = binary.version
         // Nothing rests on the store; what is in it is sent again.
-        if !files.storeFits(binary.version, cluster: config.cluster?.name, confinement) {
+        let layout = config.strangers == nil ? config.cluster?.name : "accounts"
+        if !files.storeFits(binary.version, cluster: layout, confinement) {
             try await place.removeStore()
         }
-        try files.claimStore(binary.version, cluster: config.cluster?.name, confinement)
+        try files.claimStore(binary.version, cluster: layout, confinement)
         login = if let configured = config.login { configured } else { try files.loginOrNew(log: log) }
         closeFront?()
         port = try choosePort()

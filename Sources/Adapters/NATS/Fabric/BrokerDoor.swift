@@ -79,10 +79,12 @@ package enum BrokerDoor {
     }
 
     /// A guest's way to whoever opens.
-    package static func visit(_ broker: NATSSettings) async throws(FabricError) -> any DoorLine {
+    package static func visit(_ broker: NATSSettings, as login: NATSSettings.Credentials = .none)
+        async throws(FabricError) -> any DoorLine
+    {
         var settings = broker
         settings.inbox = FabricPermissions.doorInbox
-        settings.credentials = .none
+        settings.credentials = login
         do throws(NATSError) { return Visit(connection: try await .connect(settings)) } catch {
             throw FabricError(error)
         }

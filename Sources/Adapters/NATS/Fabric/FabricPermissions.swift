@@ -39,6 +39,15 @@ package struct FabricPermissions: Sendable, Equatable {
     /// Where answers to this node come, and nobody else listens.
     package static func inbox(of node: NodeID) -> String { "quloud.\(node.token)" }
 
+    /// In the strangers' account, where nothing but storage is asked for.
+    static func stranger(_ node: NodeID, _ roles: Set<MemberRole>) -> FabricPermissions {
+        var all = member(node, roles)
+        guard let index = all.publish.firstIndex(of: FabricSubjects.questions(from: node)) else { return all }
+        let kinds = QuestionKind.allCases.filter(\.isForStrangers)
+        all.publish.replaceSubrange(index...index, with: kinds.map { FabricSubjects.questions(from: node, $0) })
+        return all
+    }
+
     /// Of a member. Streams are made, changed and purged by whoever runs the broker.
     package static func member(_ node: NodeID, _ roles: Set<MemberRole>) -> FabricPermissions {
         var all = FabricPermissions(

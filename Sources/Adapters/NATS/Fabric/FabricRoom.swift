@@ -23,6 +23,16 @@ package enum FabricRoom {
         }
     }
 
+    /// Deletes all that a node has published.
+    package static func purge(_ node: NodeID, over connection: NATSConnection) async throws(NATSError) {
+        let jetStream = JetStream(connection)
+        try await jetStream.purge(FabricSubjects.dataStream, filter: FabricSubjects.data(of: node))
+        try await jetStream.purge(FabricSubjects.receiptStream, filter: FabricSubjects.receipts(from: node))
+        for filter in FabricSubjects.tickets(from: node) {
+            try await jetStream.purge(FabricSubjects.ticketStream, filter: filter)
+        }
+    }
+
     /// Returns the tokens of those who had too much.
     static func clear(_ jetStream: JetStream) async throws(NATSError) -> [String] {
         let stream = FabricSubjects.dataStream

@@ -30,6 +30,7 @@ extension CommandDefinition {
             [
                 FriendsCommand.definition, GrantCommand.definition, HoldingsCommand.definition, ScrubCommand.definition,
                 LeaveCommand.definition, HubCommand.definition, MembersCommand.definition, DelegateCommand.definition,
+                StrangersCommand.definition,
             ]
         ),
         (

@@ -4,21 +4,76 @@ import QuloudDiscovery
 import QuloudMembership
 import QuloudRuntime
 
+/// What a user has been given to join a network with.
+package enum JoinTicket: Sendable, Equatable {
+    /// - Parameter address: nil to find it on the local network.
+    case invitation(address: HostAndPort?, InviteCode)
+    case link(OpenLink, at: HostAndPort, isPseudonymous: Bool)
+
+    package init(link text: String, isPseudonymous: Bool) throws(Failure) {
+        guard let link = OpenLink(text), let address = HostAndPort(link.address, defaultPort: HostAndPort.brokerPort)
+        else {
+            throw Failure(
+                .usage, "this is not a complete link",
+                hint: "a link is quloud://HOST:PORT/ followed by 64 digits and letters")
+        }
+        self = .link(link, at: address, isPseudonymous: isPseudonymous)
+    }
+}
+
 extension QuloudNode {
     /// Joins at `address`, or without one wherever the invitation is open on the local network. Whoever announces the number may be a
     /// stranger: only one that cannot be reached leads to the next, since a code is good for one guess.
     ///
     /// - Parameters:
     ///   - overriding: what was given on the command line, for the configuration file.
-    ///   - isForRecovery: a new node gets no new owner: one comes back from its words afterwards.
+    ///   - recovering: a new node gets no new owner: one comes back from these words afterwards.
     ///   - isForced: a broker host gives up its own network.
     package static func join(
-        anyOf address: HostAndPort?, with code: InviteCode, _ configuration: Configuration,
-        overriding: [ConfigurationOverride], configurationFile: String, isForRecovery: Bool, isForced: Bool = false
+        with ticket: JoinTicket, _ configuration: Configuration,
+        overriding: [ConfigurationOverride], configurationFile: String, recovering words: [String]?,
+        isForced: Bool = false
     ) async throws -> Joined {
-        var hosts = if let address { [address] } else { try await hosts(inviting: code.number) }
         let setup = NodeSetup(
-            configuration: configuration, overriding: overriding, file: configurationFile, isForRecovery: isForRecovery)
+            configuration: configuration, overriding: overriding, file: configurationFile, isForRecovery: words != nil)
+        try check(ticket, for: configuration)
+        switch ticket {
+        case .invitation(let address, let code):
+            return try await join(anyOf: address, with: code, setup, isForced: isForced)
+        case .link(let link, let address, let isPseudonymous):
+            let seat = try words.map { link.seat(of: try OwnerKeys(root: TypedWords.root($0))) }
+            let joining = OpenJoining(link: link, address: address, isPseudonymous: isPseudonymous, seat: seat)
+            return try await explained { try await join(joining, setup, isForced: isForced) }
+        }
+    }
+
+    /// A node is either a member or a stranger, and a pseudonym must have no past.
+    private static func check(_ ticket: JoinTicket, for configuration: Configuration) throws(Failure) {
+        let directory = configuration.directory
+        guard directory.hasNode, !directory.isSettingUp else { return }
+        let second = "create a second node with another --config and --data-dir"
+        let current = OpenLink(configuration.strangers.link)
+        guard case .link(let link, _, let isPseudonymous) = ticket else {
+            if configuration.strangers.isPseudonymous {
+                throw Failure(.usage, "an invitation would give this pseudonymous node a name", hint: second)
+            }
+            guard current != nil else { return }
+            throw Failure(.usage, "this node is in an open network", hint: "run `quloud leave` first")
+        }
+        if isPseudonymous, !configuration.strangers.isPseudonymous {
+            throw Failure(.usage, "an existing node cannot become pseudonymous: others may know its keys", hint: second)
+        }
+        if configuration.fabric.broker != .embedded && current?.authority != link.authority
+            || configuration.hostsStrangers
+        {
+            throw Failure(.usage, "this node is in a network already", hint: "leave that first, or \(second)")
+        }
+    }
+
+    private static func join(anyOf address: HostAndPort?, with code: InviteCode, _ setup: NodeSetup, isForced: Bool)
+        async throws -> Joined
+    {
+        var hosts = if let address { [address] } else { try await hosts(inviting: code.number) }
         while true {
             let joining = Joining(address: hosts.removeFirst(), code: code)
             do {
@@ -28,7 +83,7 @@ extension QuloudNode {
     }
 
     /// With the node that is here, or else with a new one.
-    private static func join(_ joining: Joining, _ setup: NodeSetup, isForced: Bool) async throws -> Joined {
+    private static func join(_ joining: any NetworkEntry, _ setup: NodeSetup, isForced: Bool) async throws -> Joined {
         let directory = setup.directory
         let friends = try directory.state.members.read()?.list.members ?? []
         guard isForced || friends.isEmpty || setup.configuration.fabric.broker != .embedded else {
@@ -43,13 +98,13 @@ extension QuloudNode {
             var setup = setup
             setup.overriding += fabric
             let made = try await setup.initialise(force: false, joining: joining)
-            guard let welcome = made.welcome else { throw JoinError.garbled }
-            return Joined(welcome: welcome, words: made.words)
+            guard let hostName = made.hostName else { throw JoinError.garbled }
+            return Joined(hostName: hostName, words: made.words)
         }
-        let welcome = try await joining.run(in: directory)
+        let hostName = try await joining.run(in: directory)
         try ConfigurationEdit.set(fabric, in: setup.file)
         if isForced { try directory.state.forgetHosting() }
-        return Joined(welcome: welcome, words: nil)
+        return Joined(hostName: hostName, words: nil)
     }
 
     /// Where an invitation with this number is open on the local network: addresses to try one after the other.

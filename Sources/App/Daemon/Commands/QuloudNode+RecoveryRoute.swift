@@ -7,6 +7,7 @@ import QuloudRuntime
 extension QuloudNode {
     /// How a machine that replaces this one gets back to the broker.
     package static func recoveryRoute(_ configuration: Configuration) -> RecoveryInstructions.Route {
+        guard !configuration.isStranger else { return .stranger(link: configuration.strangers.link) }
         let fabric = configuration.fabric
         guard case .urls(let urls) = fabric.broker, let url = urls.first else {
             guard let listen = HostAndPort(configuration.broker.listen, allowingPortZero: false),

@@ -27,7 +27,7 @@ package enum QuloudNode {
     /// After a node has left whom it joined: from now on it runs a broker of its own.
     package static func forgetFabric(_ configuration: Configuration, configurationFile: String) async throws {
         let directory = configuration.directory
-        guard directory.hasJoined else {
+        guard directory.hasJoined || configuration.isStranger else {
             throw Failure(
                 .notFound, "this node did not join a network by invitation",
                 hint:
@@ -35,10 +35,16 @@ package enum QuloudNode {
                     + "\(configurationFile)"
             )
         }
-        try ConfigurationEdit.set(Joining.none, in: configurationFile)
+        var edits: [(key: String, value: String)] = []
+        if configuration.isStranger { edits += [("strangers.link", ""), ("holder.enabled", "true")] }
+        if configuration.strangers.store { edits.append(("strangers.store", "false")) }
+        // No stranger can reach its data any more.
+        if configuration.strangers.capacity > 0 { edits.append(("strangers.capacity", "0")) }
+        let overrides = edits.map { ConfigurationOverride(key: $0.key, value: $0.value, flag: "leave") }
+        try ConfigurationEdit.set(Joining.none + overrides, in: configurationFile)
         try directory.state.offer.write(nil)
         try directory.state.escrow.write(nil)
-        for path in [directory.roster, directory.authority, directory.login, directory.peers] {
+        for path in [directory.roster, directory.authority, directory.login, directory.aliasLogin, directory.peers] {
             unlink(path)
         }
     }

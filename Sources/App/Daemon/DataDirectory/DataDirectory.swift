@@ -28,6 +28,7 @@ package struct DataDirectory: Sendable {
     var fabricKey: String { path + "/fabric.key" }
     /// What the node logs in with to the broker of a fabric that it joined, and whom that one's certificate comes from.
     var login: String { path + "/login.nk" }
+    var aliasLogin: String { path + "/alias.nk" }
     var authority: String { path + "/authority.pem" }
     /// What the fabric that the node joined told it last.
     var roster: String { path + "/friends" }
@@ -104,6 +105,8 @@ package struct DataDirectory: Sendable {
     }
 
     func nodeKeys() throws -> NodeKeys { try NodeKeys(secret: SecretFile.node.read(nodeKey)) }
+
+    func aliasKeys() throws -> NodeKeys { try NodeKeys.alias(secret: SecretFile.node.read(nodeKey)) }
 
     /// There is a node here: its key exists.
     var hasNode: Bool { FileAccess.permits(F_OK, nodeKey) }

@@ -35,7 +35,7 @@ struct NodeEnvironment: Sendable {
     func isAlone(_ configuration: Configuration) -> Bool {
         guard configuration.runsSharedBroker else { return isSolitary(configuration) }
         let hasMembers = friends.roster?.members.contains { $0.node != keys.id } ?? false
-        return !configuration.stores.isEmpty && !hasMembers && !isRecovery
+        return !configuration.stores.isEmpty && !hasMembers && !configuration.strangers.store && !isRecovery
     }
 
     func hasOwner(_ configuration: Configuration) -> Bool {

@@ -40,6 +40,7 @@ struct BrokerComponent: Component {
         unaffected.broker.publicHost = new.broker.publicHost
         guard unaffected.fabric == new.fabric else { return false }
         guard let broker = provider.broker else { return true }
+        guard new.hostsStrangers == old.hostsStrangers else { return false }
         // A certificate of the user's own has to match the public name.
         let isSameName = old.broker.publicHost == new.broker.publicHost
         guard unaffected.broker == new.broker, isSameName || old.broker.isShared && new.broker.isShared else {

@@ -15,11 +15,13 @@ struct BrokerFront: Sendable {
     func front(
         for broker: BrokerConfig, _ configured: Configuration.Limits, log: @escaping FabricLog
     ) -> EmbeddedBroker.Front? {
-        guard !broker.listensOnLoopbackOnly, configured.hasRateLimit || Self.sharesPort(broker) else { return nil }
+        let isOpen = broker.strangers != nil
+        let isWanted = configured.hasRateLimit || Self.sharesPort(broker)
+        guard isOpen || isWanted && !broker.listensOnLoopbackOnly else { return nil }
         // nats-server takes 0.0.0.0 to include IPv6.
         let host = broker.listenHost == "0.0.0.0" ? "::" : broker.listenHost
         return { (port: UInt16, innerPort: UInt16) throws -> EmbeddedBroker.CloseFront in
-            let forwarder = try forward(host, port, to: innerPort, log: log)
+            let forwarder = try forward(host, port, to: innerPort, isOpen: isOpen, log: log)
             return { forwarder.close() }
         }
     }
@@ -31,7 +33,7 @@ struct BrokerFront: Sendable {
     }
 
     private func forward(
-        _ host: String, _ port: UInt16, to innerPort: UInt16, log: @escaping FabricLog
+        _ host: String, _ port: UInt16, to innerPort: UInt16, isOpen: Bool, log: @escaping FabricLog
     ) throws -> Forwarder {
         guard let loopback = IPAddress(literal: BrokerConfig.innerHost) else {
             throw Failure(.failed, "\(BrokerConfig.innerHost) is not an IP address")
@@ -39,6 +41,7 @@ struct BrokerFront: Sendable {
         var handlers = Forwarder.Handlers()
         handlers.isMetered = { Self.isBeyondLAN($0) }
         handlers.greeting = { BrokerConfig.greeting($0, for: $1.ip.description, port: $1.port) }
+        if isOpen { handlers.meters = network.strangers.meters }
         handlers.links = { [listener = network.listener] in listener.value }
         handlers.failed = { log(Note(.brokerDelayed, "cannot accept connections to the broker: \($0)")) }
         return try Forwarder(

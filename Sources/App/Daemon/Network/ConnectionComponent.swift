@@ -12,7 +12,7 @@ import QuloudSystem
 struct ConnectionComponent: Component {
     let name = ComponentName.connection
     let needs = [ComponentName.broker, .links]
-    let follows = [ComponentName.linkPort, .coHost]
+    let follows = [ComponentName.linkPort, .coHost, .strangers]
     let environment: NodeEnvironment
     let network: NodeNetwork
     let coHost: Latest<CoHostService?>

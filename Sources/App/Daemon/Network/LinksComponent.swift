@@ -35,7 +35,8 @@ struct LinksComponent: Component {
         let isRescued = RescuedNode.isHere(configuration, for: environment.purpose)
         let hasRoster = configuration.runsSharedBroker || state.roster.exists || state.members.exists
         return Mode(
-            isOn: configuration.links.enabled && (isRescued || hasRoster), isRescued: isRescued,
+            isOn: configuration.links.enabled && !configuration.isStranger && (isRescued || hasRoster),
+            isRescued: isRescued,
             allowsLoopback: configuration.isBrokerOnLoopback && !isRescued, broker: configuration.fabric.broker)
     }
 

@@ -67,7 +67,7 @@ struct CoHostComponent: Component {
 struct HostingComponent: Component {
     let name = ComponentName.hosting
     let needs = [ComponentName.broker]
-    let follows = [ComponentName.linkPort, .owner]
+    let follows = [ComponentName.linkPort, .strangerDoor, .owner]
     let environment: NodeEnvironment
     let context: MembershipContext
     let network: NodeNetwork
@@ -105,7 +105,8 @@ struct HostingComponent: Component {
         return try await BrokerHost(
             named: configuration.node.shownName, secret: identity.secret,
             of: OwnBroker(provider: provider, server: server, identity: identity),
-            at: network.reachability.advertised(configuration, port: await provider.port), owner: owner, context)
+            at: network.reachability.advertised(configuration, port: await provider.port), owner: owner,
+            strangers: network.strangers.desk, context)
     }
 
     private var announcedTakeovers: [NodeID: [String]] {

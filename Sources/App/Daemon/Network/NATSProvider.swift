@@ -55,7 +55,7 @@ struct NATSProvider: Sendable {
         front: BrokerFront? = nil, log: @escaping FabricLog
     ) async throws -> NATSProvider {
         let node = NodeID(identity.publicKey)
-        var fabric = FabricSettings()
+        var fabric = configuration.isStranger ? BrokerConfig.Strangers.streams : FabricSettings()
         let replicas = configuration.fabric.streamReplicas
         fabric.replicas = replicas > 0 ? replicas : nil
         switch configuration.fabric.broker {
@@ -85,6 +85,10 @@ struct NATSProvider: Sendable {
                 let coHosts = (try? directory.state.cluster.read()) ?? CoHostList()
                 let plan = coHosts.plan(rosterNumber: list.number, at: SystemTime().now)
                 config.cluster = try hub.part(of: node, in: plan)
+                if configuration.hostsStrangers, config.cluster == nil {
+                    let strangers = (try? directory.state.strangers.read()) ?? StrangerList()
+                    config.strangers = hub.accounts(for: strangers, members: Set(list.members.map(\.node) + [node]))
+                }
             }
             let broker = EmbeddedBroker(
                 config, log: log, behind: front?.front(for: config, configuration.limits, log: log))
@@ -121,6 +125,13 @@ struct NATSProvider: Sendable {
 
     var brokerAddresses: [LinkAddress] {
         brokerURLs.compactMap { HostAndPort(brokerURL: $0) }.map { .name($0.host, port: $0.port) }
+    }
+
+    /// The same broker, in the strangers' account.
+    func asAlias(_ identity: Ed25519.KeyPair, settings: NATSSettings) -> NATSProvider {
+        NATSProvider(
+            settings: settings, identity: identity, fabric: BrokerConfig.Strangers.streams, broker: nil, hub: nil,
+            directory: directory, log: log)
     }
 
     func close() async { await broker?.stop() }

@@ -29,6 +29,7 @@ final class NodeNetwork: Sendable {
     /// A command has given up on the broker, and works over links.
     let isCutOff = Latest(false)
     let peers: PeerBook
+    let strangers = OpenNetwork()
     let reachability: Reachability
     let linkPort = Latest<UInt16?>(nil)
     /// Takes the links that come to the broker's port.
@@ -51,6 +52,7 @@ final class NodeNetwork: Sendable {
         reachability = Reachability(of: environment.keys.id, logger: environment.logger)
         rateRules.set(environment.configuration.value.limits.rules)
         limits = Self.limits(by: rateRules) { true }
+        strangers.limit(to: environment.configuration.value.strangers)
     }
 
     var links: PeerLinks? { transport.value?.links }
@@ -65,7 +67,7 @@ final class NodeNetwork: Sendable {
 
     /// nil if the node does not use a broker.
     var facts: BrokerFacts? {
-        if let control = control.value { return control.facts }
+        if let control = control.value ?? strangers.control.value { return control.facts }
         return absence.value.map { BrokerFacts(isAway: true, isRefusing: $0.kind == .denied, holes: nil) }
     }
 

@@ -24,6 +24,10 @@ extension Node {
             try await node.states.awaitStart()
             // An operation meets the failure of an extension when it uses that one.
             let essential: [ComponentName] = [.broker, .links, .connection, .owner, .hosting]
+            // It knows why a stranger's login is refused.
+            if configuration.isStranger, let failure = node.states.failures.first(where: { $0.name == .strangers }) {
+                throw failure.error
+            }
             if let failure = node.states.failures.first(where: { essential.contains($0.name) }) { throw failure.error }
             let value = try await body(node)
             await supervisor.stop()

@@ -46,6 +46,7 @@ extension Node {
         services.savedHeads = { await SavedHeads($0, in: directory.heads).saved() }
         services.openCatalog = { try await directory.scratchCatalog() }
         addLinks(to: &services)
+        addStrangers(to: &services, configuration)
         guard environment.isDaemon else { return services }
         services.roles.hosting = { [self] () throws(Failure) in try use(.hosting, hosting) }
         services.operations = operations
@@ -56,6 +57,25 @@ extension Node {
             services.sayFarewell = follower.leave
         }
         return services
+    }
+
+    private func addStrangers(to services: inout NodeServices, _ configuration: Configuration) {
+        let open = network.strangers
+        services.strangerFacts = {
+            var facts = StrangerStatus()
+            facts.isStranger = configuration.isStranger
+            facts.isPseudonymous = configuration.strangers.isPseudonymous
+            facts.offer = await StrangerStore(configuration).status(open.store.value?.service.context)
+            return facts
+        }
+        if configuration.isStranger, let line = open.line.value {
+            services.sayFarewell = { _ = try await line.ask(Farewell.encoded) }
+        }
+        guard configuration.hostsStrangers, environment.isDaemon else { return }
+        services.roles.strangerDesk = { [self] () throws(Failure) in try use(.strangerDoor, open.desk) }
+        services.openLink = { [network] in
+            try network.provider.value?.hub?.link(at: $0, number: configuration.strangers.linkNumber)
+        }
     }
 
     private func addLinks(to services: inout NodeServices) {

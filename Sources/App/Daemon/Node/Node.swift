@@ -75,7 +75,11 @@ final class Node: Sendable {
                 CoHostComponent(
                     environment: environment, context: membership, network: network, follower: follower, slot: coHost))
         }
-        if usesFabric { all.append(ConnectionComponent(environment: environment, network: network, coHost: coHost)) }
+        if usesFabric {
+            all.append(StrangerDoorComponent(environment: environment, context: membership, network: network))
+            all.append(StrangersComponent(environment: environment, network: network, owner: owner))
+            all.append(ConnectionComponent(environment: environment, network: network, coHost: coHost))
+        }
         for type in NodeExtensions.all {
             all.append(
                 ExtensionComponent(
@@ -98,6 +102,7 @@ final class Node: Sendable {
             HolderComponent(
                 environment: environment, network: network, grants: grants, absences: absences, router: router,
                 extensions: extensions, owner: owner, slot: holder),
+            StrangerStoreComponent(environment: environment, network: network, owner: owner, friends: holder),
             RequestsComponent(network: network, router: router, extensions: extensions, owner: owner),
             ScheduleComponent(environment: environment, operations: operations, owner: owner),
         ]

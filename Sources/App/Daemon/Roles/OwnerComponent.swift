@@ -19,6 +19,7 @@ struct OwnerComponent: Component {
     let retirement: NodeRetirement
     let slot: Latest<OwnerRole?>
     let lateCheck = LateCheck()
+    let strangers = Latest<Strangers?>(nil)
     let keeper = Latest<StoreKeeper?>(nil)
     /// What the owner runs with.
     let applied = Latest(Configuration())
@@ -71,6 +72,11 @@ struct OwnerComponent: Component {
     func apply(_ new: Configuration, replacing old: Configuration) async throws -> Bool {
         guard let role = slot.value, new.owner.enabled, new.owner.readOnly == old.owner.readOnly else { return false }
         let service = role.service
+        guard new.storesBesideFriends == old.storesBesideFriends, new.strangers.link == old.strangers.link else {
+            // Out of reach from now on.
+            if !new.isStranger, !new.owner.readOnly { _ = try await service.giveUp(service.holdingStrangers()) }
+            return false
+        }
         if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: new.owner.quorum) }
         service.sets.all = new.backups.map(BackupSet.init)
         let tree = FileSourceTree(timeout: new.owner.readTimeout)
@@ -105,8 +111,12 @@ struct OwnerComponent: Component {
         over transport: NodeNetwork.Transport
     ) async -> OwnerService {
         let directory = environment.directory
+        let (fabric, strangers) = network.strangers.extend(
+            transport.linkedOwner ?? network.owner.slot, links: transport.linkedOwner, for: keys, configuration,
+            environment)
+        self.strangers.set(strangers)
         let context = OwnerContext(
-            keys: keys, catalog: catalog, fabric: transport.linkedOwner ?? network.owner.slot, time: SystemTime(),
+            keys: keys, catalog: catalog, fabric: fabric, time: SystemTime(),
             entropy: SystemEntropy(), settings: settings(configuration), ownNode: environment.keys.id,
             limits: transport.limits, databases: DatabaseChild(folder: directory.copies), links: transport.linkedOwner,
             accounts: SystemAccounts())
@@ -126,6 +136,7 @@ struct OwnerComponent: Component {
 
     private func settings(_ configuration: Configuration) -> OwnerSettings {
         var settings = OwnerSettings(configuration)
+        settings.strangers = strangers.value
         settings.isAlone = environment.isAlone(configuration)
         let isRescued = network.transport.value?.isRescued == true
         guard isRescued || network.isCutOff.value else { return settings }
@@ -139,7 +150,10 @@ struct OwnerComponent: Component {
     private func folders(_ configuration: Configuration, in tree: FileSourceTree) async -> OwnerService.OwnFolders {
         var folders = OwnerService.OwnFolders()
         let stores = configuration.stores.filter { !$0.site.isBucket }.map { "\($0.place)/\(DiskMedium.folderName)" }
-        for path in [environment.directory.path, environment.directory.blobs(configuration.holder)] + stores {
+        for path in [
+            environment.directory.path, environment.directory.blobs(configuration.holder),
+            StrangerStore(configuration).blobs,
+        ] + stores {
             folders.own.append(await tree.resolvePresent(Array(path.utf8)))
         }
         folders.excludes = configuration.owner.excludes
@@ -154,7 +168,7 @@ struct OwnerComponent: Component {
 struct ScheduleComponent: Component {
     let name = ComponentName.schedule
     let needs = [ComponentName.owner]
-    let follows = ComponentName.allCases.filter { ![.schedule, .holder, .requests].contains($0) }
+    let follows = ComponentName.allCases.filter { ![.schedule, .holder, .strangerStore, .requests].contains($0) }
     let environment: NodeEnvironment
     let operations: OperationTable
     let owner: Latest<OwnerRole?>

@@ -119,8 +119,8 @@ final class BrowserSetup: FirstRun {
         // A restart between joining and recovering has to return to the wizard.
         try mode.setAwaitsRecovery(plan.words != nil)
         return try await QuloudNode.join(
-            anyOf: invitation.address, with: invitation.code, configuration, overriding: plan.overrides,
-            configurationFile: mode.file, isForRecovery: plan.words != nil
+            with: invitation, configuration, overriding: plan.overrides,
+            configurationFile: mode.file, recovering: plan.words
         ).words
     }
 

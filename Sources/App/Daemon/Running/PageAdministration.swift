@@ -164,10 +164,10 @@ final class PageAdministration: Administration {
     func join(invitation: String) async throws -> String {
         let (wanted, configuration) = (try SetupPlan.invitation(invitation), try await pool.run(load))
         let joined = try await QuloudNode.join(
-            anyOf: wanted.address, with: wanted.code, configuration, overriding: [], configurationFile: file,
-            isForRecovery: false)
+            with: wanted, configuration, overriding: [], configurationFile: file,
+            recovering: nil)
         _ = try await reloader.reload()
-        return joined.welcome.hostName
+        return joined.hostName
     }
 
     func folder(at path: String) async throws -> FolderReport {

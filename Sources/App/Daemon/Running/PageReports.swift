@@ -40,7 +40,8 @@ extension PhraseReport {
         let instructions = RecoveryInstructions(
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent,
-            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site))
+            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site),
+            withStrangers: configuration.storesBesideFriends)
         self.init(words: words, host: configuration.node.shownName, instructions: instructions)
     }
 }

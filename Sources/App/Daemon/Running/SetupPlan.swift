@@ -6,14 +6,9 @@ import QuloudSystem
 
 /// A request from the setup wizard, checked, in the terms of `quloud init`, `join` and `recover`. Pure.
 struct SetupPlan: Sendable {
-    struct Invitation: Sendable {
-        /// nil: found on the local network.
-        let address: HostAndPort?
-        let code: InviteCode
-    }
 
     private(set) var overrides: [ConfigurationOverride] = []
-    private(set) var invitation: Invitation?
+    private(set) var invitation: JoinTicket?
     /// nil unless it is a recovery.
     private(set) var words: [String]?
     private(set) var store: StoreChoice?
@@ -69,9 +64,17 @@ struct SetupPlan: Sendable {
         overrides.append(ConfigurationOverride(key: "holder.blob_dir", value: folder, flag: "holder.blob_dir"))
     }
 
-    /// From what people paste: the whole command, the address and the code, or the code alone.
-    static func invitation(_ text: String) throws -> Invitation {
+    /// From what people paste: the whole command, the address and the code, or the code alone; or a link.
+    static func invitation(_ text: String) throws -> JoinTicket {
         var words = text.split(whereSeparator: \.isWhitespace).map(String.init)
+        if let link = words.first(where: OpenLink.isMeant) {
+            return try JoinTicket(link: link, isPseudonymous: words.contains("--pseudonymous"))
+        }
+        guard !words.contains("--pseudonymous") else {
+            throw Failure(
+                .usage, "an invitation gives this machine a name", hint: "a pseudonym needs the link of an open network"
+            )
+        }
         if let end = words.firstIndex(of: "join"), words[..<end].contains("quloud") { words.removeSubrange(...end) }
         words = Array(words.prefix { !$0.hasPrefix("--") })
         guard let first = words.first else {
@@ -86,6 +89,6 @@ struct SetupPlan: Sendable {
                     hint: "enter the address and the code, such as hub.example:4222 7-river-ladder")
             }
         }
-        return Invitation(address: address, code: try InviteCode(typed: words.joined(separator: "-")))
+        return .invitation(address: address, try InviteCode(typed: words.joined(separator: "-")))
     }
 }

@@ -41,10 +41,37 @@ extension NodeSetup {
         }
     }
 
-    func rebuild(
-        _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
+    /// Strangers learn from a recovery what it looks for, so they are asked only for an owner that has stored with them.
+    func rebuild(_ request: RecoverRequest, logger: Logger, emit: @escaping Emit) async throws -> (
+        RecoverReport, Estate
+    ) {
+        let (report, estate) = try await rebuild(request, with: configuration, logger: logger, emit: emit)
+        let saved = try? PortableSettings(
+            stored: estate.settings ?? [], paths: .current(environment: Environment.all()))
+        var wider = configuration
+        wider.strangers.store = saved?.storesWithStrangers == true
+        guard wider.storesBesideFriends, !configuration.strangers.store else { return (report, estate) }
+        emit(
+            .note(
+                NoteReport(
+                    isWarning: false, isNews: true, text: "the lost machine also stored with strangers; asking them too"
+                )))
+        return try await rebuild(request, with: wider, logger: logger, emit: emit)
+    }
+
+    /// They have to join again, and nobody knows how many they were.
+    private static func awaitStrangers(emit: Emit) async throws {
+        emit(.note(NoteReport(isWarning: false, isNews: true, text: "waiting 45 seconds for strangers to join again")))
+        try await Task.sleep(for: .seconds(45))
+    }
+
+    private func rebuild(
+        _ request: RecoverRequest, with configuration: Configuration, logger: Logger, emit: @escaping Emit
     ) async throws -> (RecoverReport, Estate) {
         var configuration = configuration
+        let gathersStrangers =
+            configuration.runsSharedBroker && configuration.strangers.store && !configuration.hostsStrangers
+        if gathersStrangers { configuration.strangers.door = .open }
         configuration.owner.enabled = true
         configuration.stores = sources.reduce(configuration.stores) { $0.including($1) }
         var request = request
@@ -65,7 +92,8 @@ extension NodeSetup {
                         if case .failed(let failure) = store.condition { throw failure }
                     }
                     let recovery: @Sendable () async throws -> RecoverReport = {
-                        try await services.perform(request, emit: emit)
+                        if gathersStrangers { try await Self.awaitStrangers(emit: emit) }
+                        return try await services.perform(request, emit: emit)
                     }
                     guard let hub = $0.hosting.value?.hub else {
                         return (try await recovery(), try await Estate(owner.context.catalog))

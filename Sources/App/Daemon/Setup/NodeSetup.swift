@@ -25,7 +25,9 @@ struct NodeSetup: Sendable {
     /// All of it or nothing: what fails is undone, and what a crash leaves counts for nothing until it was begun anew.
     /// - Parameter joining: what else has to succeed before there is a node.
     /// - Returns: the recovery words of the new owner, if there is one, and what came of `joining`.
-    func initialise(force: Bool, joining: Joining? = nil) async throws -> (words: [String]?, welcome: Welcome?) {
+    func initialise(force: Bool, joining: (any NetworkEntry)? = nil) async throws -> (
+        words: [String]?, hostName: String?
+    ) {
         if force, directory.hasNode, !directory.isSettingUp {
             // Keys stay as they are, whatever becomes of the configuration.
             try writeConfiguration()
@@ -43,10 +45,10 @@ struct NodeSetup: Sendable {
             // Whatever keys there are from here on, an init made that did not come to its end.
             if isUnfinished { removeKeys() }
             let words = try makeKeys()
-            let welcome = try await joining?.run(in: directory)
+            let hostName = try await joining?.run(in: directory)
             try writeConfiguration()
             _ = try AtomicFile.remove(Array(directory.setupMark.utf8))
-            return (words, welcome)
+            return (words, hostName)
         } catch {
             removeKeys()
             if !hadConfiguration { unlink(file) }

@@ -22,6 +22,7 @@ extension RootKeys {
                 let copies = try await owner.service.changeRoot(to: keys, observer: OperationEvent.observer(emit))
                 try moveIntoPlace()
                 await handOutEscrow(under: keys, node)
+                if configuration.isStranger { await moveSeat(to: keys, node, emit: emit) }
                 return copies.kept.count
             } catch {
                 // What a catalog says that just failed may not be what it says when it is opened again.
@@ -41,6 +42,14 @@ extension RootKeys {
         } catch {
             node.environment.logger.tell(
                 .guestsUnheard, "cannot give members the re-encrypted broker key yet", because: error)
+        }
+    }
+
+    private func moveSeat(to keys: OwnerKeys, _ node: Node, emit: Emit) async {
+        do { try await node.network.strangers.checkIn(keys, node.environment.configuration.value) } catch {
+            let text =
+                "until the node has reached its host, the new phrase can recover it only while the network accepts new strangers: \(error)"
+            emit(.note(NoteReport(isWarning: true, text: text)))
         }
     }
 }

@@ -9,6 +9,7 @@ import { choice, input, option } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { applied, loadSettings, save } from "./saving.js";
 import { access, live, loadOverview, overview, redraw } from "./state.js";
+import { strangersCard } from "./strangers.js";
 
 const DAY = 86_400;
 
@@ -193,7 +194,7 @@ async function startNetwork() {
 /** @type {() => Promise<void>} */
 async function joinNetwork() {
   await ask("Join a friend", [h("p", {}, "This machine keeps its backups and its recovery phrase. Your new friends get copies of those backups."),
-    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Friends, with Invite.")],
+    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Friends, with Invite. The link of an open network works too.")],
   "Join", (answers) => act("members/join", { invitation: answers.text("invitation") }));
   await applied();
   redraw();
@@ -217,5 +218,6 @@ export async function friendsView() {
       repairTokens(),
       ownStorage(),
     ]),
+    access.isSignedIn && await strangersCard(members),
   ];
 }

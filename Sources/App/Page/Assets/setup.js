@@ -130,7 +130,9 @@ function createStep() {
 /** @type {() => void} */
 function joinStep() {
   setupForm("Join a friend", "join", "Join", [
-    invitationField("The address and the code. Your friend gets them under Friends, with Invite."),
+    invitationField("The address and the code. Your friend gets them under Friends, with Invite. The link of an open network works too."),
+    more("With the link of an open network", quiet("Your backups go to strangers. This machine stores nothing for them until you offer space under Friends."),
+      option("Join under a pseudonym", "pseudonymous", {}, "This machine can then only back up, and never join a friend.")),
     machineFields(), storageFields(), lanField(), routerFields(false)]);
 }
 
@@ -144,7 +146,7 @@ function recoverStep(hasJoined) {
       ["bucket", "It backed up to a bucket", "You need an access key for it."]]),
     onlyIf("role", ["disk"], diskField("Disk", disks.filter((disk) => !disk.isSystem))),
     onlyIf("role", ["bucket"], bucketFields()),
-    onlyIf("role", ["member"], invitationField("The address and the code of the new invitation.")),
+    onlyIf("role", ["member"], invitationField("The address and the code of the new invitation, or the link of an open network.")),
     onlyIf("role", ["host"], input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })),
   ];
   setupForm("Recover a lost machine", "recover", "Recover", [
@@ -162,7 +164,8 @@ function setupForm(title, action, label, fields) {
     await post("setup", {
       ...(answers.has("capacity") ? { friendsDisk: diskOf(answers) } : { store: storeOf(answers) }),
       action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
-      publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), invitation: text("invitation"), phrase: text("phrase"),
+      publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), phrase: text("phrase"),
+      invitation: answers.has("pseudonymous") ? `${text("invitation")} --pseudonymous` : text("invitation"),
       name: text("name"), address: text("address"), pageHost: location.hostname,
     });
     await follow(progress);

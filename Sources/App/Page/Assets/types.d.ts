@@ -40,6 +40,12 @@ interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; mayUnplug: boolean;
 }
+interface Strangers {
+  isStranger: boolean; isPseudonymous: boolean;
+  door?: { isOpen: boolean; count: number; countMax: number; link?: string; warning?: string; strangers?: { node: string; joinedAt: number; seenAt: number }[] };
+  offer?: { capacityBytes: number; storedBytes?: number; freeBytes?: number; endsAt?: number };
+  copies?: { withFriends: number; withStrangers: number; holders: number };
+}
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
   holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number; bucket?: Bucket };

@@ -48,7 +48,8 @@ package struct OverviewRequest: Operation {
         let known = Dictionary(taken.map { ($0.node.id, $0) }, uniquingKeysWith: { $1 })
         // A node that has left, or was replaced, stays in the catalog with its lost copies.
         let keeping = known.filter { node.friends.roster == nil || $0.value.replicas.counting > 0 }.keys
-        return Set(names.keys).union(keeping).map { id in
+        let context = try? node.owner().context
+        return Set(names.keys).union(keeping).filter { context?.isStranger($0) != true }.map { id in
             var friend = FriendOverview(node: id.description, name: names[id], days: days[id] ?? FriendOverview.noDays)
             if let summary = known[id] {
                 friend.label = summary.node.label

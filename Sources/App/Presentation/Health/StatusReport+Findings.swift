@@ -10,6 +10,7 @@ extension StatusReport {
         var report = self
         var ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
         ofOwner += owner?.repairTokens?.findings(time) ?? []
+        ofOwner += strangers?.findings ?? []
         let parts = [running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time)]
         let found = parts.flatMap(\.self).compactMap(explained)
         // In the order of their importance where they are equally bad.
@@ -28,6 +29,12 @@ extension StatusReport {
     /// Drops or corrects a finding that another one explains.
     private func explained(_ finding: Finding) -> Finding? {
         if finding.name == .brokerStuck, machine.isBrokerAway == true { return nil }
+        // The connection to strangers joins again, or says why it cannot.
+        if finding.name == .brokerRefuses, strangers?.isStranger == true {
+            var finding = finding
+            finding.hint = "the node tries to join again by itself; if the link was replaced, run `quloud join LINK`"
+            return finding
+        }
         if finding.name == .grantFull, machine.damagedFiles?.contains(where: { $0.name == "grants" }) == true {
             return nil
         }

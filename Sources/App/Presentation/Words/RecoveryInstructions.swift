@@ -8,6 +8,8 @@ package struct RecoveryInstructions: Sendable, Equatable {
         case host(listen: String)
         /// It joined by an invitation.
         case member(address: String, name: String?)
+        /// It joined an open network.
+        case stranger(link: String)
         /// Its broker is not run by a node. `files` are the `[fabric]` keys that name files which it needs to log in.
         case broker(options: String, files: [String])
         /// It has neither invited nor joined yet.
@@ -21,6 +23,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
 
     private let route: Route
     private let stores: [StoreSite]
+    private let withStrangers: Bool
     private let needsRoot: Bool
     private let isService: Bool
     /// The name of the node's command, and of its service.
@@ -28,8 +31,9 @@ package struct RecoveryInstructions: Sendable, Equatable {
 
     package init(
         _ route: Route, needsRoot: Bool = false, isService: Bool = false, program: String = "quloud",
-        stores: [StoreSite] = []
+        stores: [StoreSite] = [], withStrangers: Bool = false
     ) {
+        self.withStrangers = withStrangers
         self.stores = stores
         (self.route, self.needsRoot, self.isService, self.program) = (route, needsRoot, isService, program)
     }
@@ -37,6 +41,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
     private var steps: [Step] {
         let sudo = needsRoot ? "sudo " : ""
         func step(_ text: String, _ command: String) -> Step { Step(text: text, command: sudo + command) }
+        let strangers = withStrangers ? " --strangers" : ""
         var steps: [Step]
         switch route {
         case .host(let listen):
@@ -44,7 +49,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
                 step(
                     "Point the address that your peers use at the new machine; they will reconnect automatically. "
                         + "Run this and enter the recovery phrase:",
-                    "\(program) recover --listen \(listen)")
+                    "\(program) recover --listen \(listen)\(strangers)")
             ]
         case .member(let address, let name):
             steps = [
@@ -53,7 +58,13 @@ package struct RecoveryInstructions: Sendable, Equatable {
                     "quloud invite \(Wording.argument(name ?? "NAME")) --replace"),
                 step(
                     "On the new machine, join with that code and enter the recovery phrase:",
-                    "\(program) join \(address) CODE --recover"),
+                    "\(program) join \(address) CODE --recover\(strangers)"),
+            ]
+        case .stranger(let link):
+            steps = [
+                step(
+                    "Run this, with the newer link if its host has replaced it, and enter the recovery phrase:",
+                    "\(program) join \(Wording.argument(link)) --recover")
             ]
         case .broker(let options, let files):
             steps = [step("Run this and enter the recovery phrase:", "\(program) recover \(options)")]
@@ -98,6 +109,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
 
     /// The same with the setup wizard; empty where only the commands can do it.
     package var browserSteps: [String] {
+        guard !withStrangers else { return [] }
         let open = "Install Quloud on another machine, open its setup link, and choose “Recover a lost machine”."
         switch route {
         case .host(let listen):
@@ -117,6 +129,8 @@ package struct RecoveryInstructions: Sendable, Equatable {
             }
             return [open]
                 + (places.isEmpty ? [] : ["Choose \(places.joined(separator: " or ")), and enter the phrase."])
+        case .stranger(let link):
+            return [open, "Choose “It had joined a friend”, and enter the phrase and this link: \(link)"]
         case .broker: return []
         }
     }

@@ -74,7 +74,8 @@ extension HolderContext {
     /// What a member may still fill of it; below zero when it has more than it may.
     func grantLeft(to member: NodeID, _ usage: [[UInt8]: MemberUsage]) -> Int64 {
         guard let grant = grant(of: member) else { return .max / 2 }
-        return grant - (usage[keys.memberTag(member)]?.storedBytes ?? 0)
+        let used = usage[keys.memberTag(member)] ?? MemberUsage()
+        return grant - used.storedBytes - settings.overhead(of: used.chunks)
     }
 
     /// What a member is to move away, and by when; nil when everything may stay.

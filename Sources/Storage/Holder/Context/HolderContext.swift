@@ -34,6 +34,7 @@ package final class HolderContext: Sendable {
     let openPacks = OpenPacks()
     let proofReads = ProofReads()
     let members = MemberWatch()
+    let headBudget = HeadBudget()
     package let owners = OwnerProfiles()
     package let watch = StoreWatch()
     /// Set while the index is checked after an unclean stop: the share of the store that has been compared with it.
@@ -88,7 +89,8 @@ package final class HolderContext: Sendable {
             noting(watch.gaveUp("the index is read-only after a failed write"))
             return nil
         }
-        let used = try await index.usage().storedBytes
+        let usage = try await index.usage()
+        let used = usage.storedBytes + settings.overhead(of: usage.chunks)
         do throws(BlobStoreError) {
             let disk = try await blobs.room().freeBytes
             noting(watch.isPresent())
@@ -118,6 +120,8 @@ package struct HolderSettings: Sendable {
     package var leaseMax: Duration = Limits.leaseMax
     /// The holder of an own store: its leases never end, and it has no deletion lock against its own machine.
     package var isOwnStore = false
+    /// Its owners may be hostile, so quotas also count what a chunk costs beyond its bytes.
+    package var isForStrangers = false
     package var label = ""
     package var profile = NodeProfile.own
     /// Bytes in a second that are read at most to prove what is here; nil: as many as it can.
@@ -140,6 +144,9 @@ package struct HolderSettings: Sendable {
 }
 
 extension HolderSettings {
+    /// A block on disk, an index row, and the head for which a chunk may vouch.
+    func overhead(of chunks: Int) -> Int64 { isForStrangers ? Int64(chunks) * Int64(3 * Limits.headSizeMax) : 0 }
+
     func lease(asked: Duration) -> Duration { isOwnStore ? leaseMax : min(asked, leaseMax) }
 }
 

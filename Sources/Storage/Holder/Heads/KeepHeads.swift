@@ -32,7 +32,9 @@ struct KeepHeads: Sendable {
     func keep(
         _ put: HeadPut, _ head: CatalogHead, vouchedBy holdings: [Voucher], _ question: Question
     ) async throws -> [UInt8]? {
-        guard !holdings.isEmpty else { return held(try await context.heads.head(for: head.key), question) }
+        guard !holdings.isEmpty, isWithinBudget(head.key, question) else {
+            return held(try await context.heads.head(for: head.key), question)
+        }
         // Somebody else may put one at the same time: then the rule is asked again.
         for _ in 0..<4 {
             let kept = try await context.heads.head(for: head.key)
@@ -44,6 +46,11 @@ struct KeepHeads: Sendable {
             if isKept { break }
         }
         return held(try await context.heads.head(for: head.key), question)
+    }
+
+    private func isWithinBudget(_ key: HeadKey, _ question: Question) -> Bool {
+        !context.settings.isForStrangers
+            || context.headBudget.allows(key, from: question.sender, at: context.time.uptime)
     }
 
     private func held(_ head: [UInt8]?, earlier: [[UInt8]] = [], _ question: Question) -> [UInt8] {

@@ -90,7 +90,7 @@ extension LinkedOwnerFabric {
         if offers[place] == nil { await relay.free([place.chunk], in: place.mailbox) }
     }
 
-    private func pass(_ bytes: Int, in mailbox: MailboxID, except applied: RateLimit? = nil) async throws {
+    package func pass(_ bytes: Int, in mailbox: MailboxID, except applied: RateLimit? = nil) async throws {
         for limit in offers.limits(of: mailbox) where limit !== applied { try await limit.pass(bytes) }
     }
 

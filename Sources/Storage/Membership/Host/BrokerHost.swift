@@ -23,6 +23,8 @@ package final class BrokerHost: Sendable {
     /// What was last saved.
     package let record: Latest<HostRecord>
 
+    /// nil unless the network is open to strangers.
+    private let strangers: Latest<StrangerDesk?>
     private let context: MembershipContext
     private let secret: SecretBytes
     private let addresses: AdvertisedAddresses
@@ -36,7 +38,7 @@ package final class BrokerHost: Sendable {
     /// - Parameter secret: of the network's keys.
     package init(
         named name: String, secret: SecretBytes, of broker: any HostedBroker, at addresses: AdvertisedAddresses,
-        owner: OwnerAccess, _ context: MembershipContext
+        owner: OwnerAccess, strangers: Latest<StrangerDesk?> = Latest(nil), _ context: MembershipContext
     ) async throws {
         let keys = try FabricKeys(secret: secret)
         let authority = Certificates.fingerprint(pem: try keys.authorityCertificate()) ?? Bytes32()
@@ -71,6 +73,7 @@ package final class BrokerHost: Sendable {
         self.secret = secret
         self.addresses = addresses
         self.owner = owner
+        self.strangers = strangers
     }
 
     /// Runs until cancelled.
@@ -150,6 +153,10 @@ package final class BrokerHost: Sendable {
     }
 
     private func answer(_ message: HostMessage, from member: NodeID) async throws -> HostMessage {
+        if StrangerRequest.isAlias(message.content) {
+            let answer = try await strangers.value?.answer(message.content, from: member)
+            return HostMessage(answer ?? StrangerAnswer.refused(.notOpen).encoded)
+        }
         if let part = try await cluster.service.answer(message.content, from: member) { return HostMessage(part) }
         let key = service.host.signing.publicKey
         let notice = try? TakeoverNotice.verified(message.content, from: member, continuing: key)

@@ -43,6 +43,8 @@ package struct OwnerSettings: Sendable {
     package var hasBroker = true
     /// The node has own stores and no network, so the quorum is not asked of it.
     package var isAlone = false
+    /// nil unless this owner stores with strangers.
+    package var strangers: Strangers?
     package var placement = PlacementPolicy()
     /// Files of every backup set are restored for a trial once within this time; zero for never.
     package var drillWithin: Duration = .zero

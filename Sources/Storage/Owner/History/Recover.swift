@@ -295,7 +295,7 @@ extension RecoverError: PeerError {
             return Failure(
                 .notFound, "no online holder has a backup for this recovery phrase",
                 hint: "check the recovery phrase and whether it has been replaced, the broker's address, and "
-                    + "that the holders are running")
+                    + "that the holders are running; if the lost machine stored with strangers, add --strangers")
         case .unanswered(let silence):
             return Failure(
                 .failed, "cannot look for the catalog: \(silence.message(naming: name))",

@@ -77,14 +77,16 @@ package struct Heal: Sendable {
 
     /// Copies a node's chunks to other holders if some of them could not be restored without it.
     /// Returns how many still could not.
-    package func evacuate(_ node: NodeID) async throws -> Int {
+    /// - Parameter others: are about to go too.
+    package func evacuate(_ node: NodeID, with others: Set<NodeID> = []) async throws -> Int {
+        let going = others.union([node])
         func stranded() async throws -> Int {
-            try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node)
+            try await RestoreSurvey(context, without: going).counter.unrestorableChunks(on: node)
         }
         guard try await stranded() > 0 else { return 0 }
-        if try await Discovery(context).takers().contains(where: { $0 != node }) {
+        if try await !Discovery(context).takers().isSubset(of: going) {
             let offline = HolderStates(try await context.catalog.summary(), in: context).offline
-            _ = try await pass(.leaving(node, bytes: .max), besides: offline.union([node]))
+            _ = try await pass(.leaving(node, bytes: .max), besides: offline.union(going))
             try await spreadHead()
         }
         return try await stranded()

@@ -91,6 +91,7 @@ extension Finding {
         case bucketRules = "bucket_rules"
         case bucketUnlocked = "bucket_unlocked"
         case bucketCostly = "bucket_costly"
+        case strangersOnly = "strangers_only"
     }
 }
 
@@ -154,6 +155,8 @@ extension Finding.Name {
         case .setUnsaved: ("backups", "A set has no snapshot yet.")
         case .commandFailed: ("backups", "The `after` command of a set failed, or did not run.")
         case .notRestorable: ("restore", "A restore would fail now, because too many holders are offline.")
+        case .strangersOnly:
+            ("restore", "A backup could not be recovered without strangers, who may all be one person.")
         case .siteOnly: ("restore", "Some data would not survive the loss of this site.")
         case .redundancyWeak: ("chunks", "Some data of a set has less redundancy than the set requires.")
         case .keyUnobtainable: ("vaults", "A person who is entitled to a vault's key could not obtain it.")

@@ -8,10 +8,10 @@ protocol NamedNode {
 }
 
 extension Array where Element: NamedNode {
-    mutating func name(by friends: FriendBook) {
+    mutating func name(by friends: FriendBook, isStranger: (NodeID) -> Bool = { _ in false }) {
         for index in indices {
             let node = NodeID(hex: self[index].node)
-            self[index].name = node.flatMap { friends.name(of: $0) }
+            self[index].name = node.flatMap { isStranger($0) ? StrangerStatus.name(of: $0) : friends.name(of: $0) }
         }
     }
 }

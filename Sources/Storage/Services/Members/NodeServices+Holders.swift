@@ -6,9 +6,10 @@ extension NodeServices {
     /// What people call holders: the member's name, else its label, else the beginning of its id.
     func names(of nodes: [NodeID]) async throws -> [String] {
         let known = nodes.isEmpty ? [] : try await owner().context.catalog.nodes()
-        let stores = try? owner().context.stores
+        let context = try? owner().context
         return nodes.map { node in
-            if let store = stores?[node] { return store.store.name }
+            if let store = context?.stores[node] { return store.store.name }
+            if context?.isStranger(node) == true { return StrangerStatus.name(of: node) }
             let label = known.first { $0.id == node }?.label ?? ""
             return friends.name(of: node) ?? (label.isEmpty ? "node \(node.short)" : label)
         }
@@ -29,9 +30,14 @@ extension NodeServices {
     package func holders(called name: String) async throws -> Set<NodeID> {
         if let store = try? owner().store(named: name) { return [store.id] }
         if let member = friends.node(called: name) { return [member] }
+        if name == StrangerStatus.all, try owner().context.settings.strangers != nil {
+            return try await owner().holdingStrangers()
+        }
+        let prefix = name.trimmingPrefix(StrangerStatus.namePrefix)
         let known = try await owner().context.catalog.nodes()
         let labelled = known.filter { !name.isEmpty && $0.label == name }
-        let found = labelled.isEmpty ? known.filter { name.count >= 4 && $0.id.description.hasPrefix(name) } : labelled
+        let found =
+            labelled.isEmpty ? known.filter { prefix.count >= 4 && $0.id.description.hasPrefix(prefix) } : labelled
         guard !found.isEmpty else {
             throw Failure(
                 .notFound, "there is no holder named \(name)",

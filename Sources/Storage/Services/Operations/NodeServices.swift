@@ -10,6 +10,7 @@ package struct NodeServices: Sendable {
         package var owner: @Sendable () throws(Failure) -> OwnerService
         package var holder: @Sendable () throws(Failure) -> HolderService? = { nil }
         package var hub: @Sendable () throws(Failure) -> HubService? = { nil }
+        package var strangerDesk: @Sendable () throws(Failure) -> StrangerDesk? = { nil }
         package var hosting: @Sendable () throws(Failure) -> Hosting? = { nil }
     }
 
@@ -31,6 +32,10 @@ package struct NodeServices: Sendable {
     package var friends = FriendBook()
     /// Has whoever runs the broker tell who is in the fabric now.
     package var askForFriends: @Sendable () async -> Void = {}
+    /// What the configuration and the store for strangers say.
+    package var strangerFacts: @Sendable () async -> StrangerStatus = { StrangerStatus() }
+    /// The link to this node's broker at an address; nil unless it is a broker host.
+    package var openLink: @Sendable (String) throws -> OpenLink? = { _ in nil }
     package var cards = CardFiles.none
     package var journal = EventJournal()
     package var hooks = HookBoard()

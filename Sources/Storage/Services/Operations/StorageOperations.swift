@@ -25,7 +25,8 @@ package enum StorageOperations {
         InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, RetireRequest.self, ExtendLeasesRequest.self,
-        UnlockRequest.self, AdmitRequest.self,
+        UnlockRequest.self, AdmitRequest.self, StrangersRequest.self, ExpelStrangerRequest.self,
+        SpareStrangersRequest.self,
         // Own stores
         StoresRequest.self, EjectStoreRequest.self, StoreKeyRequest.self, HandBackRequest.self,
         // Hosting

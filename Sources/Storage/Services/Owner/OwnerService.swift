@@ -145,17 +145,20 @@ package struct OwnerService: Sendable {
     }
 
     /// Copies a holder's chunks elsewhere if some could not be restored without it. Returns how many still could not.
-    package func evacuate(_ node: NodeID, observer: @escaping Observer) async throws -> Int {
+    package func evacuate(_ node: NodeID, with others: Set<NodeID> = [], observer: @escaping Observer) async throws
+        -> Int
+    {
         guard try await context.catalog.nextAudits()[node] != nil else { return 0 }
         _ = try await lookAround()
+        let going = others.union([node])
         // Nothing has to wait for a running backup if the holder can be spared.
-        guard try await RestoreSurvey(context, without: [node]).counter.unrestorableChunks(on: node) > 0 else {
-            if try await context.catalog.headKeepers().subtracting([node]).isEmpty { try await publishHead() }
+        guard try await RestoreSurvey(context, without: going).counter.unrestorableChunks(on: node) > 0 else {
+            if try await context.catalog.headKeepers().subtracting(going).isEmpty { try await publishHead() }
             return 0
         }
         return try await takingTurns(.healing, observer) { observer, turn in
             try await history.watching {
-                try await Heal(context, tree: tree, turn: turn, observer: observer).evacuate(node)
+                try await Heal(context, tree: tree, turn: turn, observer: observer).evacuate(node, with: others)
             }
         }
     }

@@ -22,7 +22,7 @@ struct InviteCommand: Command {
 
             Prints an invite code that lets one machine join this node's broker, and waits for it to join. NAME
             is the name of the new member. Read the code out over the phone: it is valid for ten minutes and
-            one attempt.
+            one attempt. A network that is open to strangers always issues a long token.
 
             Options:
               --ticket            print a long invite token to send in writing, valid for seven days, and do
@@ -55,7 +55,7 @@ struct InviteCommand: Command {
         }
         session.output.result(invitation, text: invitation.text(.current, withCode: showsCode))
         // A ticket may be used days later.
-        guard !isTicket else { return }
+        guard !invitation.isTicket else { return }
         let friend = try await session.perform(AwaitGuestRequest(number: invitation.number))
         session.output.result(friend, text: "\(friend.name) has joined")
     }

@@ -7,9 +7,7 @@ import QuloudSystem
 
 /// `quloud join`: takes an invitation up.
 struct JoinCommand: Command {
-    /// nil: found on the local network.
-    var address: HostAndPort?
-    var code: InviteCode
+    var ticket: JoinTicket
     /// How the new node is to be; none with one that is there already.
     var node = InitCommand()
     /// Brings an owner back on the way.
@@ -17,19 +15,23 @@ struct JoinCommand: Command {
     var isForced = false
 
     static let definition = CommandDefinition(
-        name: "join", summary: "join a network with an invite code",
+        name: "join", summary: "join a network with an invite code or a link",
         options: [
             Option("data-dir", value: "DIR"), Option("quorum", value: "N", alias: "replicas"), Option("no-owner"),
             Option("no-holder"), Option("map-ports"), Option("force"),
-            Option("recover"), Option("words-file", value: "FILE"),
+            Option("recover"), Option("pseudonymous"), Option("strangers"), Option("words-file", value: "FILE"),
         ],
         help: """
             Usage: quloud join [ADDRESS] CODE [options]
+                   quloud join LINK [--pseudonymous] [options]
 
             Joins a network, using the address and code that `quloud invite` printed on the broker host. A
             short invite code needs no address if both machines are on the same LAN and run Avahi. If this
             machine has no node yet, creates one as `quloud init` does and shows its 24-word recovery phrase.
             An existing node keeps its keys and switches to the new broker.
+
+            With the LINK of an open network, the node joins as a stranger, after a proof of work that may take
+            a minute. Its backups then go to strangers, and it stores nothing until `quloud strangers offer`.
 
             Options:
               --map-ports         ask the router (UPnP) to forward the link port to this machine, so that
@@ -43,9 +45,11 @@ struct JoinCommand: Command {
                                   (alias: --replicas)
               --no-owner          do not back up this machine
               --no-holder         do not store data for peers
+              --pseudonymous      with a LINK: only back up, and refuse all that could tie this node to a name
               --recover           recover a lost machine's keys and catalog from its recovery phrase. With a
                                   code from `quloud invite NAME --replace`, the machine keeps its name
               --words-file FILE   with --recover: read the phrase from FILE, or "-" for standard input
+              --strangers         with --recover: also ask the strangers of an open network
 
             Examples:
               quloud join 7-river-ladder
@@ -54,16 +58,7 @@ struct JoinCommand: Command {
               quloud join hub.example 8-copper-arctic --recover
             """
     ) { arguments throws(UsageError) in
-        var words = try [arguments.next("CODE")] + arguments.words("CODE")
-        // A code alone, or an address before it.
-        let isAlone = InviteCode.isMeant(by: words.joined(separator: "-"))
-        let address = isAlone ? nil : try HostAndPort.broker(words.removeFirst())
-        let code: InviteCode
-        do throws(JoinError) {
-            code = try InviteCode(typed: words.joined(separator: "-"))
-        } catch {
-            throw UsageError(error.failure.message, hint: error.failure.hint ?? arguments.helpHint)
-        }
+        let ticket = try ticket(&arguments)
         let node = InitCommand(
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
             quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
@@ -76,34 +71,58 @@ struct JoinCommand: Command {
         }
         let (file, isForced) = (arguments.value("words-file"), arguments.flag("force"))
         guard arguments.flag("recover") else {
-            if file != nil {
-                throw UsageError("--words-file requires --recover", hint: arguments.helpHint)
+            for option in ["words-file", "strangers"] where arguments.flag(option) {
+                throw UsageError("--\(option) requires --recover", hint: arguments.helpHint)
             }
-            return JoinCommand(address: address, code: code, node: node, isForced: isForced)
+            return JoinCommand(ticket: ticket, node: node, isForced: isForced)
         }
         try arguments.refuseBoth("recover", "no-owner")
-        let recovery = RecoverCommand(words: RecoverCommand.Words(file: file))
-        return JoinCommand(address: address, code: code, node: node, recovery: recovery, isForced: isForced)
+        let recovery = RecoverCommand(
+            words: RecoverCommand.Words(file: file), withStrangers: arguments.flag("strangers"))
+        return JoinCommand(ticket: ticket, node: node, recovery: recovery, isForced: isForced)
+    }
+
+    private static func ticket(_ arguments: inout Arguments) throws(UsageError) -> JoinTicket {
+        var words = try [arguments.next("CODE")] + arguments.words("CODE")
+        if OpenLink.isMeant(by: words[0]) {
+            try arguments.refuse(["map-ports", "strangers"], with: "a link")
+            try arguments.refuseBoth("pseudonymous", "no-owner")
+            do throws(Failure) {
+                return try JoinTicket(link: words.joined(), isPseudonymous: arguments.flag("pseudonymous"))
+            } catch { throw UsageError(error.message, hint: error.hint ?? arguments.helpHint) }
+        }
+        try arguments.refuse(["pseudonymous"], with: "an invite code")
+        // A code alone, or an address before it.
+        let isAlone = InviteCode.isMeant(by: words.joined(separator: "-"))
+        let address = isAlone ? nil : try HostAndPort.broker(words.removeFirst())
+        let code: InviteCode
+        do throws(JoinError) {
+            code = try InviteCode(typed: words.joined(separator: "-"))
+        } catch {
+            throw UsageError(error.failure.message, hint: error.failure.hint ?? arguments.helpHint)
+        }
+        return .invitation(address: address, code)
     }
 
     func run(_ session: Session) async throws {
         // An invitation is good once: what can be wrong here is looked at before.
         let words = try await recovery?.askForWords(session) ?? []
         let found = try session.nodeToBe(overriding: node.overrides)
+        if case .link = ticket { session.output.note("joining as a stranger; the proof of work may take a minute") }
         let joined = try await QuloudNode.join(
-            anyOf: address, with: code, found.configuration, overriding: node.overrides, configurationFile: found.file,
-            isForRecovery: recovery != nil, isForced: isForced)
+            with: ticket, found.configuration, overriding: node.overrides, configurationFile: found.file,
+            recovering: recovery.map { _ in words }, isForced: isForced)
         // Unlike the other options, this one also applies to an existing node.
         if node.mapsPorts { try ConfigurationEdit.set(InitCommand(mapsPorts: true).overrides, in: found.file) }
         if let recovery {
             session.output.note(
-                "joined the network of \(joined.welcome.hostName); "
+                "joined the network of \(joined.hostName); "
                     + "if the recovery fails, run `quloud recover` to continue")
             return try await recovery.run(session, words)
         }
         let made = NewNode(
             configuration: found.file, dataDirectory: found.configuration.node.dataDirectory, words: joined.words,
-            host: joined.welcome.hostName)
+            host: joined.hostName)
         let steps = session.recoveryInstructions(try session.nodeToBe(overriding: []).configuration, in: found.file)
         session.output.result(
             made,
@@ -111,6 +130,11 @@ struct JoinCommand: Command {
                 ? made.grid
                 : made.text(
                     flag: session.flag(for: found.file), start: session.startCommand(for: found.file), recovery: steps))
+        if case .link(_, _, false) = ticket {
+            session.output.note(
+                "this node stores nothing for others until you run `quloud strangers offer SIZE\(session.flag(for: found.file))`"
+            )
+        }
         // A node that runs goes over to the new broker.
         try await session.reload()
         await PhraseCheck.run(joined.words, session)

@@ -31,6 +31,7 @@ struct RecoverCommand: Command {
     var withoutList = false
     var withForgotten = false
     var isReadOnly = false
+    var withStrangers = false
     var wait = Duration.zero
     /// What comes back first, and where it is put.
     var first: RawText?
@@ -49,6 +50,7 @@ struct RecoverCommand: Command {
             ("broker.listen", listen, "--listen"),
             ("owner.quorum", quorum.map(String.init), "--quorum"),
             ("owner.read_only", isReadOnly ? "true" : nil, "--read-only"),
+            ("strangers.store", withStrangers ? "true" : nil, "--strangers"),
         ]
         return given.compactMap { key, value, flag in
             value.map { ConfigurationOverride(key: key, value: $0, flag: flag) }
@@ -60,7 +62,7 @@ struct RecoverCommand: Command {
         options: [
             Option("words-file", value: "FILE"), Option("broker", value: "ADDRESS"), Option("data-dir", value: "DIR"),
             Option("listen", value: "ADDRESS"), Option("quorum", value: "N", alias: "replicas"), Option("without-list"),
-            Option("with-forgotten"),
+            Option("with-forgotten"), Option("strangers"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
             Option("from", value: "PLACE", isRepeatable: true),
@@ -99,6 +101,7 @@ struct RecoverCommand: Command {
               --wait DURATION     wait this long for offline holders, for example 10m
               --read-only         set up a second machine that can browse and restore, but never backs up;
                                   its daemon follows the other machine's new backups
+              --strangers         also ask the strangers of an open network, in case only they have the catalog
               --without-list      continue even if the newest snapshot list is permanently lost. Uses the
                                   newest readable list and abandons all later snapshots
               --with-forgotten    also recover snapshots that were forgotten in the last few weeks, whether
@@ -130,6 +133,7 @@ struct RecoverCommand: Command {
             login: try BrokerLogin(arguments))
         command.listen = try arguments.setting("listen", for: "broker.listen")
         (command.isReadOnly, command.wait) = (arguments.flag("read-only"), wait)
+        command.withStrangers = arguments.flag("strangers")
         command.oldWordsFile = arguments.value("old-words-file")
         command.places = arguments.values("from").map(\.text).filter(StoreOptions.isPlace)
         command.storeOptions = try StoreOptions(arguments, isOwn: false)

@@ -31,6 +31,12 @@ extension Route {
             let report = try await call.perform(DeclareLostRequest(try call.body(Member.self).name))
             return .outcome(report, report.text)
         },
+        .get("strangers", .session) { try await $0.report(StrangersRequest()) },
+        .post("strangers/expel", .password) { call in
+            let body = try call.body(Member.self)
+            return try await call.report(ExpelStrangerRequest(body.name, isForced: body.force == true))
+        },
+        .post("strangers/spare", .session) { try await $0.report(SpareStrangersRequest()) },
         .post("drain", .session) { call in
             struct Body: Decodable { let withinSeconds: Seconds? }
             let report = try await call.perform(DrainRequest(within: try call.body(Body.self).withinSeconds?.span))

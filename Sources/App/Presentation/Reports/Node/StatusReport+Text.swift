@@ -22,6 +22,7 @@ extension StatusReport {
         if let hub = machine.hub, hub.isCluster { parts.append(hub.table) }
         if let links = machine.links, !links.peers.isEmpty { parts.append(links.table) }
         if let holder { parts.append(holder.facts.text) }
+        if let strangers { parts.append(strangers.facts(time).text) }
         var node = Facts()
         let state = waiting.map { "waiting \($0)" } ?? (isRunning ? "running" : "not running")
         node.add("node", "\(shortID(self.node)), \(state), data in \(dataDirectory)")

@@ -58,6 +58,10 @@ package enum MessageKind: UInt8, Sendable {
     case hostAssignment = 59
     case takeoverRequest = 60
     case takeoverNotice = 61
+    case strangerJoin = 70
+    case strangerAlias = 71
+    case strangerCheck = 72
+    case strangerAnswer = 73
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

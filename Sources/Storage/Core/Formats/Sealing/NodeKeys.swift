@@ -28,6 +28,11 @@ package struct NodeKeys: Sendable {
         indexing = KDF.derive(from: secret, purpose: "indexing")
     }
 
+    /// The keys under which a node deals with strangers. Nothing in them points to its own.
+    package static func alias(secret: SecretBytes) throws(CryptoError) -> NodeKeys {
+        try NodeKeys(secret: KDF.derive(from: secret, purpose: "alias"))
+    }
+
     package var id: NodeID { NodeID(identity.publicKey) }
 
     /// What the node cosigns checkpoints with. `name` is kept with what the witness saw: who lost the one has lost the other.

@@ -72,7 +72,7 @@ extension Discovery {
             request($0, missedAfter: span)
         } accept: { bytes, request -> Announcement? in
             let answer = try? Announcement.verified(Array(bytes), request: request)
-            return answer?.node == node ? answer : nil
+            return answer?.node == node && context.believes(node, labelled: answer?.label ?? "") ? answer : nil
         }
     }
 }

@@ -66,8 +66,10 @@ package struct Discovery: Sendable {
                 try await listen { one in
                     leads.add((one.node, ClockRule.lead(asked: asked, answered: time.now, other: one.time)))
                     let all = found.add(one)
-                    // Holders at this site answer first, and must not get the first chunks for it.
-                    let takers = all.filter { $0.takesChunks && !context.settings.isThisSite($0.label) }
+                    // Neither holders at this site nor strangers may get the first chunks for being fast.
+                    let takers = all.filter {
+                        $0.takesChunks && !context.settings.isThisSite($0.label) && !context.isStranger($0.node)
+                    }
                     if takers.count == quorum, takers.last?.node == one.node {
                         Task { await first(Self.sorted(takers)) }
                     }
@@ -102,9 +104,14 @@ package struct Discovery: Sendable {
         context.clock.noteForReading(leads)
         let nodes = try await context.catalog.summary().byNode
         let proved = Set(nodes.filter { $0.replicas.valid > 0 }.map(\.node.id))
-        var words = leads.filter { proved.contains($0.key) }
-        if words.isEmpty {
-            words = leads
+        let friends = leads.filter { !context.isStranger($0.key) }
+        var words = friends.filter { proved.contains($0.key) }
+        if friends.isEmpty, leads.values.contains(where: ClockRule.isOff) {
+            // Strangers have no vote: they count only where they repeat what the broker says.
+            let lead = try await context.leadOverBroker()
+            words = leads.filter { !ClockRule.isOff($0.value - lead) }
+        } else if words.isEmpty {
+            words = friends.isEmpty ? leads : friends
             if case .own = ClockRule.judge(leads, words: words),
                 ClockRule.isOff(try await context.leadOverBroker()) == false
             {
@@ -146,6 +153,7 @@ package struct Discovery: Sendable {
             guard let announcement = try? Announcement.verified(answer, request: request) else { return nil }
             if announcement.node == ownNode { context.attendance.noteOwnHolder() }
             guard announcement.node != ownNode, these?.contains(announcement.node) ?? true,
+                context.believes(announcement.node, labelled: announcement.label),
                 heard.isNew(announcement.node)
             else { return nil }
             each(announcement)

@@ -71,7 +71,14 @@ package struct HolderGroup: Sendable {
         var (group, usable) = (holding, takers.filter { holding.contains($0.key) })
         let (size, best) = (Self.size(forPlaces: places), strength(of: takers))
         let ranked = Set(takers.keys).subtracting(holding).map { (rank: SHA256.hash(salt + $0.value.bytes), node: $0) }
-        for (_, node) in ranked.sorted(by: { $0.rank < $1.rank }) {
+        let order = ranked.sorted { $0.rank < $1.rank }.map(\.node)
+        if let strangers = settings.strangers {
+            // However many strangers there are, they take no friend's place.
+            let room = max(0, size - holding.count { !strangers.contains($0) })
+            group.formUnion(order.filter { !strangers.contains($0) }.prefix(room))
+            usable = takers.filter { group.contains($0.key) }
+        }
+        for node in order where !group.contains(node) {
             let before = strength(of: usable)
             guard group.count < size || before != best else { break }
             usable[node] = takers[node]

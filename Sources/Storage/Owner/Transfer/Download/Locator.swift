@@ -62,7 +62,8 @@ package struct Locator: Sendable {
                 }
             }
             let own = receipts.filter {
-                $0.receipt.node == node && expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true
+                $0.receipt.node == node && context.believes(node, labelled: $0.receipt.label)
+                    && expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true
             }
             return Found(receipts: Dictionary(own.map { ($0.receipt.chunk, [$0]) }, uniquingKeysWith: { $1 }))
         } catch {
@@ -97,6 +98,7 @@ package struct Locator: Sendable {
             if isEmpty, forged == 0, answers != nil { return [] }
             let news = genuine.filter {
                 expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true && $0.receipt.node != ownNode
+                    && context.believes($0.receipt.node, labelled: $0.receipt.label)
                     && heard.isNew(Place(chunk: $0.receipt.chunk, node: $0.receipt.node))
             }
             guard !news.isEmpty else { return nil }

@@ -10,8 +10,10 @@ enum CandidateOrder {
     ///   - outstanding: how many tickets each node has not answered yet.
     ///   - draws: uniform in `0 ..< 1`, one for each candidate.
     ///   - site: the owner's own label. Holders that share it come after all others that answer.
+    ///   - strangers: they follow the friends elsewhere, by their draws alone, since speed and room are easy to show.
     static func order(
-        _ candidates: [Candidates.Holder], outstanding: [NodeID: Int], count: Int, draws: [Double], site: String = ""
+        _ candidates: [Candidates.Holder], outstanding: [NodeID: Int], count: Int, draws: [Double], site: String = "",
+        strangers: Set<NodeID> = []
     ) -> [NodeID] {
         // Room is what a holder says: whoever claims to have endless room gets little more than others.
         let usual = candidates.map(\.freeBytes).sorted().dropFirst(candidates.count / 2).first ?? 0
@@ -20,7 +22,10 @@ enum CandidateOrder {
         let sorted = zip(candidates, draws).sorted { one, other in
             if one.0.isSilent != other.0.isSilent { return other.0.isSilent }
             if isHere(one.0) != isHere(other.0) { return isHere(other.0) }
+            let isStranger = strangers.contains(other.0.node)
+            if strangers.contains(one.0.node) != isStranger { return isStranger }
             if one.0.isAvoided != other.0.isAvoided { return other.0.isAvoided }
+            if isStranger { return one.1 < other.1 }
             return (outstanding[one.0.node, default: 0], one.1 / room(one.0))
                 < (outstanding[other.0.node, default: 0], other.1 / room(other.0))
         }.map(\.0)
@@ -31,6 +36,7 @@ enum CandidateOrder {
             let isNew = candidate.label.isEmpty || domains.insert(candidate.label).inserted
             let isFirst =
                 isNew && !candidate.isSilent && !isHere(candidate) && !candidate.isAvoided && first.count < count
+                && !strangers.contains(candidate.node)
             if isFirst { first.append(candidate.node) } else { rest.append(candidate.node) }
         }
         return first + rest

@@ -95,7 +95,7 @@ extension Placer {
         let draws = open.map { route.draw(for: $0.node, fresh: context.entropy.unit) }
         return CandidateOrder.order(
             open, outstanding: outstanding, count: order.wanted, draws: draws,
-            site: context.settings.site)
+            site: context.settings.site, strangers: Set(open.map(\.node).filter(context.isStranger)))
     }
 
     /// How many tickets each node has yet to answer.

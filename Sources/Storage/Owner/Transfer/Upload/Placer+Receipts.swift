@@ -50,7 +50,7 @@ extension Placer {
 
     func accept(_ signed: SignedReceipt, into accepted: inout [AcceptedReplica], done: inout [ChunkID]) {
         let receipt = signed.receipt
-        guard receipt.node != context.ownNode else { return }
+        guard receipt.node != context.ownNode, context.believes(receipt.node, labelled: receipt.label) else { return }
         guard let flight = flights[receipt.chunk] else { return acceptLate(signed, into: &accepted) }
         guard flight.placement.mayAnswer(receipt.node), counts(receipt, by: flight.rule) else { return }
         let family = flight.order.chunk.piece?.chunk

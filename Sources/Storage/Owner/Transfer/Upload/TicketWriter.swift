@@ -65,11 +65,13 @@ struct TicketWriter: Sendable {
         let now = context.time.now
         let order = call.order
         let node: NodeID? = if case .node(let node) = call.address { node } else { nil }
+        // A stranger must not learn the ids of the other holders.
+        let excluded = node.map(context.isStranger) == true ? [] : order.excluded
         return StoreRequest(
             chunk: order.chunk.id, node: node, size: order.sealed.count, slot: call.slot,
             lease: context.settings.lease, guardFor: context.settings.guardFor, retrievalKey: call.retrievalKey,
             ownershipKey: call.claim.publicPoint, mailbox: mailbox, group: order.group,
-            excluded: Array(order.excluded.sorted().prefix(Limits.excludedMax)), issued: now,
+            excluded: Array(excluded.sorted().prefix(Limits.excludedMax)), issued: now,
             expires: now.advanced(by: .seconds(900)))
     }
 }

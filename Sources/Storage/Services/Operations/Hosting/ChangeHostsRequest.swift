@@ -15,6 +15,7 @@ package struct ChangeHostsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> HubStatus {
         let (hosting, cluster) = (try node.requiredHosting(), try node.requiredCluster())
+        if !removes, try node.roles.strangerDesk() != nil { throw StrangersRequest.clusterConflict }
         try await cluster.turn.enter(1)
         defer { cluster.turn.leave(1) }
         try await cluster.followMembers()

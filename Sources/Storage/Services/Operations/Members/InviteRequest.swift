@@ -25,6 +25,8 @@ package struct InviteRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
         let hub = try node.requiredHub()
+        // One wrong guess voids a short code, and everybody knows the address of an open network.
+        let isTicket = isTicket || (try? node.roles.strangerDesk()) != nil
         let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
         if replaces == true, node.friends.node(called: friend) == nil {
             let text = "no member has this name, so the new machine will replace nobody; `quloud friends` lists them"

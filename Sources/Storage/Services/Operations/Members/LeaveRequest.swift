@@ -33,6 +33,7 @@ package struct LeaveRequest: Operation {
         }
         if !isForced {
             try await node.refuseCoHost(node.node, to: "leave")
+            try check(await node.strangerFacts().offer)
             if let holder = try node.roles.holder()?.context { try await check(holder) }
             if let owner = try? node.owner() { try await check(owner) }
         }
@@ -40,6 +41,13 @@ package struct LeaveRequest: Operation {
         // Whoever it joins next finds a node that stays.
         if node.holder?.context.departure.end != nil { try node.holder?.context.departure.set(nil) }
         return LeaveReport()
+    }
+
+    private func check(_ offer: StrangerStatus.Offer?) throws {
+        guard let offer, offer.storedBytes != 0 else { return }
+        throw Failure(
+            .partly, "cannot leave yet: this node stores data for strangers",
+            hint: "run `quloud strangers offer 0`, which gives them time to move it, or add --force to delete it now")
     }
 
     private func check(_ holder: HolderContext) async throws {
@@ -56,11 +64,14 @@ package struct LeaveRequest: Operation {
 
     private func check(_ owner: OwnerService) async throws {
         let count = try await owner.context.catalog.allSnapshots().count
-        let isInStore = try await owner.storeStatuses()?.contains { $0.isCurrent && $0.lackingChunks == 0 } == true
+        let isInStore =
+            try await owner.storeStatuses()?.contains {
+                $0.isCurrent && $0.lackingChunks == 0 && !$0.isAway && $0.problem == nil && !$0.sharesDisk
+            } == true
         guard count > 0, !isInStore else { return }
         throw Failure(
             .partly, "cannot leave: this node has \(Wording.count(count, "snapshot")) stored only in this network",
-            hint: "restore what you need or back it up elsewhere, then add --force to abandon the snapshots, "
+            hint: "attach an own store on another disk and let it fill, or add --force to abandon the snapshots, "
                 + "which holders store until their leases expire")
     }
 }

@@ -25,9 +25,9 @@ package struct StatusRequest: Operation {
             let isChecked = isAsking ? try await service.hasCheckedHolders() : true
             owner = try await service.status(without: service.unreachableHolders(from: machine, of: node))
             if !isChecked { owner?.isUnchecked = true }
+            owner?.holders.name(by: node.friends, isStranger: service.context.isStranger)
+            owner?.fullHolders.name(by: node.friends, isStranger: service.context.isStranger)
         }
-        owner?.holders.name(by: node.friends)
-        owner?.fullHolders.name(by: node.friends)
         var holder = try await node.holderStatus()
         holder?.name(by: node.friends)
         machine.links?.name(by: node.friends)
@@ -39,6 +39,8 @@ package struct StatusRequest: Operation {
             waiting: node.waiting, owner: owner,
             holder: holder, machine: machine)
         report.runs = runs
+        let strangers = try await node.strangerStatus(owner?.recoverability)
+        report.strangers = strangers == StrangerStatus() ? nil : strangers
         let paused = node.operations?.all.filter(\.isPaused) ?? []
         report.paused = paused.isEmpty ? nil : paused
         report.hookProblems = node.hooks.problems
@@ -55,6 +57,8 @@ package struct StatusReport: Codable, Sendable, Equatable {
     package var owner: OwnerStatus?
     package var holder: HolderStatus?
     package var machine: MachineStatus
+    /// nil unless the node has a part in an open network.
+    package var strangers: StrangerStatus?
     /// The last finished run of each kind of work, as far back as the journal goes.
     package var runs: [RunReport] = []
     /// Notification channels that are failing.

@@ -1,0 +1,95 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudFiles
+import QuloudLinks
+import QuloudMembership
+import QuloudNATS
+import QuloudOwner
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+import QuloudTLS
+
+/// What the components of an open network share with the roles.
+final class OpenNetwork: Sendable {
+    /// On the host.
+    let desk = Latest<StrangerDesk?>(nil)
+    let traffic: StrangerTraffic
+    /// To the host, under the identity with which this node stores with strangers.
+    let line = Latest<StrangerLine?>(nil)
+    /// These connect under the node's alias.
+    let owner = RoleConnection<any OwnerFabric>(control: Latest(nil))
+    let holder: RoleConnection<any HolderFabric>
+    /// Of the holder.
+    let control = Latest<BrokerControl?>(nil)
+    let store = Latest<HolderRole?>(nil)
+    private let rates = Latest((total: RateRule(), each: RateRule()))
+
+    static let unconnected = FabricError(.unreachable, "not connected to the open network")
+
+    init() {
+        let time = SystemTime()
+        holder = RoleConnection(control: control)
+        traffic = StrangerTraffic(
+            total: { [rates] in rates.value.total.rate(at: time.now) },
+            each: { [rates] in rates.value.each.rate(at: time.now) }, time: time)
+        owner.slot.set(.failure(Self.unconnected))
+        holder.slot.set(.failure(Self.unconnected))
+    }
+
+    func disconnectHolder() async {
+        control.set(nil)
+        await holder.close(because: Self.unconnected)
+    }
+
+    func limit(to settings: Configuration.Strangers) {
+        rates.set(((try? RateRule(settings.rate)) ?? RateRule(), (try? RateRule(settings.rateEach)) ?? RateRule()))
+    }
+
+    @Sendable func meters(port: UInt16, close: @escaping @Sendable () -> Void) -> (
+        up: Forwarder.Meter, down: Forwarder.Meter
+    )? {
+        let connection = traffic.open(port: port, close: close)
+        func meter(isUp: Bool) -> Forwarder.Meter {
+            Forwarder.Meter(
+                allowance: { [traffic] in traffic.allowance(of: connection) },
+                pay: { [traffic] in await traffic.pay($0, on: connection, isUp: isUp) })
+        }
+        return (meter(isUp: true), meter(isUp: false))
+    }
+
+    /// Also tells the host by which seat this owner would return after a recovery.
+    @discardableResult
+    func checkIn(_ keys: OwnerKeys?, _ configuration: Configuration) async throws(FabricError) -> [NodeID] {
+        guard let line = line.value else { throw Self.unconnected }
+        return try await line.holders(seat: keys.flatMap { OpenLink(configuration.strangers.link)?.seat(of: $0) })
+    }
+
+    /// Adds the strangers to an owner's fabric, if it stores with them.
+    func extend(
+        _ fabric: any OwnerFabric, links: LinkedOwnerFabric?, for keys: OwnerKeys, _ configuration: Configuration,
+        _ environment: NodeEnvironment
+    ) -> (any OwnerFabric, Strangers?) {
+        guard configuration.isStranger || configuration.storesBesideFriends else { return (fabric, nil) }
+        let strangers = Strangers(time: SystemTime()) {
+            !configuration.isStranger && environment.friends.name(of: $0) != nil
+        } askHost: { () async throws(FabricError) in
+            try await self.checkIn(keys, configuration)
+        }
+        guard !configuration.isStranger else { return (StrangerFabric(fabric, strangers), strangers) }
+        let both = OpenFabric(
+            friends: fabric, others: owner.slot, strangers, pass: { try? await links?.pass($0, in: $1) },
+            note: environment.logger.noting)
+        return (both, strangers)
+    }
+}
+
+extension Configuration {
+    /// Its broker is one that a node runs, and so may be open.
+    package var hasManagedNetwork: Bool {
+        isStranger || runsSharedBroker || fabric.broker != .embedded && fabric.tlsName == FabricKeys.brokerName
+    }
+
+    var storesBesideFriends: Bool { strangers.store && !isStranger && hasManagedNetwork }
+}

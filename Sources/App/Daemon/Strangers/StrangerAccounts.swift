@@ -1,0 +1,89 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudMembership
+import QuloudNATS
+
+/// The accounts for strangers and visitors on the host's own server.
+struct StrangerAccounts: OpenBroker {
+    private let server: EmbeddedBroker
+    private let linkPasswords: @Sendable () -> [String]
+    private let system: StandingConnection
+    /// By public nkey.
+    private let users = Latest<[String: BrokerClient]>([:])
+
+    init(on server: EmbeddedBroker, linkPasswords: @escaping @Sendable () -> [String]) async {
+        self.server = server
+        self.linkPasswords = linkPasswords
+        system = StandingConnection(to: await server.settings(in: .system))
+    }
+
+    func admit(_ logins: [StrangerList.Login]) async throws {
+        let named = logins.map {
+            (NKeySeed.publicText($0.pass.login), $0.stranger.map(BrokerClient.stranger) ?? .alias)
+        }
+        users.set(Dictionary(named) { first, _ in first })
+        try await server.admit(strangers: logins.map(BrokerConfig.Member.init), linkPasswords: linkPasswords())
+    }
+
+    func serve(_ answer: @escaping @Sendable ([UInt8], NodeID?) async -> [UInt8]?) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for account in [BrokerConfig.Account.strangers, .visitors] {
+                group.addTask {
+                    try await BrokerDoor.serve(at: await server.settings(in: account)) { message, sender in
+                        guard (sender == nil) == (account == .visitors) else { return nil }
+                        return await answer(message.content, sender).map { HostMessage($0) }
+                    }
+                }
+            }
+            defer { group.cancelAll() }
+            try await group.next()
+        }
+    }
+
+    func purge(_ node: NodeID) async throws {
+        let connection = try await NATSConnection.connect(await server.settings(in: .strangers))
+        defer { Task { await connection.close() } }
+        try await FabricRoom.purge(node, over: connection)
+    }
+
+    func clients(newest count: Int) async throws -> [UInt16: BrokerClient] {
+        var clients: [UInt16: BrokerClient] = [:]
+        for client in try await ServerClient.newest(count, over: system.connection()) {
+            guard let port = client.port, let account = client.account.flatMap(BrokerConfig.Account.init) else {
+                continue
+            }
+            clients[port] = account == .members ? .member : users.value[client.authorizedUser ?? ""] ?? .visitor
+        }
+        return clients
+    }
+
+    func prepareStreams(log: @escaping FabricLog) async throws(FabricError) {
+        try await FabricLink.prepare(await server.settings(in: .strangers), BrokerConfig.Strangers.streams, log: log)
+    }
+
+    /// Runs until cancelled. Strangers may not create the streams if the server has lost them.
+    func keepRoom(log: @escaping FabricLog) async {
+        repeat {
+            try? await prepareStreams(log: log)
+            try? await FabricRoom.keep(at: await server.settings(in: .strangers), log: log)
+        } while (try? await Task.sleep(for: .seconds(5))) != nil
+        await system.close()
+    }
+}
+
+extension BrokerIdentity {
+    func link(at address: String, number: Int) throws -> OpenLink? {
+        Certificates.fingerprint(pem: try keys.authorityCertificate()).map {
+            OpenLink(address: address, authority: $0, secret: secret, number: number)
+        }
+    }
+
+    /// What the server starts with, so that strangers are not turned away after a restart.
+    func accounts(for list: StrangerList, members: Set<NodeID>) -> BrokerConfig.Strangers {
+        let password = KDF.derive(from: secret, purpose: "open-accounts").withUnsafeBytes { Hex.encode(Array($0)) }
+        var accounts = BrokerConfig.Strangers(password: password)
+        accounts.logins = list.logins(members: members).map(BrokerConfig.Member.init)
+        return accounts
+    }
+}

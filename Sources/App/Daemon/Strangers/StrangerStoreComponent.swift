@@ -1,0 +1,86 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudHolder
+import QuloudRuntime
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// A second holder, for strangers. It has the node's alias, and neither links nor extensions.
+struct StrangerStoreComponent: Component {
+    let name = ComponentName.strangerStore
+    let follows = [ComponentName.strangers, .holder]
+    let environment: NodeEnvironment
+    let network: NodeNetwork
+    let owner: Latest<OwnerRole?>
+    let friends: Latest<HolderRole?>
+
+    func run(with configuration: Configuration, _ startup: Startup) async throws {
+        let store = StrangerStore(configuration)
+        if store.isNeeded {
+            let role = try await open(store, notice: configuration.strangers.notice)
+            network.strangers.store.set(role)
+            let ending = await withThrowingTaskGroup(of: Bool.self) { group in
+                group.addTask {
+                    _ = await role.service.run { startup.ready() }
+                    throw Failure(.locked, "another process stores for strangers with this node's key")
+                }
+                group.addTask { try await awaitEnd(of: role.service.context) }
+                group.addTask {
+                    try await role.watchVolume()
+                    return false
+                }
+                defer { group.cancelAll() }
+                return await group.nextResult()
+            }
+            network.strangers.store.set(nil)
+            await role.close()
+            guard !Task.isCancelled, try ending?.get() == true else { return }
+            network.strangers.holder.isWanted.set(false)
+            await network.strangers.disconnectHolder()
+        }
+        try await OwnerKeyFile.pool.run { try store.remove() }
+    }
+
+    private func open(_ store: StrangerStore, notice: Duration) async throws -> HolderRole {
+        try store.requireOwnFolder()
+        try store.directory.create()
+        try store.directory.checkFileSystem(store.holder)
+        let time = SystemTime()
+        let departure = Departure(in: store.directory.state)
+        let end = time.now.advanced(by: notice)
+        try departure.set(store.holder.capacity > 0 ? nil : min(departure.end ?? end, end))
+        let alias = NodeEnvironment(
+            purpose: environment.purpose, directory: store.directory, keys: try environment.directory.aliasKeys(),
+            logger: environment.logger, configuration: environment.configuration)
+        let own = OwnMailboxes { try await owner.value?.mailboxes.map(\.id) ?? [] }
+        let used = await friendsBytes()
+        return try await HolderRole.open(store.holder, in: alias, lateCheck: nil) { index, blobs, heads in
+            HolderContext(
+                keys: alias.keys, index: index, heads: heads, blobs: blobs, fabric: network.strangers.holder.slot,
+                time: time, entropy: SystemEntropy(), settings: store.settings(friendsBytes: used),
+                isOwn: { await own.contains($0) }, limits: network.limitsWithoutLinks, departure: departure,
+                note: environment.logger.noting)
+        }
+    }
+
+    /// Follows the space that friends may still claim, and returns once the strangers' notice is over.
+    private func awaitEnd(of context: HolderContext) async throws -> Bool {
+        while true {
+            if let end = context.departure.end {
+                let usage = try await context.index.usage()
+                if end <= context.time.now || usage.chunks == usage.trashedChunks { return true }
+            }
+            let changes = environment.configuration.changes()
+            _ = try await context.time.limit(.seconds(60)) { await changes.first { true } }
+            try Task.checkCancellation()
+            context.liveSettings.set(
+                StrangerStore(environment.configuration.value).settings(friendsBytes: await friendsBytes()))
+        }
+    }
+
+    private func friendsBytes() async -> Int64 {
+        (try? await friends.value?.service.context.index.usage().storedBytes) ?? 0
+    }
+}

@@ -1,0 +1,78 @@
+import QuloudCore
+import QuloudServices
+
+extension StrangerStatus {
+    package func text(_ time: TimeText) -> String {
+        guard self != StrangerStatus() else { return "this node neither hosts strangers, nor stores for or with them" }
+        var parts = [facts(time).text]
+        if let strangers = door?.strangers, !strangers.isEmpty {
+            var table = Table([("stranger", .left), ("as a holder", .left), ("joined", .left), ("last seen", .left)])
+            for one in strangers {
+                table.add([
+                    shortID(one.node), one.holder.map(shortID) ?? "–", time.relative(one.joinedAt),
+                    time.relative(one.seenAt),
+                ])
+            }
+            parts.append(table.text)
+        }
+        return parts.joined(separator: "\n")
+    }
+
+    package func facts(_ time: TimeText) -> Facts {
+        var facts = Facts()
+        if isStranger { facts.add("open network", "joined as a \(isPseudonymous ? "pseudonymous owner" : "stranger")") }
+        if let door {
+            let state =
+                !door.isOpen ? "closed to new strangers" : door.count < door.countMax ? "anybody may join" : "full"
+            facts.add("open network", "\(state); \(door.count) of \(door.countMax) places taken")
+            if let link = door.link { facts.add("link", link) }
+        }
+        if let offer {
+            facts.add("for strangers", offer.terms(time))
+            if let use = offer.use { facts.add("they use", use) }
+        }
+        if let copies {
+            if !isStranger { facts.add("with friends", HumanText.count(copies.withFriends, "copy", "copies")) }
+            let holders =
+                HumanText.count(copies.holders, "holder") + (copies.holders > 1 ? ", who may all be one person" : "")
+            facts.add("with strangers", "\(HumanText.count(copies.withStrangers, "copy", "copies")) on \(holders)")
+        }
+        return facts
+    }
+
+    var findings: [Finding] {
+        var findings = (copies?.dependent ?? []).map { name in
+            Finding(
+                .note, .strangersOnly, of: name,
+                "\(SafeText.line(name)) could not be recovered without strangers, who may all be one person",
+                hint:
+                    "keep a copy of your own with `quloud stores add NAME FOLDER`; `quloud status --if-lost strangers` lists the files"
+            )
+        }
+        if let problem = offer?.problem {
+            findings.append(
+                Finding(
+                    .attention, .storeTroubled, of: "strangers",
+                    "the store for strangers cannot be used: \(SafeText.line(problem))",
+                    hint: "check its disk, or give it up with `quloud strangers offer 0 --now`"))
+        }
+        return findings
+    }
+}
+
+extension StrangerStatus.Offer {
+    fileprivate func terms(_ time: TimeText) -> String {
+        guard capacityBytes > 0 else {
+            return "withdrawn; their data will be deleted \(endsAt.map { time.relative($0) } ?? "after its notice")"
+        }
+        return
+            "\(HumanText.bytes(Int(capacityBytes))), at most \(HumanText.bytes(Int(eachBytes))) each, in \(SafeText.line(folder))"
+    }
+
+    fileprivate var use: String? {
+        guard let storedBytes, let freeBytes else { return nil }
+        let text = "\(HumanText.bytes(Int(storedBytes))); \(HumanText.bytes(Int(freeBytes))) free"
+        guard freeBytes < (capacityBytes - storedBytes) / 2, storedBytes < capacityBytes / 10 * 9 else { return text }
+        return text + ", because the disk must keep room for [holder] capacity and reserve_free"
+    }
+}
