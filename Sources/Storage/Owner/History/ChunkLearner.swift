@@ -139,11 +139,24 @@ actor ChunkLearner {
         let all = batch.flatMap(\.held)
         guard !context.isReader, all.count >= context.settings.neighboursFrom else { return (try await find(all), [:]) }
         let anchors = Neighbours.anchors(among: batch.count).flatMap { batch[$0].held }
-        let receipts = try await find(anchors)
-        let beside = try await neighbours.copies(of: batch, beside: receipts, reception)
+        var receipts = try await find(anchors)
+        var beside = try await neighbours.copies(of: batch, beside: receipts, reception)
         let asked = Set(anchors.map(\.id))
         let rest = try await find(all.filter { beside[$0.id] == nil && !asked.contains($0.id) })
-        return (receipts.merging(rest) { $1 }, beside)
+        receipts.merge(rest) { $1 }
+        // Neighbours show only some copies. Where those crowd on a node, others may let more pieces count.
+        let nodes = receipts.mapValues { $0.map(\.receipt.node) }.merging(beside.mapValues { $0.map(\.replica.node) }) {
+            $1
+        }
+        let crowded = batch.filter(\.liesInPieces).map(\.held).filter { pieces in
+            let found = pieces.reduce(into: [ChunkID: [NodeID]]()) { $0[$1.id] = nodes[$1.id] }
+            return PieceSpread.choose(found).count < found.count
+        }
+        for (piece, signed) in try await find(crowded.joined().filter { beside[$0.id] != nil }) {
+            receipts[piece] = signed
+            beside[piece] = nil
+        }
+        return (receipts, beside)
     }
 
     private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
