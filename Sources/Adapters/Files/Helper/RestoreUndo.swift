@@ -32,6 +32,7 @@ struct RestoreUndo {
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
         for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
+        if record.written == nil { undo.report.wasInterrupted = true }
         undo.hasReachedLogs = true
         for step in undo.logs { undo.takeBack(step) }
         try writer.sync()

@@ -146,6 +146,7 @@ extension NodeEvent {
         case .receiptsVoid: .init(.warning, "Holders sent invalid receipts, which were ignored.", [.subject])
         case .drillFinished: .init(.info, "A drill finished.", [.set, .files, .failed, .seconds, .bytes])
         case .restoreFinished: .init(.info, "A restore finished.", [.snapshotID, .files, .bytes, .problems, .seconds])
+        case .holderSlow: .init(.warning, "A read waits for a holder that is slow or frozen.", [])
         case .restoreOutdated: .init(.warning, "A newer snapshot than the restored one may exist.", [.subject])
         case .recoveryGap: .init(.warning, "Part of the history could not be recovered.", [.subject])
         case .snapshotsForgotten: .init(.info, "Snapshots were forgotten.", [.snapshots])

@@ -83,6 +83,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case drillFinished = "drill.finished"
     case restoreFinished = "restore.finished"
     case restoreOutdated = "restore.outdated"
+    case holderSlow = "holder.slow"
     case recoveryGap = "recovery.gap"
     case historyForked = "history.forked"
     case witnessDoubtful = "witness.doubtful"

@@ -78,6 +78,8 @@ package struct UndoReport: Codable, Sendable, Equatable {
     package var problems = 0
     /// The first of those, each with its reason.
     package var reasons: [String] = []
+    /// The restore had not finished, so a power cut may have cost the end of its journal; nil otherwise.
+    package var wasInterrupted: Bool?
 
     package init() {}
 }

@@ -46,6 +46,9 @@ package final class BrokerWatch: Sendable {
 
     package func stop(_ id: UInt64) { _ = state.withLock { $0.listeners.removeValue(forKey: id) } }
 
+    /// For other waits that those who listen should know of.
+    func tell(_ note: Note) { tell { _ in note } }
+
     /// A call was refused for the first time.
     func begins(at now: Duration) {
         state.withLock { state in

@@ -21,6 +21,7 @@ package final class NodeSilence: Sendable {
     private let busySince = Mutex<[NodeID: Duration]>([:])
     /// By when the slowest line would have carried the answers that were given up.
     private let backlogs = Mutex<[NodeID: (since: Duration, end: Duration)]>([:])
+    private let awaited = Mutex<Set<NodeID>>([])
     private let silences = Mutex<[NodeID: Silence]>([:])
 
     package init(_ time: any TimeSource) { self.time = time }
@@ -35,6 +36,9 @@ package final class NodeSilence: Sendable {
             return now - since < Self.pause
         }
     }
+
+    /// True only the first time.
+    func beginsWait(for node: NodeID) -> Bool { awaited.withLock { $0.insert(node).inserted } }
 
     /// A node has returned a chunk that it could not read before.
     func note(recovered node: NodeID) { busySince.withLock { $0[node] = nil } }
