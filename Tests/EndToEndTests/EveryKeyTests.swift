@@ -15,7 +15,7 @@ import Testing
 
     /// What the node says instead of applying them.
     private static let refused = [
-        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory", "strangers.capacity": "not open",
+        "node.data_dir": "stop the node", "holder.blob_dir": "blob directory",
         "strangers.store": "not open", "strangers.link": "joined with a link", "strangers.pseudonymous": "second node",
     ]
 

@@ -10,6 +10,7 @@ import readme
 from machine import Machine
 from network import BROKER_PORT, shell
 from peers import MB, Films, back_up
+from routers import set_clock
 from story import eventually, expect
 from versions import previous_release
 
@@ -199,7 +200,16 @@ def limits(internet):
         eventually("they get their space", lambda: facts(garden)["offer"]["freeBytes"] > 1000 * MB)
 
     def data_moves_off_a_holder_that_withdraws():
+        kiosk.sudo("quloud node drain", 3).says("strangers offer 0")
+        kiosk.sudo("quloud strangers offer 1GiB --folder /srv/other", 2).says("move the contents first")
         kiosk.sudo("quloud strangers offer 0").says("withdrawn")
+        kiosk.stop()
+        kiosk.sudo("quloud status", 3).says("not running")
+        kiosk.variables = {}
+        set_clock(kiosk, 20 * 86_400)
+        readme.start(kiosk)
+        set_clock(kiosk, 0)
+        expect(stored(kiosk) > MB, "a wrong clock at boot does not end the notice")
         eventually("it has moved", lambda: ghost.sudo("quloud heal", None) and stored(garden) > MB)
         kiosk.sudo("quloud strangers offer 0 --now")
         expect(not kiosk.path("/var/lib/quloud/strangers").exists(), "the data is deleted")
@@ -243,6 +253,8 @@ def limits(internet):
     def a_stranger_leaves_and_the_host_locks_the_rest_out():
         kiosk.sudo("quloud leave --force")
         expect(facts(hub)["door"]["count"] == 1, "its place is free")
+        hub.sudo("quloud strangers store on")
+        hub.sudo("quloud strangers offer 1GiB")
         hub.sudo("quloud strangers off", 3).says("would lose access")
         hub.sudo("quloud strangers off --force")
         back_up(garden).restore()
@@ -276,7 +288,9 @@ def recoveries(internet):
         garden.sudo("quloud strangers store on")
         own = back_up(garden, MB)
         code = new_hub.json("quloud invite rosegarden --replace")[-1]["code"]
-        expect_restored(own, recover(garden, f"quloud join hub.example {code} --recover --strangers", garden.words))
+        new = recover(garden, f"quloud join hub.example {code} --recover --strangers", garden.words)
+        expect_restored(own, new)
+        expect("copies" in facts(new), "it goes on storing with strangers")
 
     yield the_host_recovers_and_keeps_its_link
     yield a_member_recovers

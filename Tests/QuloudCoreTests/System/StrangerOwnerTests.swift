@@ -20,7 +20,8 @@ extension SystemTests {
         @Test func onlyListedStrangersWithoutALabelCount() async throws {
             try await World.with(holders: 3) { world, holders in
                 let posing = try await world.join(4) { $0.label = "garden" }
-                let owner = try await owner(in: world, friends: [holders[0].id], listed: Latest([holders[1].id, posing.id]))
+                let owner = try await owner(
+                    in: world, friends: [holders[0].id], listed: Latest([holders[1].id, posing.id]))
                 #expect(try await owner.context.holdingNodes() == [holders[0].id, holders[1].id])
                 #expect(try await owner.context.witnesses() == [holders[0].id])
             }
@@ -33,7 +34,9 @@ extension SystemTests {
                 listed.set([holders[1].id])
                 try await owner.context.settings.strangers?.refresh(ifOlderThan: .zero)
                 _ = try await owner.heal()
-                let sent = world.crossings.value.filter { $0.kind == .ticket }.flatMap { Instalment.unverified($0.bytes) }
+                let sent = world.crossings.value.filter { $0.kind == .ticket }.flatMap {
+                    Instalment.unverified($0.bytes)
+                }
                 let requests = sent.map(\.request).filter { $0.node == holders[1].id }
                 #expect(!requests.isEmpty && requests.allSatisfy { $0.excluded.isEmpty })
             }

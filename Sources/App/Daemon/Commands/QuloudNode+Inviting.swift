@@ -96,6 +96,7 @@ extension QuloudNode {
         let fabric = joining.overrides(in: directory)
         guard directory.hasNode, !directory.isSettingUp else {
             var setup = setup
+            setup.overriding.removeAll { given in fabric.contains { $0.key == given.key } }
             setup.overriding += fabric
             let made = try await setup.initialise(force: false, joining: joining)
             guard let hostName = made.hostName else { throw JoinError.garbled }

@@ -18,7 +18,10 @@ extension NATSProvider {
                 if let keys = try? directory.nodeKeys() {
                     settings.inbox = FabricPermissions.inbox(of: keys.id)
                 }
-                let findings = await examine(settings)
+                var findings = await examine(settings)
+                for index in findings.indices where configuration.isStranger && findings[index].severity > .good {
+                    findings[index].hint = "only the network's host can change that"
+                }
                 let isCoHost = (try? directory.state.currentOffer())?.ownURL != nil
                 let own = isCoHost ? confinement(in: directory.coHost, isShared: true) : []
                 guard findings.worst > .note else { return findings + own }

@@ -61,11 +61,18 @@ extension Node {
 
     private func addStrangers(to services: inout NodeServices, _ configuration: Configuration) {
         let open = network.strangers
+        services.isStranger = configuration.isStranger
+        if configuration.isStranger, environment.isDaemon {
+            services.roles.holder = { [self] () throws(Failure) in try use(.strangerStore, open.store)?.service }
+        }
         services.strangerFacts = {
             var facts = StrangerStatus()
             facts.isStranger = configuration.isStranger
             facts.isPseudonymous = configuration.strangers.isPseudonymous
             facts.offer = await StrangerStore(configuration).status(open.store.value?.service.context)
+            if let failure = self.states.failures.first(where: { $0.name == .strangerStore }) {
+                facts.offer?.problem = Failure(explaining: failure.error).message
+            }
             return facts
         }
         if configuration.isStranger, let line = open.line.value {

@@ -158,6 +158,9 @@ struct NodeSetup: Sendable {
                 let listen = overriding.filter { $0.key == "broker.listen" }
                 if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
             }
+            // Without it, the node could not reach the copies that it has just found.
+            let strangers = overriding.filter { $0.key == "strangers.store" }
+            if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
             try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))

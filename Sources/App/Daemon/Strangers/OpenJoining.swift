@@ -21,7 +21,7 @@ struct OpenJoining: NetworkEntry {
 
     func overrides(in directory: DataDirectory) -> [ConfigurationOverride] {
         var own = [("strangers.link", link.description), ("holder.enabled", "false")]
-        if isPseudonymous { own.append(("strangers.pseudonymous", "true")) }
+        if isPseudonymous { own += [("strangers.pseudonymous", "true"), ("node.name", "anonymous")] }
         return brokerOverrides(in: directory) + own.map { ConfigurationOverride(key: $0.0, value: $0.1, flag: "join") }
     }
 
@@ -52,8 +52,11 @@ struct OpenJoining: NetworkEntry {
                     encoded: try await line.ask(StrangerRequest.joining(as: keys, seat: seat, work)))
             } catch let error as FabricError where error.kind == .denied {
                 throw Failure(
-                    .failed, "the broker does not accept this link: it was replaced, or the network is no longer open",
-                    hint: "get the current link from the network's host, then run `quloud join LINK`")
+                    .failed,
+                    "the broker does not accept this link: it is mistyped or was replaced, or the network is no longer open",
+                    hint:
+                        "get the current link from the network's host, and join with it; keep --recover if this machine replaces a lost one"
+                )
             }
         }
         var answer = try await ask(.none)

@@ -25,6 +25,9 @@ struct StrangerLine: Sendable {
         do throws(FabricError) {
             return try await BrokerDoor.ask(request, as: identity, over: try await connection.connection())
         } catch {
+            if error.kind == .denied {
+                throw FabricError(.denied, "the open network does not accept this node; `quloud status` says why")
+            }
             // It says nothing about any holder.
             throw error.isSilence ? FabricError(.unable, "the host of the open network does not answer") : error
         }

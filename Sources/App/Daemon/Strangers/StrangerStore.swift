@@ -48,7 +48,6 @@ struct StrangerStore: Sendable {
 
     /// The blobs first, so that an interrupted removal is taken up again.
     func remove() throws {
-        guard FileAccess.exists(directory.path) else { return }
         // `blob_dir` may name another store by mistake.
         if (try? StoreOpening(directory: directory, blobs: blobs).inspect()) != nil {
             try BlobMirror(from: blobs, to: blobs).removeSource()
@@ -64,6 +63,20 @@ struct StrangerStore: Sendable {
             names.contains(where: { !$0.elementsEqual("lost+found".utf8) })
         else { return }
         throw Failure(.usage, "\(blobs) is not empty", hint: "give strangers a folder of their own")
+    }
+
+    /// The usual hints are about the files of the friends' store.
+    func explaining(_ error: any Error) -> Failure {
+        let failure = Failure(explaining: error)
+        guard (try? StoreOpening(directory: directory, blobs: blobs).note()) != nil else {
+            return Failure(
+                failure.kind, failure.message,
+                hint: "name an empty folder on a local disk that belongs to the node's user")
+        }
+        return Failure(
+            failure.kind, failure.message,
+            hint: "mount its disk; to change the folder, stop the node and move the contents first; to delete the "
+                + "strangers' data instead, run `quloud strangers offer 0 --now`")
     }
 
     func status(_ running: HolderContext?) async -> StrangerStatus.Offer? {

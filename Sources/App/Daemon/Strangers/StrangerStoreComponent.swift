@@ -16,10 +16,15 @@ struct StrangerStoreComponent: Component {
     let owner: Latest<OwnerRole?>
     let friends: Latest<HolderRole?>
 
+    private static let servedMin: Duration = .seconds(12 * 3600)
+
     func run(with configuration: Configuration, _ startup: Startup) async throws {
         let store = StrangerStore(configuration)
         if store.isNeeded {
-            let role = try await open(store, notice: configuration.strangers.notice)
+            let role: HolderRole
+            do { role = try await open(store, notice: configuration.strangers.notice) } catch {
+                throw store.explaining(error)
+            }
             network.strangers.store.set(role)
             let ending = await withThrowingTaskGroup(of: Bool.self) { group in
                 group.addTask {
@@ -40,7 +45,10 @@ struct StrangerStoreComponent: Component {
             network.strangers.holder.isWanted.set(false)
             await network.strangers.disconnectHolder()
         }
+        guard FileAccess.exists(store.directory.path) else { return }
         try await OwnerKeyFile.pool.run { try store.remove() }
+        environment.logger.noting(
+            Note(.strangersDeleted, "deleted the store for strangers, because they get no space here any more"))
     }
 
     private func open(_ store: StrangerStore, notice: Duration) async throws -> HolderRole {
@@ -49,8 +57,7 @@ struct StrangerStoreComponent: Component {
         try store.directory.checkFileSystem(store.holder)
         let time = SystemTime()
         let departure = Departure(in: store.directory.state)
-        let end = time.now.advanced(by: notice)
-        try departure.set(store.holder.capacity > 0 ? nil : min(departure.end ?? end, end))
+        try departure.set(store.holder.capacity > 0 ? nil : departure.end ?? time.now.advanced(by: notice))
         let alias = NodeEnvironment(
             purpose: environment.purpose, directory: store.directory, keys: try environment.directory.aliasKeys(),
             logger: environment.logger, configuration: environment.configuration)
@@ -70,7 +77,10 @@ struct StrangerStoreComponent: Component {
         while true {
             if let end = context.departure.end {
                 let usage = try await context.index.usage()
-                if end <= context.time.now || usage.chunks == usage.trashedChunks { return true }
+                // A clock may be wrong at boot, and owners can move nothing while this node is off.
+                let served = min(environment.configuration.value.strangers.notice, Self.servedMin)
+                let isOver = end <= context.time.now && context.time.uptime - context.startedAt >= served
+                if isOver || usage.chunks == usage.trashedChunks { return true }
             }
             let changes = environment.configuration.changes()
             _ = try await context.time.limit(.seconds(60)) { await changes.first { true } }

@@ -49,7 +49,9 @@ struct StrangersComponent: Component {
     private var needsAlias: Bool { open.owner.isWanted.value || open.holder.isWanted.value }
 
     private func holds(_ configuration: Configuration) -> Bool {
-        environment.isDaemon && configuration.hasManagedNetwork && StrangerStore(configuration).isNeeded
+        // A host that has locked strangers out keeps their data.
+        if configuration.runsSharedBroker, !configuration.hostsStrangers { return false }
+        return environment.isDaemon && configuration.hasManagedNetwork && StrangerStore(configuration).isNeeded
     }
 
     /// A host that was recovered has forgotten all logins, so they are checked again and again.

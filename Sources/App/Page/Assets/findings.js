@@ -76,7 +76,7 @@ const REMEDIES = [
   ["replicas_suspect replicas_unproved", audit],
   ["drill_old", drill],
   ["drill_failed", heal, drill],
-  ["holder_silent holder_store_failed recovery_needs_machine holder_leaving holder_avoided friend_missed grant_full node_leaving version_incompatible", friends],
+  ["holder_silent holder_store_failed recovery_needs_machine holder_leaving holder_avoided friend_missed grant_full strangers_only node_leaving version_incompatible", friends],
   ["store_full disk_full messages_stuck port_unmapped", settings],
   ["key_asked", vetoButton],
   ["key_unobtainable key_released", sharing],

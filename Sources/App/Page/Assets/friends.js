@@ -213,7 +213,7 @@ export async function friendsView() {
     live(() => [
       workCard((title) => title.startsWith("Removal")),
       overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
-        : emptyState("friends", "No friends yet", "Friends keep copies of your backups off site. Invite a friend's NAS, or a second one of your own."),
+        : !overview.status.strangers?.isStranger && emptyState("friends", "No friends yet", "Friends keep copies of your backups off site. Invite a friend's NAS, or a second one of your own."),
       cluster(),
       repairTokens(),
       ownStorage(),

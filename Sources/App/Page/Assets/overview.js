@@ -25,7 +25,7 @@ function nextSteps() {
       "Without it, a lost machine cannot be recovered.", button("Show the phrase", showPhrase)),
     !access.hasPassword && findingLine("note", "This page has no password yet.",
       "With one, you stay signed in, and need no link from the terminal.", button("Set a password", changePassword)),
-    !friends.length && !status.owner?.stores && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend"), addStoreButtons()),
+    !friends.length && !status.owner?.stores && !status.strangers?.copies && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend"), addStoreButtons()),
     status.owner?.quorum === 1 && friends.length > 1 && status.owner.chunksInPieces === 0 &&
       findingLine("note", `You have ${friends.length} friends, but keep only one copy of your data.`, null, link("settings", "Raise it in Settings")),
     status.owner && !status.owner.sets.length && findingLine("note", "No backups are scheduled.", null, link("backups/edit", "Choose folders")),
@@ -109,7 +109,8 @@ function whatIf() {
   return card("What if one were lost?", [
     quiet("See which files could still be restored without…"),
     row(ask("this machine", "this-machine"), (site || owner.stores) && ask("this site", "this-site"),
-      owner.stores?.map(({ name }) => ask(name, name)), friends.map((friend) => ask(friendName(friend), friend.name ?? friend.node))),
+      owner.stores?.map(({ name }) => ask(name, name)), friends.map((friend) => ask(friendName(friend), friend.name ?? friend.node)),
+      overview.status.strangers?.copies && ask("All strangers", "strangers")),
     !site && !owner.stores && h("p.help", {}, "To ask about a whole site, give its machines the same site name under ", h("a", { href: address("settings") }, "Settings"), "."),
   ]);
 }

@@ -63,6 +63,7 @@ function chooseStep() {
     way("sharing", "Back up to a bucket", "S3-compatible storage, such as Backblaze B2 or Garage.", bucketStep),
     way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
     way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
+    way("sharing", "Join an open network", "You have its link. Your backups go to strangers.", linkStep),
     way("restore", "Recover a lost machine", "You have its recovery phrase of 24 words.", () => recoverStep(false)));
 }
 
@@ -130,10 +131,17 @@ function createStep() {
 /** @type {() => void} */
 function joinStep() {
   setupForm("Join a friend", "join", "Join", [
-    invitationField("The address and the code. Your friend gets them under Friends, with Invite. The link of an open network works too."),
-    more("With the link of an open network", quiet("Your backups go to strangers. This machine stores nothing for them until you offer space under Friends."),
-      option("Join under a pseudonym", "pseudonymous", {}, "This machine can then only back up, and never join a friend.")),
+    invitationField("The address and the code. Your friend gets them under Friends, with Invite."),
     machineFields(), storageFields(), lanField(), routerFields(false)]);
+}
+
+/** @type {() => void} */
+function linkStep() {
+  setupForm("Join an open network", "join", "Join", [
+    input("Link", "invitation", { required: true, placeholder: "quloud://hub.example:4222/…" }, "Keep it with your recovery phrase: a recovery needs both. Joining may take a minute."),
+    option("Join under a pseudonym", "pseudonymous", {}, "This machine can then only back up, and never join a friend. You cannot choose this later."),
+    input("Copies of your data", "copies", { type: "number", min: 1, max: 8, value: 3, required: true }, "Each is with a different stranger, but several strangers may be one person."),
+    lanField()]);
 }
 
 /** @type {(hasJoined: boolean) => void} */

@@ -36,7 +36,7 @@ async function changeDoor({ door }) {
 async function changeOffer() {
   const settings = await loadSettings();
   await ask("Space for strangers", [
-    h("p", {}, "You cannot know what they store. They get only space that is not promised to your friends."),
+    h("p", {}, "You cannot know what they store. They get only space that is left after the whole capacity for friends, which you can lower under Settings."),
     input("For all together", "capacity", { value: settings.values["strangers.capacity"][0], required: true },
       "With 0, they are asked to move their data, which is then deleted."),
     input("For each", "grant", { value: settings.values["strangers.grant"][0], required: true }),
@@ -80,16 +80,18 @@ export async function strangersCard(members) {
   const doorText = door ? `${door.isOpen ? "anybody may join" : "closed to new strangers"}; ${door.count} of ${door.countMax}` : "off";
   const copiesText = copies ? `${copies.withStrangers} with strangers, ${copies.withFriends} with friends` : "off";
   const { now, status } = overview;
+  const holders = status.owner?.holders.filter(({ name }) => name?.startsWith("stranger-")) ?? [];
   return card("Strangers", [
     quiet(isStranger ? `This machine has joined an open network${isPseudonymous ? " under a pseudonym" : ""}. Its holders may all be one person.`
-      : "If its host opens this network, strangers can join with a link. They learn no member's name or address."),
+      : "Strangers join an open network with a link. They learn no name, and no address but the host's."),
     h("ul.list", {},
       isHost && settingRow("Open network", doorText, button("Change", () => changeDoor(strangers), { "aria-label": "Change: Open network" })),
       mayTakePart && !isPseudonymous && settingRow("Space for strangers", offerText(strangers), button("Change", changeOffer, { "aria-label": "Change: Space for strangers" })),
       mayTakePart && status.owner && settingRow("Your copies with strangers", copiesText, !isStranger && button(copies ? "Turn off" : "Turn on", () => changeStoring(!copies)))),
-    door?.link && copyable(door.link),
+    holders.length > 0 && table(["Stores for you", "Size", "Last seen"], holders.map(({ name, sealedBytes, lastSeen }) => [name, bytes(sealedBytes), relative(Math.min(lastSeen, now), now)])),
+    door?.link && [h("h3.label", {}, "The link for joining"), copyable(door.link)],
     door?.warning && notice("attention", prose(door.warning)),
-    door?.strangers && door.count > 0 && table(["Stranger", "Joined", "Last seen", ""], door.strangers.map(({ node, joinedAt, seenAt }) => [
-      node.slice(0, 12), date(joinedAt), relative(Math.min(seenAt, now), now), button("Expel", () => expel(node.slice(0, 12)), { class: "danger" })])),
+    door?.strangers && door.count > 0 && table(["Stranger", "As a holder", "Joined", "Last seen", ""], door.strangers.map(({ node, holder, joinedAt, seenAt }) => [
+      node.slice(0, 12), holder?.slice(0, 12) ?? "–", date(joinedAt), relative(Math.min(seenAt, now), now), button("Expel", () => expel(node.slice(0, 12)), { class: "danger" })])),
   ]);
 }

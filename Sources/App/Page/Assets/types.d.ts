@@ -33,7 +33,7 @@ interface HeldToken extends RepairToken { ownerSeenAt: number; restored: number;
 interface OwnerState {
   quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };
   lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[]; repairTokens?: { given: GivenToken[]; held: HeldToken[] };
-  holders: { node: string; runs?: { version: string; isCompatible: boolean } }[];
+  holders: { node: string; name?: string; lastSeen: number; sealedBytes: number; runs?: { version: string; isCompatible: boolean } }[];
   isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string }; stores?: OwnStore[]; isAlone?: boolean;
 }
 interface OwnStore {
@@ -42,14 +42,14 @@ interface OwnStore {
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;
-  door?: { isOpen: boolean; count: number; countMax: number; link?: string; warning?: string; strangers?: { node: string; joinedAt: number; seenAt: number }[] };
+  door?: { isOpen: boolean; count: number; countMax: number; link?: string; warning?: string; strangers?: { node: string; holder?: string; joinedAt: number; seenAt: number }[] };
   offer?: { capacityBytes: number; storedBytes?: number; freeBytes?: number; endsAt?: number };
   copies?: { withFriends: number; withStrangers: number; holders: number };
 }
 interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
   holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number; bucket?: Bucket };
-  waiting?: string;
+  waiting?: string; strangers?: Strangers;
   machine: { isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean; obstacle?: string }[] } };
 }
 interface Day { proofs: number; failures: number; presence?: number }

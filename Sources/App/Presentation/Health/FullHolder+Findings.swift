@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudServices
 
 extension [FullHolder] {
@@ -13,8 +14,10 @@ extension [FullHolder] {
             return Finding(
                 holder.isFull && holder.isNeeded ? .attention : .note, .holderFull, of: holder.name ?? holder.node,
                 "\(name) is \(holder.isFull ? "full" : "almost full"): it has \(left) left for this node",
-                hint: "ask its administrator to raise your quota with `quloud grant`, add a holder, "
-                    + "or \(freeing)")
+                hint: name.hasPrefix(Strangers.namePrefix)
+                    ? "a stranger cannot be asked for more; add an own store, or back up less"
+                    : "ask its administrator to raise your quota with `quloud grant`, add a holder, "
+                        + "or \(freeing)")
         }
     }
 }

@@ -96,7 +96,7 @@ extension StatusReport {
                     hint: "start the broker, or check [fabric] broker")
             ]
         }
-        let hasWork = (owner?.chunks ?? 0) + (holder?.chunks ?? 0) > 0
+        let hasWork = (owner?.chunks ?? 0) + (holder?.chunks ?? 0) > 0 || strangers?.offer != nil
         guard !isRunning, hasWork else { return [] }
         return [
             Finding(

@@ -69,6 +69,8 @@ extension NodeEvent {
             .init(.warning, "One member filled the broker's storage, so its messages were deleted.", [.subject])
         case .certificateFailed: .init(.warning, "The broker's certificate could not be renewed.", [.error])
         case .rosterFailed: .init(.warning, "The list of members could not be saved or passed on.", [.error])
+        case .strangersDeleted:
+            .init(.info, "The store for strangers was deleted after its offer had been withdrawn.", [])
         case .guestRefused: .init(.warning, "A node that tried to join was not admitted.", [.reason])
         case .guestGarbled: .init(.debug, "A joining node sent a malformed message.", [.reason], isKept: false)
         case .guestsUnheard:

@@ -48,6 +48,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case brokerFilled = "broker.filled"
     case certificateFailed = "certificate.failed"
     case rosterFailed = "roster.failed"
+    case strangersDeleted = "strangers.deleted"
     case guestRefused = "guest.refused"
     case guestGarbled = "guest.garbled"
     case guestsUnheard = "guests.unheard"

@@ -45,9 +45,11 @@ package actor StrangerDesk {
     }
 
     /// - Parameter sender: nil for a visitor.
-    package func answer(_ bytes: [UInt8], from sender: NodeID?) throws -> [UInt8] {
+    package func answer(_ bytes: [UInt8], from sender: NodeID?) async throws -> [UInt8] {
         if bytes == Farewell.encoded, let sender {
+            let holder = list.contains(sender) ? list.aliases[sender]?.node : nil
             try change { $0.remove(sender, isExpelled: false) }
+            if let holder { try await context.retire(RetiredNode(holder, name: "stranger")) }
             return StrangerAnswer.admitted(holders: []).encoded
         }
         do {

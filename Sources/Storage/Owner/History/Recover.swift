@@ -295,12 +295,14 @@ extension RecoverError: PeerError {
             return Failure(
                 .notFound, "no online holder has a backup for this recovery phrase",
                 hint: "check the recovery phrase and whether it has been replaced, the broker's address, and "
-                    + "that the holders are running; if the lost machine stored with strangers, add --strangers")
+                    + "that the holders are running; if the lost machine was a member that stored with strangers, add --strangers"
+            )
         case .unanswered(let silence):
             return Failure(
                 .failed, "cannot look for the catalog: \(silence.message(naming: name))",
                 hint: "start the holders, or add `--wait 10m`; if the lost machine was the broker host, use "
-                    + "--listen; if it had joined by invitation, use `quloud join ADDRESS CODE --recover`")
+                    + "--listen; if it had joined by invitation, use `quloud join ADDRESS CODE --recover`; if it stored with strangers, add --strangers"
+            )
         case .replaced:
             return Failure(
                 .wrongKey, "this recovery phrase has been replaced by a new one",

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 
 /// A node's part in an open network.
 package struct StrangerStatus: Codable, Sendable, Equatable {
@@ -64,9 +65,8 @@ package struct StrangerStatus: Codable, Sendable, Equatable {
 
     /// Stands for all of them where a holder is named.
     static let all = "strangers"
-    static let namePrefix = "stranger-"
 
     package init() {}
 
-    static func name(of node: NodeID) -> String { namePrefix + node.short }
+    static func name(of node: NodeID) -> String { Strangers.namePrefix + node.short }
 }

@@ -33,7 +33,7 @@ extension NodeServices {
         if name == StrangerStatus.all, try owner().context.settings.strangers != nil {
             return try await owner().holdingStrangers()
         }
-        let prefix = name.trimmingPrefix(StrangerStatus.namePrefix)
+        let prefix = name.trimmingPrefix(Strangers.namePrefix)
         let known = try await owner().context.catalog.nodes()
         let labelled = known.filter { !name.isEmpty && $0.label == name }
         let found =

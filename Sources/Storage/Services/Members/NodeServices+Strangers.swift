@@ -3,6 +3,16 @@ import QuloudMembership
 import QuloudOwner
 
 extension NodeServices {
+    /// Draining moves only friends' data.
+    func refuseWhileStoringForStrangers(to action: String) async throws(Failure) {
+        guard await strangerFacts().offer != nil else { return }
+        throw Failure(
+            .partly, "cannot \(action) yet: this node has a store for strangers",
+            hint:
+                "run `quloud strangers offer 0`, which gives them time to move their data; add --now to delete it at once"
+        )
+    }
+
     /// - Parameter restorable: the backups that can be recovered with all holders, if that is known already.
     func strangerStatus(_ restorable: Recoverability? = nil) async throws -> StrangerStatus {
         var status = await strangerFacts()

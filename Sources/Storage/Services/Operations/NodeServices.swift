@@ -32,6 +32,8 @@ package struct NodeServices: Sendable {
     package var friends = FriendBook()
     /// Has whoever runs the broker tell who is in the fabric now.
     package var askForFriends: @Sendable () async -> Void = {}
+    /// It has joined with a link.
+    package var isStranger = false
     /// What the configuration and the store for strangers say.
     package var strangerFacts: @Sendable () async -> StrangerStatus = { StrangerStatus() }
     /// The link to this node's broker at an address; nil unless it is a broker host.
@@ -127,8 +129,16 @@ package struct NodeServices: Sendable {
         return services
     }
 
+    func refuseStranger() throws(Failure) {
+        guard isStranger else { return }
+        throw Failure(
+            .notFound, "this node has joined with a link, so it has no friends and hosts nobody",
+            hint: "`quloud status` lists its holders")
+    }
+
     func requiredHub() throws(Failure) -> HubService {
         if let hub = try roles.hub() { return hub }
+        try refuseStranger()
         guard isRunning else {
             throw Failure(
                 .notFound, "this command needs the daemon, which is not running",
@@ -163,7 +173,8 @@ extension NodeServices: OperationRunner {
         do {
             return try await operation.run(in: self, emit: emit)
         } catch let error as any PeerError {
-            throw error.explain { friends.name(of: $0) }
+            let context = try? owner().context
+            throw error.explain { context?.isStranger($0) == true ? StrangerStatus.name(of: $0) : friends.name(of: $0) }
         } catch {
             throw Failure(explaining: error)
         }

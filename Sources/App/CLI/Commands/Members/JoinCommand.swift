@@ -84,7 +84,7 @@ struct JoinCommand: Command {
 
     private static func ticket(_ arguments: inout Arguments) throws(UsageError) -> JoinTicket {
         var words = try [arguments.next("CODE")] + arguments.words("CODE")
-        if OpenLink.isMeant(by: words[0]) {
+        if OpenLink.isMeant(by: words[0]) || words.count == 1 && words[0].contains("/") {
             try arguments.refuse(["map-ports", "strangers"], with: "a link")
             try arguments.refuseBoth("pseudonymous", "no-owner")
             do throws(Failure) {
@@ -130,7 +130,9 @@ struct JoinCommand: Command {
                 ? made.grid
                 : made.text(
                     flag: session.flag(for: found.file), start: session.startCommand(for: found.file), recovery: steps))
-        if case .link(_, _, false) = ticket {
+        if case .link(_, _, false) = ticket, !found.configuration.strangers.isPseudonymous,
+            found.configuration.strangers.capacity == 0
+        {
             session.output.note(
                 "this node stores nothing for others until you run `quloud strangers offer SIZE\(session.flag(for: found.file))`"
             )

@@ -39,13 +39,14 @@ struct StrangersCommand: Command {
                    quloud strangers offer SIZE [--each SIZE] [--folder DIR] [--now]
                    quloud strangers store on|off [--force]
 
-            Strangers join an open network with its link instead of an invitation. They learn no member's name
-            or address, and get space only where it is offered. Without an action, shows this node's part.
+            Strangers join an open network with its link instead of an invitation. They learn no name, and no
+            address but the host's, and get space only where it is offered. Without an action, shows this
+            node's part.
 
             open        on the broker host: let anybody join, and print the link. The first time, this
                         restarts the broker
             close       on the broker host: accept nobody new. Those who have joined stay, and can recover
-            off         on the broker host: lock all strangers out
+            off         on the broker host: lock all strangers out. Their data stays
             expel       on the broker host: lock one stranger out for good
             offer       give all strangers together this much space. With 0, they get 14 days to move their
                         data, and it is then deleted
@@ -60,7 +61,8 @@ struct StrangersCommand: Command {
               --each SIZE         the quota for each stranger (default: 10 GiB)
               --folder DIR        an empty folder for their data (default: in the data directory)
               --now               with a SIZE of 0: delete their data at once
-              --force             go ahead even though somebody's backups depend on it
+              --force             go ahead even though your own backups depend on it; with off, even though
+                                  strangers have joined
 
             Examples:
               quloud strangers open --max 20
@@ -103,7 +105,7 @@ struct StrangersCommand: Command {
             let edited = try await session.edit { try write(changes, to: &$0, session) }
             if edited.reload == nil {
                 session.output.note(edited.effect)
-            } else if action == .offer(isNow: true) {
+            } else if changes["notice"] == "0s" {
                 _ = try await session.edit {
                     try write(["notice": DurationText.text(before.strangers.notice)], to: &$0, session)
                 }
@@ -113,6 +115,9 @@ struct StrangersCommand: Command {
         if let warning = status.door?.warning { session.output.warning(warning) }
         if before.hostsStrangers, status.door == nil, action == .show {
             session.output.note("start the daemon to see the link and the strangers")
+        }
+        if case .door(.open, _) = action, let holes = try await session.perform(StatusRequest()).machine.brokerHoles {
+            session.output.warning("\(holes); upgrade it before you publish the link")
         }
         session.output.result(status, text: status.text(.current))
     }
@@ -124,12 +129,25 @@ struct StrangersCommand: Command {
         case .show: return [:]
         case .expel(let id):
             _ = try await session.perform(ExpelStrangerRequest(id, isForced: isForced))
+            session.output.note(
+                "expelled \(id); what it has stored stays until its leases have expired and the space is needed")
             return [:]
         case .door(let door, let replacesLink):
             if door != .off || !isForced { try await check(door, settings, session) }
+            if door == .off { return ["door": "off", "store": "false"] }
             let next = (settings.linkNumber + 1) % Configuration.Strangers.linkNumbers.count
             return replacesLink ? ["door": door.rawValue, "link_number": "\(next)"] : ["door": door.rawValue]
         case .offer(let isNow):
+            guard !settings.isPseudonymous else {
+                throw Failure(
+                    .usage, "a pseudonymous owner stores nothing for others", hint: "use a second node for that")
+            }
+            if isNow, let offer = try await session.perform(StrangersRequest()).offer,
+                offer.storedBytes == nil || offer.problem != nil
+            {
+                session.output.warning(
+                    "the store is not running; if its disk is away, empty \(offer.folder) yourself when it is back")
+            }
             // An earlier --now without the daemon does not hold for the next offer.
             return isNow
                 ? ["notice": "0s"] : settings.notice == .zero && settings.capacity == 0 ? ["notice": "14d"] : [:]
@@ -170,6 +188,9 @@ struct StrangersCommand: Command {
                 .usage, "--now deletes all strangers' data, and so needs a SIZE of 0", hint: "nothing was changed")
         }
         let isBeginning = action == .store(true) || action == .offer(isNow: false) && after.strangers.capacity > 0
+        if isBeginning, after.runsSharedBroker, !after.hostsStrangers {
+            throw Failure(.usage, "this network is not open to strangers", hint: "run `quloud strangers open` first")
+        }
         guard isBeginning, !after.hasManagedNetwork else { return }
         throw Failure(.usage, "this node is in no network that could be open", hint: "run `quloud join` first")
     }

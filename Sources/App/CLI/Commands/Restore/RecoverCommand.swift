@@ -76,7 +76,7 @@ struct RecoverCommand: Command {
             owner, which is moved aside.
 
             If the lost machine had joined its network with an invite, use
-            `quloud join ADDRESS CODE --recover` instead.
+            `quloud join ADDRESS CODE --recover` instead; if with a link, `quloud join LINK --recover`.
 
             Options:
               --words-file FILE   read the 24-word recovery phrase from FILE; "-" means standard input
@@ -119,6 +119,9 @@ struct RecoverCommand: Command {
               pass show backup-words | quloud recover --words-file -
             """
     ) { arguments throws(UsageError) in
+        if (arguments.values("from") + arguments.values("broker")).contains(where: { OpenLink.isMeant(by: $0.text) }) {
+            throw UsageError("this is the link of an open network", hint: "run `quloud join LINK --recover`")
+        }
         let first = arguments.values("first").first
         guard (first == nil) == (arguments.values("to").isEmpty) else {
             throw UsageError("--first and --to must be used together", hint: "use --first PATH --to DIR")

@@ -21,6 +21,7 @@ extension StrangerStatus {
     package func facts(_ time: TimeText) -> Facts {
         var facts = Facts()
         if isStranger { facts.add("open network", "joined as a \(isPseudonymous ? "pseudonymous owner" : "stranger")") }
+        if isPseudonymous, !isStranger { facts.add("open network", "this pseudonymous owner has joined none") }
         if let door {
             let state =
                 !door.isOpen ? "closed to new strangers" : door.count < door.countMax ? "anybody may join" : "full"
@@ -29,6 +30,7 @@ extension StrangerStatus {
         }
         if let offer {
             facts.add("for strangers", offer.terms(time))
+            if let problem = offer.problem { facts.add("their store", SafeText.line(problem)) }
             if let use = offer.use { facts.add("they use", use) }
         }
         if let copies {
@@ -49,7 +51,8 @@ extension StrangerStatus {
                     "keep a copy of your own with `quloud stores add NAME FOLDER`; `quloud status --if-lost strangers` lists the files"
             )
         }
-        if let problem = offer?.problem {
+        // A store that cannot start is reported as a component.
+        if let problem = offer?.problem, offer?.storedBytes != nil {
             findings.append(
                 Finding(
                     .attention, .storeTroubled, of: "strangers",
@@ -73,6 +76,7 @@ extension StrangerStatus.Offer {
         guard let storedBytes, let freeBytes else { return nil }
         let text = "\(HumanText.bytes(Int(storedBytes))); \(HumanText.bytes(Int(freeBytes))) free"
         guard freeBytes < (capacityBytes - storedBytes) / 2, storedBytes < capacityBytes / 10 * 9 else { return text }
-        return text + ", because the disk must keep room for [holder] capacity and reserve_free"
+        return text
+            + ". The rest of the disk is full, or set aside for friends; `quloud config set holder.capacity SIZE` sets aside less"
     }
 }

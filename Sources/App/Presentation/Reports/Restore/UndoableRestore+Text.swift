@@ -19,9 +19,11 @@ extension [UndoableRestore] {
 
 extension UndoReport {
     package var text: String {
-        let done =         "put back \(HumanText.count(returned, "file")), and moved \(HumanText.count(removed, "restored file")) aside"
+        let done =
+            "put back \(HumanText.count(returned, "file")), and moved \(HumanText.count(removed, "restored file")) aside"
         guard wasInterrupted == true else { return done }
-        return done + "; that restore did not finish, and if a power cut ended it, the last files that it added may remain"
+        return done
+            + "; that restore did not finish, and if a power cut ended it, the last files that it added may remain"
     }
 
     package var shortfall: Failure? {

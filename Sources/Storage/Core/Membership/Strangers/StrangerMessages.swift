@@ -146,7 +146,7 @@ package enum StrangerRefusal: UInt8, ExplainedError, CaseIterable {
         case .expelled:
             Failure(
                 .failed, "the host has expelled this node from its network",
-                hint: "run `quloud leave --force`, and back up elsewhere")
+                hint: "back up elsewhere; a node that is still in this network first needs `quloud leave --force`")
         }
     }
 }

@@ -16,7 +16,13 @@ package struct StrangerFabric: OwnerFabric {
     ) async throws(FabricError) -> Answer {
         guard kind.isForStrangers else { throw FabricError(.nobody, "node \(node.short) is a stranger") }
         try await strangers.refresh(ifOlderThan: .seconds(600))
-        return try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        do {
+            return try await base.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        } catch {
+            // Only a new login tells a broker that is away from one that has locked this node out.
+            if error.isOfBroker { try await strangers.refresh(ifOlderThan: .seconds(5)) }
+            throw error
+        }
     }
 
     package func askAll<Answer: Sendable>(

@@ -11,6 +11,9 @@ package final class Strangers: Sendable {
         var neighbours: Set<NodeID> = []
     }
 
+    /// A stranger is called by this and the beginning of its id.
+    package static let namePrefix = "stranger-"
+
     private let state = Mutex(State())
     private let isMember: @Sendable (NodeID) -> Bool
     private let askHost: @Sendable () async throws(FabricError) -> [NodeID]
@@ -46,7 +49,7 @@ package final class Strangers: Sendable {
             let listed = Set(try await askHost())
             state.withLock { $0.listed = listed }
         } catch {
-            guard last != nil else { throw error }
+            guard last != nil, error.kind != .denied else { throw error }
         }
         state.withLock { $0.listedAt = time.uptime }
     }

@@ -32,7 +32,8 @@ extension ChunkFetcher {
         let silent = replicas.filter { $0.state.counts && !search.refusing.contains($0.node) }.map(\.node)
         for node in silent where context.silence.mayHaveBacklog(node) {
             if context.silence.beginsWait(for: node) {
-                let text = "waiting for node \(node.short), which is slow or frozen; no other holder has returned the data"
+                let text =
+                    "waiting for node \(node.short), which is slow or frozen; no other holder has returned the data"
                 context.broker.tell(Note(.holderSlow, text))
             }
             while context.silence.mayHaveBacklog(node), await Greeting(context).isUnresponsive(node) {

@@ -66,9 +66,14 @@ package struct HoldersFull: Error, Sendable, Equatable {
             havePrunedData
             ? "to run `quloud holdings unlock NAME`, since the deletion lock keeps pruned data there"
             : "back up less and run `quloud prune --unfinished` to drop the partial upload"
+        let areStrangers = holders.keys.allSatisfy { name($0)?.hasPrefix(Strangers.namePrefix) == true }
+        let strangers =
+            "wait until more space is offered, or back up less; pruned data counts until its deletion lock ends"
         return Failure(
             .partly, "cannot store the data: \(Wording.subject(names)) full",
-            hint: "ask the holder's operator to raise your quota with `quloud grant` and try again, or \(freeing)")
+            hint: areStrangers
+                ? strangers
+                : "ask the holder's operator to raise your quota with `quloud grant` and try again, or \(freeing)")
     }
 }
 

@@ -4,6 +4,7 @@ import QuloudMembership
 extension NodeServices {
     func requiredHosting() throws(Failure) -> Hosting {
         if let hosting = try roles.hosting() { return hosting }
+        try refuseStranger()
         if let waiting {
             throw Failure(
                 .fabricUnreachable, "the node is waiting \(waiting)",

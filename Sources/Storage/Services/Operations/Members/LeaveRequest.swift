@@ -33,7 +33,7 @@ package struct LeaveRequest: Operation {
         }
         if !isForced {
             try await node.refuseCoHost(node.node, to: "leave")
-            try check(await node.strangerFacts().offer)
+            try await node.refuseWhileStoringForStrangers(to: "leave")
             if let holder = try node.roles.holder()?.context { try await check(holder) }
             if let owner = try? node.owner() { try await check(owner) }
         }
@@ -41,13 +41,6 @@ package struct LeaveRequest: Operation {
         // Whoever it joins next finds a node that stays.
         if node.holder?.context.departure.end != nil { try node.holder?.context.departure.set(nil) }
         return LeaveReport()
-    }
-
-    private func check(_ offer: StrangerStatus.Offer?) throws {
-        guard let offer, offer.storedBytes != 0 else { return }
-        throw Failure(
-            .partly, "cannot leave yet: this node stores data for strangers",
-            hint: "run `quloud strangers offer 0`, which gives them time to move it, or add --force to delete it now")
     }
 
     private func check(_ holder: HolderContext) async throws {

@@ -12,6 +12,7 @@ package struct RetireRequest: Operation {
     package init(isForced: Bool = false) { self.isForced = isForced }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> DrainReport {
+        try await node.refuseWhileStoringForStrangers(to: "retire")
         let holder = try node.requiredHolder().context
         let summary = try await HoldingSummary.of(holder)
         let needed = summary.chunks[.stored, default: 0]

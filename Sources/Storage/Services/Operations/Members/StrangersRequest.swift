@@ -52,7 +52,7 @@ package struct ExpelStrangerRequest: Operation {
         _ = try node.requiredHub()
         guard let desk = try node.roles.strangerDesk() else { throw StrangerRefusal.notOpen }
         let list = await desk.list
-        let prefix = stranger.lowercased().trimmingPrefix(StrangerStatus.namePrefix)
+        let prefix = stranger.lowercased().trimmingPrefix(Strangers.namePrefix)
         let found = list.strangers.map(\.pass.node).filter { id in
             [id, list.aliases[id]?.node].contains { $0?.description.hasPrefix(prefix) == true }
         }
