@@ -63,13 +63,13 @@ extension Node {
         let open = network.strangers
         services.isStranger = configuration.isStranger
         if configuration.isStranger, environment.isDaemon {
-            services.roles.holder = { [self] () throws(Failure) in try use(.strangerStore, open.store)?.service }
+            services.roles.holder = { [self] () throws(Failure) in try use(.strangerStore, strangerStore)?.service }
         }
         services.strangerFacts = {
             var facts = StrangerStatus()
             facts.isStranger = configuration.isStranger
             facts.isPseudonymous = configuration.strangers.isPseudonymous
-            facts.offer = await StrangerStore(configuration).status(open.store.value?.service.context)
+            facts.offer = await StrangerStore(configuration).status(self.strangerStore.value?.service.context)
             if let failure = self.states.failures.first(where: { $0.name == .strangerStore }) {
                 facts.offer?.problem = Failure(explaining: failure.error).message
             }

@@ -22,6 +22,7 @@ final class Node: Sendable {
 
     let owner = Latest<OwnerRole?>(nil)
     let holder = Latest<HolderRole?>(nil)
+    let strangerStore = Latest<HolderRole?>(nil)
     let hosting = Latest<Hosting?>(nil)
     private let coHost = Latest<CoHostService?>(nil)
 
@@ -102,7 +103,8 @@ final class Node: Sendable {
             HolderComponent(
                 environment: environment, network: network, grants: grants, absences: absences, router: router,
                 extensions: extensions, owner: owner, slot: holder),
-            StrangerStoreComponent(environment: environment, network: network, owner: owner, friends: holder),
+            StrangerStoreComponent(
+                environment: environment, network: network, owner: owner, friends: holder, slot: strangerStore),
             RequestsComponent(network: network, router: router, extensions: extensions, owner: owner),
             ScheduleComponent(environment: environment, operations: operations, owner: owner),
         ]

@@ -15,6 +15,7 @@ struct StrangerStoreComponent: Component {
     let network: NodeNetwork
     let owner: Latest<OwnerRole?>
     let friends: Latest<HolderRole?>
+    let slot: Latest<HolderRole?>
 
     private static let servedMin: Duration = .seconds(12 * 3600)
 
@@ -25,7 +26,7 @@ struct StrangerStoreComponent: Component {
             do { role = try await open(store, notice: configuration.strangers.notice) } catch {
                 throw store.explaining(error)
             }
-            network.strangers.store.set(role)
+            slot.set(role)
             let ending = await withThrowingTaskGroup(of: Bool.self) { group in
                 group.addTask {
                     _ = await role.service.run { startup.ready() }
@@ -39,7 +40,7 @@ struct StrangerStoreComponent: Component {
                 defer { group.cancelAll() }
                 return await group.nextResult()
             }
-            network.strangers.store.set(nil)
+            slot.set(nil)
             await role.close()
             guard !Task.isCancelled, try ending?.get() == true else { return }
             network.strangers.holder.isWanted.set(false)

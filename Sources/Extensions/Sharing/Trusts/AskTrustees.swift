@@ -63,7 +63,9 @@ package struct AskTrustees: Sendable {
     private func nodes(_ wish: Wish) async throws -> [NodeID] {
         guard wish.nodes.isEmpty else { return wish.nodes }
         if try await context.catalog.nodes().isEmpty { _ = try await RollCall(context).run() }
-        return try await context.catalog.nodes().sorted { $0.lastSeen > $1.lastSeen }.map(\.id)
+        return try await context.catalog.nodes().sorted { $0.lastSeen > $1.lastSeen }.map(\.id).filter {
+            !context.isStranger($0)
+        }
     }
 
     /// True when others need not be waited for: a key is complete, or somebody has what was only looked for.

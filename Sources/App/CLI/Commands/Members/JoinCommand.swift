@@ -134,7 +134,7 @@ struct JoinCommand: Command {
             found.configuration.strangers.capacity == 0
         {
             session.output.note(
-                "this node stores nothing for others until you run `quloud strangers offer SIZE\(session.flag(for: found.file))`"
+                "this node stores nothing for others until you run `quloud strangers offer SIZE`"
             )
         }
         // A node that runs goes over to the new broker.

@@ -23,7 +23,6 @@ final class OpenNetwork: Sendable {
     let holder: RoleConnection<any HolderFabric>
     /// Of the holder.
     let control = Latest<BrokerControl?>(nil)
-    let store = Latest<HolderRole?>(nil)
     private let rates = Latest((total: RateRule(), each: RateRule()))
 
     static let unconnected = FabricError(.unreachable, "not connected to the open network")
