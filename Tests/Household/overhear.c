@@ -1,4 +1,5 @@
 // Preloaded into a node: appends all that it receives over TLS, decrypted, to a file for each connection.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): glibc asks for this name.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
