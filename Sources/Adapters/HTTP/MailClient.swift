@@ -91,6 +91,7 @@ package final class MailClient: Sendable {
         quloud_curl_number(handle, CURLOPT_USE_SSL, mail.requiresTLS ? alwaysTLS : 0)
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
+        quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
         quloud_curl_number(handle, CURLOPT_TIMEOUT, 20)
         guard let login = mail.login else { return }
         quloud_curl_text(handle, CURLOPT_USERNAME, login.user)

@@ -32,6 +32,7 @@ package final class WebClient: Sendable {
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         if request.isDirect { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
+        quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
         quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))
         quloud_curl_number(handle, CURLOPT_POST, 1)
         quloud_curl_number(handle, CURLOPT_POSTFIELDSIZE, request.body.count)

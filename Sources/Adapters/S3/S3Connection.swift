@@ -37,6 +37,9 @@ final class S3Connection: Sendable {
         quloud_curl_text(handle, CURLOPT_PROXY, "")
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
+        if !settings.endpoint.isOnLoopback {
+            quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
+        }
         let numbers: [(CURLoption, Int)] = [
             (CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0), (CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
             (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds),

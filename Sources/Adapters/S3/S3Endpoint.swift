@@ -22,6 +22,8 @@ package struct S3Endpoint: Sendable, Equatable, CustomStringConvertible {
         authority = String(rest.hasSuffix(scheme == "http://" ? ":80" : ":443") ? host : rest)
     }
 
+    var isOnLoopback: Bool { ["127.0.0.1:", "localhost:", "[::1]:"].contains { (authority + ":").hasPrefix($0) } }
+
     package static func isRegion(_ text: String) -> Bool {
         (1...64).contains(text.utf8.count) && text.utf8.allSatisfy(\.isUnreserved)
     }

@@ -136,6 +136,11 @@ final class Acceptor {
         let verified: NodeID?
         do throws(LinkError) {
             verified = try stream.advanceHandshake()
+            if let peer = verified, context.strands.expects(peer) {
+                // Only its first frame tells a link's further connection from a new link.
+                guard let record = try stream.peekRecord() else { return true }
+                if try context.strands.hand(stream, of: peer, beginning: record) { return false }
+            }
         } catch {
             // Any machine on the internet can fail a handshake, so this is not reported.
             return false

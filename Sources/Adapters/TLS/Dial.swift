@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudSystem
 import Synchronization
 
@@ -49,17 +50,36 @@ final class Dial: Sendable {
         return try TLSLink(stream, peer: peer)
     }
 
-    /// A router that rejects packets ends each try, until the packets of both sides cross on their way.
     func punchedLink(as role: TLSStream.Role) throws(LinkError) -> TLSLink {
+        let (stream, peer) = try punchedStream(as: role)
+        return try TLSLink(stream, peer: peer, isPunched: true)
+    }
+
+    /// A further connection for a link, once the peer has confirmed that it is the same link.
+    func strand(as role: TLSStream.Role, joining token: Bytes32) throws(LinkError) -> TLSStream {
+        let stream = try own == nil ? verifiedStream().stream : punchedStream(as: role).stream
+        let deadline = ContinuousClock.now + context.settings.dialTimeout
+        let join = CarrierMessage.join(token: token).encoded
+        try stream.encrypt(join)
+        while .now < deadline {
+            try stream.flush()
+            if let record = try stream.peekRecord() {
+                guard record == join else { throw LinkError(.closed, "\(endpoint) expects no further connection") }
+                return stream
+            }
+            try wait(for: [(stream.socket, Readiness(read: true, write: stream.hasOutput))], until: deadline)
+        }
+        throw silence
+    }
+
+    /// A router that rejects packets ends each try, until the packets of both sides cross on their way.
+    private func punchedStream(as role: TLSStream.Role) throws(LinkError) -> (stream: TLSStream, peer: NodeID) {
         let deadline = ContinuousClock.now + context.settings.punchTimeout
         var triesLeft = context.settings.punchTries
         while true {
             triesLeft -= 1
             do throws(LinkError) {
-                let (stream, peer) = try verifiedStream(as: role, until: deadline)
-                // Where the first packets have crossed, the kernel has measured only a part of the round trip.
-                stream.socket.prepareForLoss()
-                return try TLSLink(stream, peer: peer)
+                return try verifiedStream(as: role, until: deadline)
             } catch {
                 guard error.kind == .refused, triesLeft > 0, .now < deadline else { throw error }
                 // Uneven, or the two sides could miss each other in step.

@@ -233,7 +233,7 @@ private final class Forwarding {
         }
         let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
         let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
-        if client.isDistant { client.prepareForLoss() }
+        TCPTuning.prepareForLoss(client.number)
         let greeting = handlers.greeting
         up.editFirst = { greeting($0, remote) }
         let down = Flow(from: client, to: inner, through: isMetered ? gates[1] : nil)

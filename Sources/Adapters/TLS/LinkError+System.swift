@@ -24,5 +24,9 @@ extension LinkError {
         }
     }
 
+    static func badFrame(_ fault: String, from remote: Endpoint) -> LinkError {
+        LinkError(.garbled, "\(remote) sent a bad frame: \(fault)")
+    }
+
     static func hungUp(_ remote: Endpoint) -> LinkError { LinkError(.closed, "\(remote) closed the connection") }
 }

@@ -4,38 +4,28 @@ import QuloudSystem
 
 /// The work of a link's thread: it reads and writes in turns, and makes every call to the handlers.
 final class LinkPump {
-    private static let readBytesMax = 128 << 10
-    private static let fragmentsMax = 8
-    /// A small frame cannot overtake what is encrypted already. Batches therefore grow only while the line takes them
-    /// faster than this.
-    private static let batchTime: Duration = .milliseconds(5)
-
-    private let stream: TLSStream
+    private let strands: StrandBundle
+    private let maker: StrandMaker
+    private let writer: LinkWriter
     private let control: LinkControl
+    private let remote: Endpoint
     private var handlers: LinkControl.Handlers?
-
-    private var assembler = FrameAssembler()
     private var record = [UInt8](repeating: 0, count: TLSStream.recordBytesMax)
-    /// When the first bytes of the incomplete record, and of the incomplete large frame, arrived.
-    private var recordBegan: ContinuousClock.Instant?
-    private var largeBegan: ContinuousClock.Instant?
 
-    private var plaintext: [UInt8] = []
-    /// Of the frames that end in the stream's output.
-    private var senders: [SendQueue.Sender] = []
-    private var fragmentsPerBatch = 1
-    private var lastBatch = ContinuousClock.now
-
-    init(_ stream: TLSStream, _ control: LinkControl) {
-        self.stream = stream
+    init(_ stream: TLSStream, to peer: NodeID, isPunched: Bool, _ control: LinkControl) {
+        strands = StrandBundle(stream)
+        maker = StrandMaker(beside: stream, to: peer, isPunched: isPunched, control)
+        writer = LinkWriter(strands, control)
+        remote = stream.remote
         self.control = control
     }
 
     /// Returns when the link has ended, and either `closed` has been called or no user is left to start the link.
     func run() {
         let ending = control.end(carry())
-        stream.socket.close()
-        for sender in senders + control.clearQueue() { sender.give(.failure(ending)) }
+        control.closeSockets()
+        maker.stopWaiting()
+        for sender in writer.senders + control.clearQueue() { sender.give(.failure(ending)) }
         while handlers == nil {
             // Read first: a link that is started and then released must still get its call.
             let isReleased = control.isReleased
@@ -52,7 +42,7 @@ final class LinkPump {
             while true {
                 if let ending = control.ending {
                     // Closing never waits, so it is no error if the socket does not take the last records.
-                    try? writeLastRecords()
+                    try? writer.writeLastRecords()
                     return ending
                 }
                 try turn()
@@ -64,106 +54,96 @@ final class LinkPump {
 
     private func turn() throws(LinkError) {
         if handlers == nil { handlers = control.takeHandlers() }
-        try deliverInput()
-        let wanted = Readiness(read: handlers != nil, write: stream.hasOutput || control.hasFrames)
-        let ready = try LinkError.catching(with: stream.remote) { () throws(Errno) -> Readiness in
-            try control.poller.wait(for: [(stream.socket, wanted)], until: nil)[0]
+        for (stream, permit) in control.takeStrands() { add(Strand(stream, permit)) }
+        for strand in strands.all { try deliverInput(of: strand) }
+        try tendStrands()
+        let sockets = strands.all.map { strand in
+            (
+                strand.stream.socket,
+                Readiness(read: handlers != nil && strand.wantsInput, write: writer.hasWork(for: strand))
+            )
         }
-        if ready.read { _ = try readOnce() }
+        let deadline = [writer.deadline, maker.deadline, strands.idleDeadline].compactMap { $0 }.min()
+        let states = try LinkError.catching(with: remote) { () throws(Errno) -> [Readiness] in
+            try control.poller.wait(for: sockets, until: deadline)
+        }
         do throws(LinkError) {
-            try writeBatch(isWritable: ready.write)
+            for (strand, ready) in zip(strands.all, states) {
+                strand.isWritable = ready.write
+                if ready.read { _ = try read(strand) }
+            }
+            try writer.write()
         } catch {
             // A peer that hung up may have sent frames before, or an alert that says why.
-            if error == LinkError.hungUp(stream.remote) {
-                while try readOnce() {}
+            if error == LinkError.hungUp(remote) {
+                while try read(strands.first) {}
             }
             throw error
         }
     }
 
+    // MARK: Further connections
+
+    private func add(_ strand: Strand) {
+        // The rest of a chunk could take many seconds on the one connection.
+        if !strands.isStriping { control.restartLargeFrame() }
+        strands.add(strand)
+    }
+
+    private func tendStrands() throws(LinkError) {
+        if let deadline = maker.deadline, deadline <= .now { maker.stopWaiting() }
+        if let deadline = strands.idleDeadline, deadline <= .now {
+            for strand in strands.all.dropFirst() { try strand.leave() }
+        }
+        for socket in strands.removeEnded() {
+            control.forget(socket)
+            writer.widening = WideningRule()
+        }
+        if writer.measure() { control.widen() }
+        if control.takeWidening(), let request = maker.ask() { post(request) }
+    }
+
+    private func post(_ message: CarrierMessage) { _ = control.enqueue(message.frame, from: nil) }
+
     // MARK: Reading
 
     /// Returns whether anything came.
-    private func readOnce() throws(LinkError) -> Bool {
-        guard handlers != nil, control.ending == nil else { return false }
-        guard try stream.fill(atMost: Self.readBytesMax) > 0 else { return false }
-        try deliverInput()
+    private func read(_ strand: Strand) throws(LinkError) -> Bool {
+        guard handlers != nil, control.ending == nil, strand.wantsInput, try strand.read() else { return false }
+        try deliverInput(of: strand)
         return true
     }
 
-    private func deliverInput() throws(LinkError) {
-        guard let handlers, stream.hasInput else { return }
-        let arrival = ContinuousClock.now
-        while stream.hasInput {
-            let began = recordBegan ?? arrival
-            recordBegan = began
-            guard let count = try stream.decrypt(into: &record) else { return }
-            recordBegan = nil
-            for frame in try assemble(count) {
-                var took = Duration.zero
-                if frame.isLarge {
-                    took = ContinuousClock.now - (largeBegan ?? began)
-                    largeBegan = nil
+    private func deliverInput(of strand: Strand) throws(LinkError) {
+        guard let handlers else { return }
+        while let arrivals = try strand.nextFrames(through: &record) {
+            for (frame, took) in arrivals where control.ending == nil {
+                if frame.kind == CarrierMessage.kind {
+                    try handle(frame, on: strand)
+                } else {
+                    handlers.receive(frame, took)
                 }
-                guard control.ending == nil else { return }
-                handlers.receive(frame, took)
             }
-            if assembler.isInLargeFrame, largeBegan == nil { largeBegan = began }
         }
     }
 
-    private func assemble(_ count: Int) throws(LinkError) -> [LinkFrame] {
-        do throws(WireError) {
-            return try record.withUnsafeBufferPointer { (bytes) throws(WireError) -> [LinkFrame] in
-                try assembler.take(UnsafeRawBufferPointer(start: bytes.baseAddress, count: count))
+    private func handle(_ frame: LinkFrame, on strand: Strand) throws(LinkError) {
+        let message: CarrierMessage?
+        do { message = try CarrierMessage.parse(frame.body) } catch { throw .badFrame("\(error)", from: remote) }
+        switch message {
+        case .mark(let mark): post(writer.pace.echo(of: mark, at: LinePace.now))
+        case .echo(let mark, let arrival): writer.pace.noteEcho(of: mark, arrival: arrival, at: LinePace.now)
+        case .widen(let token, let ports): post(maker.answer(token, ports: ports))
+        case .agree(let token, let ports): maker.noteAgreement(token, ports: ports)
+        case .stripe(let number, let bytes):
+            try strand.keep(stripe: number, bytes)
+            while let arrivals = try strands.nextFrames() {
+                for (frame, took) in arrivals where control.ending == nil { handlers?.receive(frame, took) }
             }
-        } catch {
-            throw LinkError(.garbled, "\(stream.remote) sent a bad frame: \(error)")
+        case .leave where strand !== strands.first:
+            strand.hasPeerLeft = true
+            try strand.leave()
+        case .leave, .join, nil: break
         }
-    }
-
-    // MARK: Writing
-
-    /// Small frames go out as soon as the output is empty. Fragments also wait until the kernel has little to send.
-    private func writeBatch(isWritable: Bool) throws(LinkError) {
-        if isWritable { try flush() }
-        guard !stream.hasOutput, control.ending == nil else { return }
-        let batch = control.takeBatch(fragmentsMax: isWritable ? nextBatchSize() : 0)
-        try encrypt(batch)
-        try flush()
-    }
-
-    private func nextBatchSize() -> Int {
-        let now = ContinuousClock.now
-        let isFast = now - lastBatch < Self.batchTime
-        lastBatch = now
-        fragmentsPerBatch = isFast ? min(Self.fragmentsMax, fragmentsPerBatch * 2) : max(1, fragmentsPerBatch / 2)
-        return fragmentsPerBatch
-    }
-
-    /// Sends what was posted just before `close`, as far as the socket takes it at once.
-    private func writeLastRecords() throws(LinkError) {
-        try encrypt(control.takeBatch(fragmentsMax: 0))
-        stream.endOutput()
-        try flush()
-    }
-
-    private func encrypt(_ batch: SendQueue.Batch) throws(LinkError) {
-        senders += batch.senders
-        plaintext.removeAll(keepingCapacity: true)
-        for frame in batch.small { _ = frame.appendFragment(at: 0, to: &plaintext) }
-        try stream.encrypt(plaintext)
-        for (frame, offset) in batch.fragments {
-            plaintext.removeAll(keepingCapacity: true)
-            _ = frame.appendFragment(at: offset, to: &plaintext)
-            try stream.encrypt(plaintext)
-        }
-    }
-
-    private func flush() throws(LinkError) {
-        try stream.flush()
-        guard !stream.hasOutput else { return }
-        for sender in senders { sender.give(.success(())) }
-        senders = []
     }
 }

@@ -33,7 +33,8 @@ struct SendQueue: Sendable {
     /// Other frames need no limit, because their senders wait.
     private var postedBytes = 0
 
-    var isEmpty: Bool { small.isEmpty && large.isEmpty }
+    var hasSmall: Bool { !small.isEmpty }
+    var hasLarge: Bool { !large.isEmpty }
     var isOverfull: Bool { postedBytes > Self.postedBytesMax }
     var senders: [Sender] { (small + large).compactMap { $0.sender } }
 
@@ -51,10 +52,13 @@ struct SendQueue: Sendable {
         }
     }
 
-    mutating func takeBatch(fragmentsMax: Int) -> Batch {
+    /// The large frame that has begun is sent again from its start.
+    mutating func restartLarge() { offset = 0 }
+
+    mutating func takeBatch(fragmentsMax: Int, withSmall: Bool) -> Batch {
         var batch = Batch()
         var bytes = 0
-        while batch.small.count < small.count, bytes < Self.smallBytesMax {
+        while withSmall, batch.small.count < small.count, bytes < Self.smallBytesMax {
             let entry = small[batch.small.count]
             bytes += entry.cost
             batch.small.append(entry.frame)

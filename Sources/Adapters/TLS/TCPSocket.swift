@@ -10,16 +10,12 @@ final class TCPSocket: Sendable {
     private struct State {
         var isOpen = true
         var received: UInt64 = 0
+        var written = 0
         var acknowledged: UInt64 = 0
     }
 
     /// The socket is writable while less than half of this waits in the kernel, where no small frame can overtake it.
     private static let unsentBytesMax: Int32 = 64 << 10
-    /// Keeps packets within 1,280 bytes. Some internet paths drop larger ones without saying so, and then a link opens
-    /// but carries no chunk. The size that one side announces binds both directions.
-    private static let internetSegmentMax: Int32 = 1220
-    /// Where `tcpi_bytes_acked` is in Linux's `struct tcp_info`, in 64-bit words. Glibc's struct ends before it.
-    private static let bytesAckedIndex = 15
 
     let number: Int32
     private let state = Mutex(State())
@@ -45,11 +41,14 @@ final class TCPSocket: Sendable {
         }
     }
 
-    private func bytesAcknowledged() -> UInt64 {
-        var info = [UInt64](repeating: 0, count: Self.bytesAckedIndex + 1)
-        var size = socklen_t(info.count * MemoryLayout<UInt64>.size)
-        guard getsockopt(number, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0 else { return 0 }
-        return info[Self.bytesAckedIndex]
+    private func bytesAcknowledged() -> UInt64 { TCPReading(of: number).bytesAcknowledged }
+
+    /// `inFlight` counts the bytes that the system has taken, and that have not arrived.
+    var sending: (kernel: TCPReading, inFlight: Int) {
+        let kernel = TCPReading(of: number)
+        let missing = state.withLock { $0.written } - Int(clamping: kernel.bytesAcknowledged) - kernel.bytesAhead
+        // The second bound keeps a link going on a kernel that reports nothing.
+        return (kernel, max(0, min(missing, kernel.bytesOutstanding)))
     }
 
     private static func make(family: Int32) throws(Errno) -> TCPSocket {
@@ -60,10 +59,7 @@ final class TCPSocket: Sendable {
     }
 
     private func setOption(_ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {
-        var value = value
-        guard setsockopt(number, level, option, &value, socklen_t(MemoryLayout<Int32>.size)) == 0 else {
-            throw Errno(errno, "set socket option \(option)")
-        }
+        try TCPTuning.set(number, level, option, to: value)
     }
 }
 
@@ -92,18 +88,9 @@ extension TCPSocket {
     }
 
     /// Before a connection is made or accepted.
-    func limitSegments() throws(Errno) { try setOption(Int32(IPPROTO_TCP), TCP_MAXSEG, to: Self.internetSegmentMax) }
+    func limitSegments() throws(Errno) { try TCPTuning.limitSegments(of: number) }
 
-    /// Whether the other side is further away than a LAN, where the system's congestion control does as well.
-    var isDistant: Bool {
-        // `tcpi_min_rtt` is the last of these words, in microseconds.
-        var info = [UInt32](repeating: 0, count: 38)
-        var size = socklen_t(info.count * MemoryLayout<UInt32>.size)
-        return getsockopt(number, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0 && info[37] >= 3000
-    }
-
-    /// Asks for BBR, which does not take every lost packet for congestion. `quloud doctor` says if the kernel lacks it.
-    func prepareForLoss() { setsockopt(number, Int32(IPPROTO_TCP), TCP_CONGESTION, "bbr", 3) }
+    func keepLittleUnsent() { try? setOption(Int32(IPPROTO_TCP), TCP_NOTSENT_LOWAT, to: Self.unsentBytesMax / 4) }
 
     /// What has arrived, which stays there to be read; nil at the end of the stream.
     func peek(atMost count: Int) throws(Errno) -> [UInt8]? {
@@ -130,6 +117,7 @@ extension TCPSocket {
         defer { withExtendedLifetime(self) {} }
         let sent = Glibc.send(number, bytes, count, Int32(MSG_NOSIGNAL))
         guard sent >= 0 || errno == EAGAIN || errno == EINTR else { throw Errno(errno, "send") }
+        state.withLock { $0.written += max(sent, 0) }
         return max(sent, 0)
     }
 
@@ -148,10 +136,7 @@ extension TCPSocket {
         let tcp = Int32(IPPROTO_TCP)
         try setOption(tcp, TCP_NODELAY, to: 1)
         try setOption(tcp, TCP_NOTSENT_LOWAT, to: Self.unsentBytesMax)
-        // Probes keep a router's mapping of an idle link alive, which some forget after 30 s, and find a peer that has gone.
-        try setOption(SOL_SOCKET, SO_KEEPALIVE, to: 1)
-        try setOption(tcp, TCP_KEEPIDLE, to: 20)
-        try setOption(tcp, TCP_KEEPINTVL, to: 2)
+        try TCPTuning.keepAlive(number)
         try setOption(tcp, TCP_USER_TIMEOUT, to: Int32(clamping: settings.acknowledgementTimeout.wholeMilliseconds))
     }
 }

@@ -7,6 +7,7 @@ final class TLSContext: @unchecked Sendable {
     // SAFETY: not changed after init, and OpenSSL lets any thread make sessions from such a context.
     let pointer: UnsafeMutablePointer<quloud_tls_context>
     let settings: TLSSettings
+    let strands = StrandRegistry()
 
     init(identity: Ed25519.KeyPair, settings: TLSSettings) throws(Failure) {
         let made: UnsafeMutablePointer<quloud_tls_context>? = identity.exportedSeed().withUnsafeBytes { seed in

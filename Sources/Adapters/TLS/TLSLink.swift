@@ -5,20 +5,19 @@ import QuloudSystem
 final class TLSLink: Link {
     let peer: NodeID
     let remote: Endpoint
-    private let socket: TCPSocket
-    private let control: LinkControl
+    let control: LinkControl
 
     /// Takes over a stream that has finished its handshake.
-    init(_ stream: TLSStream, peer: NodeID) throws(LinkError) {
-        if stream.socket.isDistant { stream.socket.prepareForLoss() }
+    init(_ stream: TLSStream, peer: NodeID, isPunched: Bool = false) throws(LinkError) {
+        // Where the first packets have crossed, the kernel has measured only a part of the round trip.
+        TCPTuning.prepareForLoss(stream.socket.number, isDistant: isPunched)
         let control = try LinkError.catching(with: stream.remote) { () throws(Errno) -> LinkControl in
-            let control = LinkControl(poller: try Poller(), remote: stream.remote)
-            try SystemThread.start { LinkPump(stream, control).run() }
+            let control = LinkControl(poller: try Poller(), socket: stream.socket, remote: stream.remote)
+            try SystemThread.start { LinkPump(stream, to: peer, isPunched: isPunched, control).run() }
             return control
         }
         self.peer = peer
         remote = stream.remote
-        socket = stream.socket
         self.control = control
     }
 
@@ -27,7 +26,7 @@ final class TLSLink: Link {
         control.release()
     }
 
-    var progress: UInt64 { socket.progress }
+    var progress: UInt64 { control.progress }
 
     func start(
         receive: @escaping @Sendable (LinkFrame, _ took: Duration) -> Void,

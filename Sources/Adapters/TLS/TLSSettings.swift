@@ -13,6 +13,8 @@ struct TLSSettings: Sendable {
     var lookupTimeout: Duration = .seconds(10)
     /// How long sent bytes may wait for the peer's machine before the kernel ends the link.
     var acknowledgementTimeout: Duration = .seconds(30)
+    /// How long a link's further connections stay without a stripe.
+    var strandIdleTimeout: Duration = .seconds(30)
     /// How long an incoming connection may stay unverified.
     var handshakeTimeout: Duration = .seconds(10)
     /// What a peer may send before it is verified. A node sends less than 1 KiB.

@@ -14,17 +14,19 @@ final class TLSStream: @unchecked Sendable {
 
     let socket: TCPSocket
     let remote: Endpoint
-    private let role: Role
-    private let context: TLSContext
+    let role: Role
+    let context: TLSContext
     private let session: UnsafeMutablePointer<quloud_tls>
     /// Dropped after the handshake, so that a link does not keep alive what the closure holds.
     private var admits: (@Sendable (NodeID) -> Bool)?
     /// The key in the peer's certificate. Only a finished handshake proves that the peer holds it.
     private var shown: NodeID?
+    private var isVerified: Bool { admits == nil }
     private var handshakeBytes = 0
     private var recordsUnderKey = 0
     /// On a broker's port, it may come before the handshake. nil once that is known to be over.
     private var greeting: BrokerGreeting?
+    private var peeked: [UInt8]?
 
     init(
         _ socket: TCPSocket, remote: Endpoint, as role: Role, context: TLSContext,
@@ -44,7 +46,7 @@ final class TLSStream: @unchecked Sendable {
 
     deinit { withExtendedLifetime(context) { quloud_tls_free(session) } }
 
-    var hasInput: Bool { quloud_tls_input_count(session) > 0 }
+    var hasInput: Bool { peeked != nil || quloud_tls_input_count(session) > 0 }
     var hasOutput: Bool { quloud_tls_output_count(session) > 0 }
 
     // MARK: Handshake
@@ -52,6 +54,7 @@ final class TLSStream: @unchecked Sendable {
     /// Returns the verified peer, or nil if the handshake has to wait for the socket. Data that came right behind the
     /// handshake stays in the input.
     func advanceHandshake() throws(LinkError) -> NodeID? {
+        guard !isVerified else { return shown }
         while true {
             let status = stepHandshake()
             guard status == QULOUD_TLS_DONE || status == QULOUD_TLS_WANTS_INPUT else {
@@ -135,9 +138,21 @@ final class TLSStream: @unchecked Sendable {
         return count
     }
 
+    /// The next record, which stays there to be read; nil if it has to wait for the socket.
+    func peekRecord() throws(LinkError) -> [UInt8]? {
+        var record = [UInt8](repeating: 0, count: Self.recordBytesMax)
+        _ = try fill(atMost: record.count)
+        peeked = try decrypt(into: &record).map { Array(record[..<$0]) }
+        return peeked
+    }
+
     /// Decrypts the next record and returns its size, or nil if the input ends before the record does.
     /// - Parameter record: has `recordBytesMax` bytes.
     func decrypt(into record: inout [UInt8]) throws(LinkError) -> Int? {
+        if let bytes = peeked.take() {
+            record.replaceSubrange(..<bytes.count, with: bytes)
+            return bytes.count
+        }
         var count = 0
         let room = record.count
         let status = quloud_tls_read(session, &record, room, &count)

@@ -88,15 +88,7 @@ final class BrokerSocket: Sendable {
         set(Int32(IPPROTO_TCP), TCP_KEEPCNT, to: 90)
     }
 
-    /// Beyond the LAN, asks for BBR, which does not take every lost packet for congestion.
-    func prepareForLoss() {
-        var info = tcp_info()
-        var length = socklen_t(MemoryLayout<tcp_info>.size)
-        guard getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_INFO, &info, &length) == 0, info.tcpi_rtt >= 10_000 else {
-            return
-        }
-        setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_CONGESTION, "bbr", 3)
-    }
+    func prepareForLoss() { TCPTuning.prepareForLoss(descriptor) }
 
     /// Runs `ping`, which blocks until the PONG or a failure.
     func pinging(_ ping: () -> NATSError?) -> NATSError? {

@@ -14,7 +14,7 @@ extension AcceptChunks {
                 group.addTask { (candidate, await fetch(candidate, into: writer, at: now)) }
                 if rest.isEmpty { lastFetchBegan() }
             }
-            for _ in 0..<4 { fetchNext() }
+            for _ in 0..<pace.fetchesAtOnce { fetchNext() }
             while let (candidate, fetched) = await group.next() {
                 switch fetched {
                 case .written(let holding, let receipt):

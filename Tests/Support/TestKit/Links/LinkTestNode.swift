@@ -70,6 +70,7 @@ extension LinkFrame {
         // A prime period, so that a fragment in the wrong place shows.
         var body: [UInt8] = (0..<251).map { UInt8(truncatingIfNeeded: $0 + Int(id)) }
         while body.count < size { body = body + body }
-        return LinkFrame(kind: UInt8(truncatingIfNeeded: id), id: id, body: Array(body[..<size]))
+        // The high bit avoids the kind that the carrier keeps for itself.
+        return LinkFrame(kind: UInt8(truncatingIfNeeded: id) | 0x80, id: id, body: Array(body[..<size]))
     }
 }
