@@ -121,6 +121,23 @@ private final class Circle {
         #expect(try await circle.state(of: damaged.chunk, at: 0)?.counts == true, "the delegate's word is no evidence")
     }
 
+    @Test func aRestoreFindsARestoredCopyWithoutWaitingForTheLostHolders() async throws {
+        let circle = try await Circle()
+        for holding in try await circle.holdings(at: 0) { circle.holders[0].blobs.failToRead(holding.key) }
+        try await circle.pass(.zero, hours, hours)
+        let id = try #require(try await circle.holdings(at: 2).first).chunk
+        let chunk = try #require(try await circle.owner.context.catalog.chunks([id])[id])
+        let lost: [NodeID?] = circle.holders.prefix(2).map(\.context.keys.id)
+        let asked = Gathered<NodeID?>()
+        circle.fabric.intercept { crossing in
+            guard lost.contains(crossing.node) else { return .pass }
+            if crossing.kind == .question(.retrieve) { asked.add(crossing.node) }
+            return .drop
+        }
+        _ = try await ChunkFetcher(circle.owner.context).fromHolders(chunk.handle)
+        #expect(asked.all.count == 2)
+    }
+
     @Test(arguments: [(true, true), (true, false), (false, true)])
     func piecesAreRebuiltOnlyIfTheOwnerChoosesIt(rebuilds: Bool, keepsSource: Bool) async throws {
         let circle = try await Circle(bytes: 250_000, rebuilds: rebuilds, keepsSource: keepsSource)

@@ -125,6 +125,18 @@ package struct ChunkFetcher: Sendable {
         let partial = context.partialBroadcasts
         let order = bestFirst(try await peerReplicas(of: chunk.id))
         for round in 0..<(effort == .known ? 1 : 2) {
+            // A delegate may have replaced the silent holders, so others are looked for before those are waited for.
+            if round > 0, order.contains(where: { $0.state.counts && context.silence.isSilent($0.node) }) {
+                let known = Set(order.map(\.node))
+                let found = try? await located(
+                    chunk, known: known, answers: context.attendance.answering,
+                    within: Locator(context).patience(for: 1))
+                for (node, patience) in found ?? [] where !known.contains(node) {
+                    if case .success(let value) = try await ask(node, for: chunk, patience, &search, body) {
+                        return value
+                    }
+                }
+            }
             for replica in order {
                 guard let patience = patience(with: replica, isAgain: round > 0) else { continue }
                 switch try await ask(replica.node, for: chunk, patience, &search, body) {
