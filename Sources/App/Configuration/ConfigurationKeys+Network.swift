@@ -119,8 +119,8 @@ extension ConfigurationKey {
         .flag(
             "links", "lan_discovery", \.links.findsOnLAN,
             """
-            Whether the daemon announces itself and looks for members on the local network, by mDNS. Requires \
-            avahi-daemon.
+            Whether the daemon announces itself and looks for members on the local network, by mDNS if \
+            avahi-daemon runs, and whether a member that has lost its broker host looks for it by broadcast.
             """
         ),
     ]

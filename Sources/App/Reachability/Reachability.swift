@@ -70,6 +70,9 @@ package final class Reachability: Sendable {
             group.addTask { await self.watchInterfaces() }
             if settings.mapsPorts { group.addTask { await self.mapPorts() } }
             if settings.findsOnLAN { group.addTask { await self.discover(members: members, found: found) } }
+            if settings.findsOnLAN, let port = settings.brokerPort {
+                group.addTask { await self.answerCalls(on: port) }
+            }
         }
     }
 

@@ -41,6 +41,7 @@ package struct ReachabilityFacts: Sendable {
     }
 
     var mapsPorts: Bool { links.mapsPorts && !isOnLoopback }
+    var brokerPort: UInt16? { broker?.port }
     var findsOnLAN: Bool { links.enabled && links.findsOnLAN && !isOnLoopback }
 
     /// The port to announce on the LAN; nil if the node does not listen there.

@@ -3,7 +3,7 @@ import QuloudSystem
 
 /// Finds ports that a server can listen on.
 package enum ListeningPort {
-    static func free(on host: String, besides taken: UInt16) throws(BrokerError) -> UInt16 {
+    package static func free(on host: String, besides taken: UInt16) throws(BrokerError) -> UInt16 {
         for _ in 0..<100 {
             let port = UInt16.random(in: 20_000..<32_000)
             if port != taken, isFree(port, on: host) { return port }

@@ -8,6 +8,8 @@ import Synchronization
 package final class BrokerRoutes: Sendable, Equatable {
     private let preferred: @Sendable () -> String?
     private let alternatives: @Sendable () -> [String]
+    private let search: @Sendable () -> [String]
+    private let avoidsPreferred = Atomic(false)
 
     /// As in RFC 8305. Where the configured address works, no other is dialled.
     private static var headStart: DispatchTimeInterval { .milliseconds(250) }
@@ -17,14 +19,23 @@ package final class BrokerRoutes: Sendable, Equatable {
         .badSettings, .unknownHost, .connectionRefused, .unreachable, .notNATS, .tlsFailed, .tlsNotOffered,
     ]
 
-    /// Both closures are called at every connect.
+    /// The first two closures are called at every connect.
     /// - Parameters:
     ///   - alternatives: returns the URLs to try after the configured ones.
     ///   - preferred: returns the URL of a server on this machine, which is tried first.
+    ///   - search: may block, and returns more URLs when all others have failed.
     package init(
-        alternatives: @escaping @Sendable () -> [String], preferred: @escaping @Sendable () -> String? = { nil }
+        alternatives: @escaping @Sendable () -> [String], preferred: @escaping @Sendable () -> String? = { nil },
+        search: @escaping @Sendable () -> [String] = { [] }
     ) {
-        (self.alternatives, self.preferred) = (alternatives, preferred)
+        self.alternatives = alternatives
+        self.preferred = preferred
+        self.search = search
+    }
+
+    /// Moves the connections off the server on this machine, or back to it.
+    package func avoidPreferred(_ avoids: Bool) {
+        if avoidsPreferred.exchange(avoids, ordering: .relaxed) != avoids { reconnect() }
     }
 
     /// Makes the connections with these routes choose their address again.
@@ -44,7 +55,9 @@ package final class BrokerRoutes: Sendable, Equatable {
     func connect(
         _ settings: NATSSettings, attempt: (NATSSettings, NATSServerInfo) throws(NATSError) -> Void
     ) throws(NATSError) {
-        let urls = urls(after: [preferred()].compactMap(\.self) + settings.urls)
+        let own = avoidsPreferred.load(ordering: .relaxed) ? nil : preferred()
+        var urls = urls(after: [own].compactMap(\.self) + settings.urls)
+        var hasSearched = false
         let probes = Probes(timeout: settings.connectTimeout)
         var untried = urls[...]
         var refused: [String] = []
@@ -68,6 +81,11 @@ package final class BrokerRoutes: Sendable, Equatable {
                 failures[probe.url] = error
                 if error.kind == .connectionRefused { refused.append(probe.url) }
             }
+            guard failures.count == urls.count, !hasSearched else { continue }
+            hasSearched = true
+            let found = search().filter { failures[$0] == nil }
+            urls += found
+            untried += found
         }
         throw Self.explain(failures, of: self.urls(after: settings.urls))
     }

@@ -14,7 +14,7 @@ extension NATSProvider {
             switch configuration.fabric.broker {
             case .urls(let urls):
                 var settings = try settings(urls, configuration.fabric)
-                settings.routes = routes(configuration.fabric, directory: directory)
+                settings.routes = routes(configuration, directory: directory)
                 if let keys = try? directory.nodeKeys() {
                     settings.inbox = FabricPermissions.inbox(of: keys.id)
                 }

@@ -5,6 +5,7 @@ import QuloudFiles
 import QuloudLinks
 import QuloudMembership
 import QuloudNATS
+import QuloudReachability
 import QuloudRuntime
 
 /// A role's side of the fabric, connected.
@@ -61,7 +62,7 @@ struct NATSProvider: Sendable {
         switch configuration.fabric.broker {
         case .urls(let urls):
             var settings = try settings(urls, configuration.fabric)
-            settings.routes = routes(configuration.fabric, directory: directory)
+            settings.routes = routes(configuration, directory: directory)
             settings.inbox = FabricPermissions.inbox(of: node)
             return NATSProvider(
                 settings: settings, identity: identity, fabric: fabric, broker: nil, hub: nil,
@@ -106,14 +107,24 @@ struct NATSProvider: Sendable {
     }
 
     /// The addresses in the node's newest roster; nil unless it joined by invitation.
-    static func routes(_ fabric: Configuration.Fabric, directory: DataDirectory) -> BrokerRoutes? {
+    static func routes(_ configuration: Configuration, directory: DataDirectory) -> BrokerRoutes? {
         let file = directory.state.roster
-        guard fabric.tlsName == FabricKeys.brokerName, file.exists else { return nil }
+        guard configuration.fabric.tlsName == FabricKeys.brokerName, file.exists else { return nil }
         return BrokerRoutes {
             ((try? file.read())?.roster?.addresses ?? []).map { "tls://\($0)" }
         } preferred: {
             (try? directory.state.currentOffer())?.ownURL
+        } search: {
+            searchLAN(configuration, directory: directory)
         }
+    }
+
+    /// The URLs at which the broker host may be now. Blocks for a moment.
+    static func searchLAN(_ configuration: Configuration, directory: DataDirectory) -> [String] {
+        guard configuration.links.enabled, configuration.links.findsOnLAN, !configuration.isBrokerOnLoopback,
+            let roster = (try? directory.state.roster.read())?.roster
+        else { return [] }
+        return Reachability.callHost(of: roster).map { "tls://\($0)" }
     }
 
     /// All URLs at which the broker may be, the configured ones first.

@@ -242,17 +242,17 @@ struct Doctor: Sendable {
         return [
             Finding(
                 .note, "network",
-                "the kernel does not offer BBR, so transfers are very slow on a line that loses packets",
+                "the kernel does not offer BBR, so transfers are slower on a line that loses packets",
                 hint: "run `modprobe tcp_bbr` as root, outside any container, then restart the node")
         ]
     }
 
     /// Whether it agrees with others' clocks, the owner knows.
     private var clock: [Finding] {
-        guard SystemTime().now < Timestamp(seconds: 1_735_689_600) else { return [] }
+        guard SystemTime().now < FabricKeys.earliest else { return [] }
         return [
             Finding(
-                .attention, "clock", "the clock is set to a date before 2025",
+                .attention, "clock", "the clock is set to a date before 2026",
                 hint: "set the clock, for example with `timedatectl set-ntp true`")
         ]
     }

@@ -15,6 +15,14 @@ extension HubStatus {
 
     private var cluster: Finding? {
         guard isCluster, let isWorking, !isWhole else { return nil }
+        if let apart = hosts.first(where: \.lacksRoute), let problem = apart.problem, isWorking {
+            return Finding(
+                .attention, .clusterDegraded,
+                SafeText.line("the broker would stop without \(hosts[0].name): \(apart.name) has \(problem)"),
+                hint:
+                    "let the co-hosts reach each other's route port, which is \(CoHostAddress.usualRoutePort) by default"
+            )
+        }
         let causes = hosts.filter { $0.state == .offline || isWorking && $0.state != .online }.map { host in
             SafeText.line("\(host.name) is \(host.state.rawValue)" + (host.problem.map { " (\($0))" } ?? ""))
         }

@@ -9,7 +9,9 @@ import QuloudRuntime
 package actor CoHostService {
     private(set) var record: OfferRecord?
     /// Why the server does not run.
-    private(set) var problem: String?
+    private var failure: String?
+    /// The co-hosts to which the running server has no route.
+    private var unrouted: [NodeID] = []
     private(set) var version: String?
     private let machine: any CoHostMachine
     private let context: MembershipContext
@@ -23,6 +25,8 @@ package actor CoHostService {
     /// The broker host has removed this member.
     private var isRefused = false
 
+    /// How `problem` begins while routes are missing.
+    static let noRoute = "no route to "
     private static let pause: Duration = .seconds(3)
     private static let renewAfter: Duration = .seconds(30 * 86_400)
 
@@ -32,6 +36,12 @@ package actor CoHostService {
         self.context = context
         record = try context.state.currentOffer()
         await serve()
+    }
+
+    var problem: String? {
+        guard failure == nil, !unrouted.isEmpty else { return failure }
+        return Self.noRoute
+            + unrouted.map { context.friends.name(of: $0) ?? $0.short }.joined(separator: ", ")
     }
 
     package var isServing: Bool { get async { await machine.isServing } }
@@ -44,6 +54,7 @@ package actor CoHostService {
         await withTaskGroup(of: Void.self) { [context] group in
             // Apart from the offers, which can wait for long on a silent host.
             group.addTask { while await context.pause(.seconds(1)) { await self.serve() } }
+            group.addTask { await self.watchRoutes() }
             group.addTask { for await _ in plans { await updateRoster() } }
             repeat { await repeatOffer() } while await context.pause(Self.pause)
         }
@@ -129,7 +140,9 @@ package actor CoHostService {
         let replyKey = try SealedBox.KeyPair(seed: SecretBytes(random: 32))
         var offer = HostOffer(address, replyKey: replyKey.publicKey)
         (offer.version, offer.problem, offer.plan) = (version ?? "", problem ?? "", Hex.decode(old.plan) ?? [])
-        if old.credentials != nil, context.time.now.since(Timestamp(milliseconds: old.equippedAt)) < Self.renewAfter {
+        // A negative age comes from a clock that was ahead.
+        let age = context.time.now.since(Timestamp(milliseconds: old.equippedAt))
+        if old.credentials != nil, (.zero..<Self.renewAfter).contains(age) {
             offer.equipped = old.verifiedPlan?.generation ?? Bytes32()
         }
         return Draft(record: new, fabricKey: fabricKey, replyKey: replyKey, message: offer.encoded)
@@ -159,13 +172,31 @@ package actor CoHostService {
         return (found ?? own.first)?.description ?? current
     }
 
+    /// Without a route to another co-host, this node reaches that one only through the broker host's server.
+    private func watchRoutes() async {
+        var misses: [NodeID: Int] = [:]
+        while await context.pause(Self.pause) {
+            let others = record?.verifiedPlan?.coHosts.map(\.node).filter { $0 != context.keys.id } ?? []
+            let missing = await machine.unrouted(among: others)
+            for other in others { misses[other] = missing.contains(other) ? misses[other, default: 0] + 1 : nil }
+            // The routes of a server that has just started come one after the other.
+            let lasting = missing.filter { misses[$0, default: 0] >= 3 }
+            guard lasting != unrouted, !Task.isCancelled else { continue }
+            unrouted = lasting
+            await machine.avoidOwnServer(!lasting.isEmpty)
+            if !lasting.isEmpty, let problem {
+                context.logger.tell(.clusterChanged, "using the broker host's server: \(problem)")
+            }
+        }
+    }
+
     private func serve() async {
         guard (try? await serving.enter(1)) != nil else { return }
         defer { serving.leave(1) }
         do {
             // A start cannot be cancelled halfway.
             let hasStarted = try await Task { try await follow(isRefused ? nil : record) }.value
-            if hasStarted || record == nil { problem = nil }
+            if hasStarted || record == nil { failure = nil }
         } catch { report(error) }
     }
 
@@ -192,8 +223,8 @@ package actor CoHostService {
 
     private func report(_ error: any Error) {
         let text = Failure(explaining: error).message
-        guard !Task.isCancelled, text != problem else { return }
-        problem = text
+        guard !Task.isCancelled, text != failure else { return }
+        failure = text
         context.logger.tell(.clusterFailed, "cannot serve as a co-host of the broker", because: error)
     }
 }

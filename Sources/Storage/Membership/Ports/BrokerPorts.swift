@@ -69,6 +69,11 @@ package protocol CoHostMachine: Sendable {
     /// - Parameter isForGood: also deletes its store and its keys.
     func stop(isForGood: Bool) async
 
+    /// The co-hosts that answer through the broker host's server, but not through this node's.
+    func unrouted(among others: [NodeID]) async -> [NodeID]
+    /// Has the node's roles use the broker host's server instead of their own.
+    func avoidOwnServer(_ avoids: Bool) async
+
     /// Returns this node's address as the host's server sees it.
     func connect() async throws -> String?
     func askHost(_ message: [UInt8]) async throws -> [UInt8]

@@ -88,7 +88,11 @@ package struct Hosting: Sendable {
             }
         }
         for index in status.hosts.indices where status.hosts[index].state == .online {
-            status.hosts[index].problem = nil
+            if status.hosts[index].lacksRoute {
+                status.hosts[index].state = .behind
+            } else {
+                status.hosts[index].problem = nil
+            }
         }
         status.successors = successors.compactMap { peer, addresses in
             friends.name(of: peer).map { HubStatus.Successor(name: $0, addresses: addresses) }

@@ -45,11 +45,13 @@ extension FabricKeys {
         let routeAuthority = KDF.derive(from: hosting, purpose: "route-authority", context: plan.generation.bytes)
         // nats-server may expect one route's name of another, so each certificate has them all.
         let names = plan.coHosts.map(\.address.host).map { (IPAddress(literal: $0) == nil ? "DNS:" : "IP:") + $0 }
+        // It must stay valid if this machine has started with a wrong clock, and corrects it.
+        let age = max(.zero, now.since(Self.earliest))
         return HostCredentials(
             broker: .init(
                 authority: try authorityCertificate(),
                 certificate: try brokerCertificate(
-                    from: now.advanced(by: .seconds(-86_400)), for: .seconds(730 * 86_400), seed: server),
+                    from: Self.earliest, for: age + .seconds(730 * 86_400), seed: server),
                 key: try Certificates.key(seed: server)),
             route: .init(
                 authority: try Certificates.authority(
