@@ -248,7 +248,7 @@ let package = Package(
             dependencies: [
                 "QuloudConfiguration", "QuloudControl", "QuloudCore", "QuloudCrypto", "QuloudDaemon", "QuloudDiscovery",
                 "QuloudEventLogs", "QuloudJobs", "QuloudLinks", "QuloudNATS", "QuloudOwner", "QuloudRooms", "QuloudS3",
-                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudZstd",
+                "QuloudSearch", "QuloudServices", "QuloudSharing", "QuloudSystem", "QuloudTLS", "QuloudZstd",
             ], path: "Tests/Support/ForeignBytes"),
         .executableTarget(
             name: "quloud-bench",

@@ -33,6 +33,7 @@ import mounts
 import outages
 import own_buckets
 import own_stores
+import poor_paths
 import programs
 import questions
 import restore_helper
@@ -53,7 +54,7 @@ from story import PATIENCE, Skipped, transcript
 # The longest come first, so that the others run while those wait.
 STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
-    **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES,
+    **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
@@ -62,6 +63,7 @@ STORIES = {
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
+    "previous-links": versions.previous_links,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }
 # One story for each feature.

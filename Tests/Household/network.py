@@ -183,6 +183,11 @@ class Home:
                           f"ip address delete {old}/24 dev wan; ip address add {self.public}/24 dev wan")
         transcript(f"household {self.number} moves from {old} to {self.public}")
 
+    def change_subnet(self, inside):
+        """As with a new router. Each machine then has to `renumber`."""
+        self.inside = inside
+        self.router.shell(f"ip address flush dev lan; ip address add {self.address(1)}/24 dev lan")
+
     # Kinds of router
 
     def translate(self, how):

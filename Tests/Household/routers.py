@@ -12,6 +12,13 @@ from story import eventually, expect
 from versions import found_on
 
 YEAR = 365 * 86_400
+# Each router loses what comes from the line, where packets are no longer joined.
+LOSS = "iifname wan numgen random mod 100 lt 1"
+
+
+def route(machine, control):
+    """Sets the congestion control of new connections. With "lock", a program cannot choose another."""
+    machine.namespaces.shell(f"ip route replace default via {machine.home.address(1)} congctl {control}")
 
 
 def restart(machine):

@@ -1,4 +1,4 @@
-"""Debian's database servers and a mail server, on a machine's loopback."""
+"""Debian's database servers and a mail server, on a machine's loopback, and a TLS proxy."""
 
 import os
 import subprocess
@@ -31,6 +31,22 @@ Controller(Inbox(), port=2525, auth_require_tls=False, **common).start()
 open("/tmp/inbox", "a").close()
 threading.Event().wait()
 """
+TLS_PROXY = """
+import asyncio, contextlib, ssl, sys
+async def copy(reader, writer):
+    with contextlib.closing(writer), contextlib.suppress(OSError):
+        while part := await reader.read(65536):
+            writer.write(part)
+            await writer.drain()
+async def serve(reader, writer):
+    inner = await asyncio.open_connection("127.0.0.1", int(sys.argv[1]))
+    await asyncio.gather(copy(reader, inner[1]), copy(inner[0], writer))
+async def main():
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    context.load_cert_chain("/tmp/proxy.pem", "/tmp/proxy.key")
+    await (await asyncio.start_server(serve, port=443, ssl=context)).serve_forever()
+asyncio.run(main())
+"""
 
 
 def background(machine, script):
@@ -53,6 +69,16 @@ def start_mail(machine):
     background(machine, "exec /usr/bin/python3 -B /tmp/mail.py")
     eventually("the mail server listens", machine.path("/tmp/inbox").exists)
     return machine.path("/tmp/inbox")
+
+
+def start_tls_proxy(machine, name, port):
+    """From port 443 to this port on loopback. Returns the certificate."""
+    machine.namespaces.shell(f"openssl req -config /dev/null -x509 -newkey rsa:2048 -nodes -subj /CN={name} -days 2"
+                             f" -addext subjectAltName=DNS:{name} -keyout /tmp/proxy.key -out /tmp/proxy.pem")
+    machine.write("/tmp/proxy.py", TLS_PROXY)
+    background(machine, f"exec /usr/bin/python3 -B /tmp/proxy.py {port}")
+    eventually("the proxy listens", lambda: ":443 " in machine.namespaces.shell("ss --tcp --listening --numeric"))
+    return machine.path("/tmp/proxy.pem").read_text()
 
 
 class Postgres:

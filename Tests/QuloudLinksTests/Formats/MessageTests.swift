@@ -5,17 +5,19 @@ import QuloudLinks
 import QuloudTestKit
 import Testing
 
-/// The vectors in `links.txt` were computed without this code, so a failure is no reason to write them again.
+/// The vectors were computed without this code, so a failure is no reason to write them again.
 @Suite struct MessageTests {
     private let keys: NodeKeys
     private let hello: LinkHello
+    private let offer: PunchOffer
     private let vectors: [String: String]
 
     init() throws {
         keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](32..<64)))
         hello = LinkHello(incarnation: 0x0102_0304_0506_0708, serves: true, addresses: try Fixture.addresses())
-        let file = Checkout.path("Tests/QuloudCoreTests/Vectors/links.txt")
-        let text = try String(contentsOfFile: file, encoding: .utf8)
+        offer = PunchOffer(try ["2001:db8::1", "192.0.2.7"].map { try endpoint($0, port: 40000) })
+        let files = ["links", "link-connections"].map { Checkout.path("Tests/QuloudCoreTests/Vectors/\($0).txt") }
+        let text = try files.map { try String(contentsOfFile: $0, encoding: .utf8) }.joined()
         var vectors: [String: String] = [:]
         for line in text.split(separator: "\n") where line.first != "#" {
             let words = line.split(separator: " ")
@@ -36,6 +38,7 @@ import Testing
             ("hello", .hello(hello)), ("ping", .ping), ("pong", .pong), ("cancel", .cancel), ("get", .get(request)),
             ("directions_unknown", .directions(.unknown)), ("directions_relay", .directions(.relay)),
             ("directions_holders", .directions(.holders([.numbered(1), .numbered(2)]))),
+            ("introduce", .introduce(.numbered(1), offer)), ("introduced", .introduced(.numbered(1), offer)),
         ]
     }
 
@@ -91,6 +94,17 @@ import Testing
         let response = LinkResponse(node: keys.id, addresses: hello.addresses)
         #expect(response.signed(by: keys.identity, request: SHA256.hash(asked)) == told)
         #expect(try LinkResponse.verified(told, from: keys.id, request: SHA256.hash(asked)) == response)
+    }
+
+    @Test func aPunchMatchesItsVectors() throws {
+        let request = PunchRequest(context: try LinkRequest.parse(vector("link_request")).context, offer: offer)
+        let (asked, told) = (try vector("punch_request"), try vector("punch_response"))
+        #expect(request.encoded == asked)
+        #expect(try PunchRequest.parse(asked) == request)
+
+        let chosen = PunchOffer([offer.endpoints[0]])
+        #expect(PunchResponse.signed(chosen, by: keys.identity, request: SHA256.hash(asked)) == told)
+        #expect(try PunchResponse.verified(told, from: keys.id, request: SHA256.hash(asked)) == chosen)
     }
 
     @Test func aResponseIsBoundToItsNodeRequestAndBytes() throws {

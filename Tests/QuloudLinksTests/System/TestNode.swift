@@ -27,6 +27,7 @@ final class TestNode: Sendable {
     /// The requests that reached the holder, and that it did not answer.
     let ignored = Gathered<QuestionKind>()
     let linkedSide = Latest<LinkedHolderFabric?>(nil)
+    let puncher = Latest<RecordingPuncher?>(nil)
     private let index = InMemoryChunkIndex()
     private let tasks = Gathered<Task<Void, Never>>()
 
@@ -39,6 +40,7 @@ final class TestNode: Sendable {
         var settings = LinkSettings()
         settings.serves = { [serves = kind == .holder] in serves }
         settings.network = { own }
+        settings.puncher = { [puncher] in puncher.value }
         let (up, down) = (Latest(false), Latest(false))
 
         self.kind = kind

@@ -2,12 +2,13 @@ import QuloudCore
 import QuloudCrypto
 import QuloudDiscovery
 import QuloudLinks
+import QuloudTLS
 
 extension ForeignParser {
     /// What arrives on a direct link, and the addresses that lead to one.
     static let links: [ForeignParser] = [
         linkFrames, linkFragments, linkMessage, linkRequest, linkResponse, addressBook, ipLiteral, lanRecord,
-        rosterAddresses, punchRequest, punchResponse,
+        rosterAddresses, punchRequest, punchResponse, punchAnswer, carrierMessage,
     ]
 
     private static let linkHello: LinkHello = {
@@ -121,6 +122,25 @@ extension ForeignParser {
         let message = SignedAnswer.signed(bytes, domain: PunchResponse.domain, request: hash, by: node.identity)
         let offer = try PunchResponse.verified(message, from: node.id, request: hash)
         return .canonical(PunchResponse.signed(offer, by: node.identity, request: hash), message)
+    }
+
+    /// The answer to an introduction.
+    private static let punchAnswer = ForeignParser("punch-offer") {
+        [punchOffer.encoded, PunchOffer([]).encoded]
+    } parse: { bytes in
+        .canonical(try PunchOffer(encoded: bytes).encoded, bytes)
+    }
+
+    private static let carrierMessage = ForeignParser("carrier-message") {
+        let token = ForeignKeys.requestHash
+        let messages: [CarrierMessage] = [
+            .mark(1), .echo(mark: 1, arrival: 2), .widen(token: token, ports: [40000, 40001]),
+            .agree(token: token, ports: [0]), .join(token: token), .stripe(5, [1, 2, 3]), .leave,
+        ]
+        return messages.map(\.frame.body)
+    } parse: { bytes in
+        guard let message = try CarrierMessage.parse(bytes) else { return .refused }
+        return .canonical(message.frame.body, bytes)
     }
 
     private static let addressBook = ForeignParser("address-book") {

@@ -4,6 +4,7 @@ import argparse
 import dataclasses
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import tables
@@ -48,27 +49,35 @@ def rows(size: int) -> list[Row]:
 
 
 def long_rows(milliseconds: int) -> list[Row]:
-    times = [Row(f"{work}-{milliseconds}{suffix}", f"{work} at 100 Mbit/s, {milliseconds} ms{loss}: time relative to iperf3",
-                 "", at_most, 1)
-             for suffix, loss, at_most in (("", "", 1.25), ("-loss", ", 1 % loss", 2)) for work in ("backup", "restore")]
-    delays = [Row(f"{name}-{milliseconds}", f"delay that a backup adds at 10 Mbit/s, {milliseconds} ms{note}", "ms", 100, 50)
-              for name, note in (("ping", ""), ("ping-cubic", ", BBR refused"))]
-    host = Row(f"host-{milliseconds}", f"bytes on the host's line per byte, one open port, {milliseconds} ms", "", 0.05, 0.01)
-    return [host, *times, *delays]
+    found = [Row(f"host-clean-{milliseconds}", f"bytes on the host's line per byte, one open port, {milliseconds} ms", "", 0.05, 0.01)]
+    for control, note in ("", ""), ("-cubic", ", BBR refused"):
+        found += [Row(f"{work}-{part}{control}-{milliseconds}",
+                      f"{work} at 100 Mbit/s, {milliseconds} ms{loss}{note}: time relative to iperf3", "", at_most, 1)
+                  for part, loss, at_most in (("clean", "", 1.25), ("loss", ", 1 % loss", 2)) for work in ("backup", "restore")]
+        found.append(Row(f"delay-ping{control}-{milliseconds}",
+                         f"delay that a backup adds at 10 Mbit/s, {milliseconds} ms{note}", "ms", 100, 50))
+    return found
 
 
 def run_round(program: str, options: argparse.Namespace, size: int, idle_minutes: int) -> Figures:
+    def run_parts(parts: list[str]) -> list[Figures]:
+        return [run_script("measure_long_lines.py", program, options, [milliseconds, size * 8, *parts])
+                for milliseconds in ROUND_TRIPS]
+
     figures = run_script("measure_lines.py", program, options, [options.households, size, idle_minutes * 60])
-    for milliseconds in ROUND_TRIPS:
-        figures |= run_script("measure_long_lines.py", program, options, [milliseconds, size * 8])
+    # The slow parts take little processor time, so they run beside the fast ones.
+    with ThreadPoolExecutor() as pool:
+        for results in pool.map(run_parts, (["clean", "loss", "clean-cubic"], ["ping", "ping-cubic", "loss-cubic"])):
+            for result in results:
+                figures |= result
     return figures
 
 
-def run_script(name: str, program: str, options: argparse.Namespace, numbers: list[int]) -> Figures:
+def run_script(name: str, program: str, options: argparse.Namespace, arguments: list[int | str]) -> Figures:
     """In a new network, so that no node has links or measured paces yet."""
     with Sandbox(options.folder) as sandbox:
         done = subprocess.run(
-            [PYTHON, str(HOUSEHOLDS / name), program, sandbox.folder, *map(str, numbers)],
+            [PYTHON, str(HOUSEHOLDS / name), program, sandbox.folder, *map(str, arguments)],
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise Failure(done.stderr.strip()[-3000:])
