@@ -14,17 +14,19 @@ final class TicketPace: Sendable {
     private static let small = Double(320 << 10)
 
     let gate: PacedGate
+    private let fetchesMax: Double
     /// Of what recent tickets asked for: one chunk, or an instalment of them.
     private let averageSize = Mutex<Double?>(nil)
 
     /// - Parameter isLinked: a fetch may wait for another holder, so a slow one is no reason to have fewer under way.
     init(time: any TimeSource, isLinked: Bool = false) {
+        fetchesMax = isLinked ? 12 : 4
         let most = 4 * Limits.sealedChunkSizeMax
         gate = PacedGate(isLinked ? most...(2 * most) : Limits.sealedChunkSizeMax...most) { time.uptime }
     }
 
     /// Chunks to ask for at a time: about a second's worth, so that a fast and distant line never waits for a request.
-    var fetchesAtOnce: Int { Int(min(12, max(4, (gate.speed ?? 0) / Double(512 << 10)))) }
+    var fetchesAtOnce: Int { Int(min(fetchesMax, max(4, (gate.speed ?? 0) / Double(512 << 10)))) }
 
     /// Tickets to take now, at least one.
     func limit(atMost most: Int) -> Int {
