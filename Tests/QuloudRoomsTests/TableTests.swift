@@ -8,7 +8,7 @@ import Testing
 @testable import QuloudRooms
 
 extension PlainTable {
-    init(_ rows: [(category: UInt8, amount: Int)]) {
+    init(_ rows: [(category: UInt16, amount: Int)]) {
         self.init()
         (categories, amounts) = (rows.map(\.category), rows.map(\.amount))
         (shape.categories, shape.rows) = ((0...(categories.max() ?? 0)).map { "kind\($0)" }, rows.count)
@@ -31,7 +31,7 @@ extension Village {
     @Test func extremeAmountsInSeveralBlocksAddUpExactly() async throws {
         try await Village.with { village in
             let extremes = [Int(Int32.min), Int(UInt32.max), 0, -1, 1, Int(Int32.max), Int(UInt32.max)]
-            let rows = (0...8192).map { (category: UInt8($0 % 3), amount: extremes[$0 % extremes.count]) }
+            let rows = (0...8192).map { (category: UInt16($0 % 3), amount: extremes[$0 % extremes.count]) }
             try await village.put(PlainTable(rows))
             let sentBeforeDecrypting = Box(0)
             village.ada.engine.value = RealEngine { request in
@@ -43,26 +43,39 @@ extension Village {
         }
     }
 
-    @Test func sixteenCategoriesLeaveTwentyBitsOfNoiseBudget() async throws {
-        let table = PlainTable((0..<8192).map { (UInt8($0 % 16), Int(UInt32.max) - $0) })
-        let (bfv, keys) = (RealEngine.bfv, try await RealEngine.bfv.keys(.table))
-        let result = try await bfv.evaluate(
-            bfv.encrypt(PlainTable.query(selecting: Set(0..<16), in: table.shape), with: keys),
-            on: bfv.encrypt(table.plaintexts(ofBlock: 0), with: keys), relinearisation: keys.relinearisation.bytes)
-        let plain = try await bfv.decrypt([result], with: keys)[0]
-        #expect(plain.budget >= 20)
-        #expect(PlainTable.amounts(in: plain.slots, ofBlock: 0, table.shape) == table.amounts)
+    @Test func theMostCategoriesOfUnevenSizesAreKeptApart() async throws {
+        try await Village.with { village in
+            let most = TableShape.categoriesMax
+            let rows = (0..<16_000).map { (category: UInt16($0 < most ? $0 : $0 % 7 * 100), amount: $0 * $0 - 99) }
+            try await village.put(PlainTable(rows))
+            let wanted: Set = [0, 17, 599, 600, most - 1]
+            let amounts = rows.filter { wanted.contains(Int($0.category)) }.map(\.amount)
+            let total = try await village.query(wanted)
+            #expect(total.count == amounts.count && total.sum == amounts.reduce(0, +) && total.budget >= 20)
+        }
+    }
+
+    /// Stored tables depend on the entry's bytes and on the slots that follow from them.
+    @Test func formatTwoStaysAsItIs() async throws {
+        var record = TableRecord()
+        (record.shape.categories, record.shape.rows, record.counts) = (["a", "b", "c"], 8195, [3, 8191, 1])
+        let entry = TableEntry("costs", record)
+        #expect(try await TableEntry(encoded: vector("table-2.bin") { entry.encoded }) == entry)
+        let plan = SlotPlan(counts: [3, 8191, 1])
+        #expect((0..<plan.blocks).map { plan.filledSlots(of: [0, 2], inBlock: $0) } == [[0, 1, 4098], [0]])
     }
 
     @Test func aLyingEvaluatorIsFoundBeforeAnythingIsDecrypted() async throws {
         try await Village.with { village in
             try await village.put(Self.small)
-            // Ben swaps the query's categories, which gives a well-formed sum of other rows.
+            // Ben evaluates an earlier query, which gives a well-formed selection of other rows.
+            _ = try await village.query([1])
+            let earlier = village.traffic.value.compactMap { sent -> Blob? in
+                if case .query(_, _, let part)? = sent.step as? TableStep { part } else { nil }
+            }
             let swapping: Member.Conduct = { step, honest in
-                guard case .query(let id, let category, let part)? = step as? TableStep else {
-                    return await honest(step)
-                }
-                return await honest(TableStep.query(query: id, category: 1 - category, part))
+                guard case .query(let id, let place, _)? = step as? TableStep else { return await honest(step) }
+                return await honest(TableStep.query(query: id, category: place, earlier[0]))
             }
             village.ben.conduct.value = swapping
             let requests = Box<[String]>([])
@@ -70,9 +83,9 @@ extension Village {
             #expect(try await refusal { try await village.query([0]) } == .evaluatorsDisagree)
             #expect(requests.value.last == "encrypt")
 
-            // The stated limit: two who tell the same lie are believed.
+            // Two who agree on other rows are found too, because the owner knows which slots it has selected.
             village.carl.conduct.value = swapping
-            #expect(try await village.query([0]).sum == 7)
+            #expect(try await refusal { try await village.query([0]) } == .decryptionInvalid)
         }
     }
 
@@ -99,7 +112,7 @@ extension Village {
             try await village.put(Self.small)
             village.carl.isDown.value = true
             village.ben.conduct.value = { step, honest in
-                guard case .query(_, 1, _)? = step as? TableStep else { return await honest(step) }
+                guard case .query? = step as? TableStep else { return await honest(step) }
                 defer { village.ben.restart() }
                 village.ben.conduct.value = Member.honest
                 return await honest(step)

@@ -7,7 +7,7 @@ import QuloudSystem
 
 /// Times and sizes of the single steps of rooms and tables. Each time is the median of a few rounds.
 final class RoomWork {
-    private static let (rounds, categories) = (5, 16)
+    private static let rounds = 5
 
     private let bfv: BFV
     private var figures: [JSONValue.Field] = []
@@ -60,11 +60,10 @@ final class RoomWork {
 
     private func block() async throws {
         let (keys, rows) = (try await bfv.keys(.table), 0..<BFVParameters.table.slots)
-        let marks = (0..<Self.categories).map { category in rows.map { $0 % Self.categories == category ? 1 : 0 } }
-        let block = try await bfv.encrypt(marks + [rows.map { _ in Int.random(in: 1...1 << 32) }], with: keys)
-        let query = try await bfv.encrypt(
-            (0..<Self.categories).map { Array(repeating: $0 % 2, count: rows.count) }, with: keys)
-        let result = try await time("evaluate one block of 16 categories (one start)") {
+        let amounts = rows.map { _ in Int.random(in: 1...1 << 32) }
+        let block = try await bfv.encrypt([rows.map { _ in 1 }, amounts], with: keys)
+        let query = try await bfv.encrypt([rows.map { $0 % 2 }], with: keys)
+        let result = try await time("evaluate one block (one start)") {
             try await bfv.evaluate(query, on: block, relinearisation: keys.relinearisation.bytes)
         }
         note("bits of noise budget left", Double(try await bfv.decrypt([result], with: keys)[0].budget))

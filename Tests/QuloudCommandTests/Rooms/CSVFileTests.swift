@@ -2,6 +2,7 @@ import FoundationEssentials
 import QuloudBFV
 import QuloudCore
 import QuloudRooms
+import QuloudSystem
 import Testing
 
 private let engineFolder = ProcessInfo.processInfo.environment["QULOUD_TEST_BFV"] ?? ""
@@ -9,9 +10,12 @@ private let engineFolder = ProcessInfo.processInfo.environment["QULOUD_TEST_BFV"
 /// Whole files, split by the real engine.
 @Suite(.enabled(if: FileManager.default.fileExists(atPath: engineFolder + "/pyvenv.cfg"), "the BFV engine is missing"))
 struct CSVFileTests {
-    private func table(_ bytes: [UInt8]) async throws -> PlainTable {
+    private func table(
+        _ bytes: [UInt8], _ reading: TableReading = TableReading(category: "kind", amount: "cents"),
+        in encoding: CodePage? = nil
+    ) async throws -> PlainTable {
         let engine = BFVProgram(folder: engineFolder, otherwise: engineFolder, timeout: .seconds(600))
-        return try await CSVFile(bytes).table(TableReading(category: "kind", amount: "cents"), BFV(engine))
+        return try await CSVFile(bytes, encoding: encoding).table(reading, BFV(engine))
     }
 
     private static let plain = "kind,cents\ncafé,1234.50\nrent,-3\nCAFÉ,0.25"
@@ -32,6 +36,24 @@ struct CSVFileTests {
             try CSVFile(Array(("a" + String(repeating: filler, count: count)).utf8))
         }
         #expect(refusal?.message.contains(limit) == true)
+    }
+
+    @Test func aLegacyEncodingIsFoundByTheColumnsNamesOrNamed() async throws {
+        // Windows-1250, written as Latin-1.
+        let bytes = "Komu;Èástka;cents\nØezník;-1,50;1\n".unicodeScalars.map { UInt8($0.value) }
+        let found = try await table(bytes, TableReading(category: "Komu", amount: "částka"))
+        #expect(found.shape.categories == ["Řezník"] && found.doubts.first?.contains("Windows-1250") == true)
+        let named = try await table(bytes, TableReading(category: "Komu", amount: "cents"), in: CodePage("cp1250"))
+        #expect(named.shape.categories == ["Řezník"] && named.doubts.isEmpty)
+        #expect(throws: Failure.self) { try CSVFile(bytes, encoding: CodePage("utf-8")) }
+    }
+
+    @Test(arguments: ["1/2/27,-1.50,a;b\n1/3/27,4,c\n", "1.2.27;-1,50;\"a;b\"\n1.3.27;4;c\n"])
+    func aFileWithoutAHeaderKeepsItsFirstRow(text: String) async throws {
+        var reading = TableReading(category: "3", amount: "2")
+        reading.hasHeader = false
+        let table = try await table(Array(text.utf8), reading)
+        #expect(table.shape.categories == ["a;b", "c"] && table.amounts == [-15, 40])
     }
 
     @Test(arguments: files.indices) func spreadsheetsFilesMeanTheSame(index: Int) async throws {

@@ -26,7 +26,9 @@ import Testing
         #expect(try (command("room join h --profile work") as? ChangeRoomCommand)?.request.profile == "work")
         #expect(
             try command("table put e e.csv --category k --amount c --decimal , --at ben carl") as? TableCommand
-                == .put("e", file: "e.csv", category: "k", amount: "c", mark: .comma, evaluators: ["ben", "carl"]))
+                == .put(
+                    "e", file: "e.csv", TableReading(category: "k", amount: "c", mark: .comma), encoding: nil,
+                    evaluators: ["ben", "carl"]))
         #expect(try command("bfv setup") as? BFVCommand == .setup)
     }
 
@@ -46,6 +48,9 @@ import Testing
         ("profile list --unset a", "--unset"), ("table put e e.csv --amount c", "--category"),
         ("table put e e.csv --category C --amount c", "the same column"),
         ("table put e e.csv --category k --amount c --decimal dot", "--decimal"),
+        ("table put e e.csv --category k --amount 2 --no-header", "numbers from 1"),
+        ("table put e e.csv --category k --amount c --encoding klingon", "--encoding"),
+        ("table put e e.csv --category k --amount c --last-row sum", "--last-row"),
         ("table drop e --where k=a", "--where"), ("bfv install", "unknown action"),
     ])
     func mistakesAreNamed(line: String, message: String) throws {

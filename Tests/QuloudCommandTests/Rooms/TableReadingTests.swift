@@ -48,17 +48,44 @@ import Testing
         ([["a", "50000000"], ["a", "0.01"]], "out of range: amounts go from -21474836.48 to 42949672.95"),
         ([["a", "0.30000000000000004"]], "has more than 9 decimals"),
         ([["a", "€1"], ["a", "$1"]], #"row 3: "$1" has another currency than row 2"#),
-        ([["a", " "]], "row 2: cents is empty"),
-        ([["", "1"]], "row 2: kind is missing or empty"),
+        ([["a", " "]], "rows with an amount"),
         ([["a", "12", "50"]], "row 2: it has 3 cells, and the header has 2"),
-        ([["a", "1"], ["b", "2"], ["Total", "3"]], "row 4: it is the total of the other rows"),
-        ((1...17).map { ["k\($0)", "1"] }, #"row 18: "k17" would be category 17"#),
+        ([["a", "1"], ["b", "2"], ["c", "3"]], "row 4: it equals the sum of the other rows"),
+        ([["a", "1"], ["b", "2"], ["Total:", "4"]], "row 4: it is called a total"),
+        ((1...2001).map { ["k\($0)", "1"] }, #"row 2002: "k2001" would be category 2001"#),
         ([], "a table needs 1 to"),
     ]
 
     @Test(arguments: refused) func aRefusalHasItsRowAndReason(rows: [[String]], message: String) throws {
         let failure = try #require(throws: Failure.self) { try table(rows) }
         #expect(failure.kind == .usage && failure.message.contains(message), "\(failure.message)")
+    }
+
+    @Test(arguments: [("Totaal", 1), ("合計", 2), ("", 2), ("Yhteensä", 10)])
+    func aTotalIsLeftOutWithAWarning(label: String, rows: Int) throws {
+        let table = try table((1...rows).map { ["k\($0)", "5"] } + [[label, "\(rows * 5)"]])
+        #expect(table.amounts.count == rows && table.shape.rows == rows && table.shape.categories.count == rows)
+        #expect(table.doubts.first?.hasPrefix("row \(rows + 2) is the total") == true)
+    }
+
+    @Test(arguments: [
+        [["a", "5"], ["b", "5"]], [["a", "1"], ["b", "2"], ["A", "3"]], [["a", "1"], ["b", "-1"], ["c", "0"]],
+        [["a", "1"], ["TotalEnergies", "7"]],
+    ])
+    func anOrdinaryLastRowCounts(rows: [[String]]) throws { #expect(try table(rows).amounts.count == rows.count) }
+
+    @Test(arguments: [(TotalRule.Meaning.total, [1, 2]), (.data, [1, 2, 3])])
+    func theLastRowOptionSettlesADoubt(meaning: TotalRule.Meaning, amounts: [Int]) throws {
+        var reading = TableReading(category: "1", amount: "2")
+        reading.lastRow = meaning
+        #expect(
+            try reading.table(of: CSVRows([["a", "1"], ["b", "2"], ["c", "3"]]), header: nil).amounts == amounts)
+    }
+
+    @Test func emptyCellsAreTakenAndReported() throws {
+        let table = try table([["wages", ""], ["", "4"], ["corner \n shop", "7"], ["End of statement"]])
+        #expect(table.shape.categories == ["(empty)", "corner shop"] && table.amounts == [4, 7])
+        #expect(table.doubts.map { $0.split(separator: ":").last } == [" rows 2, 5", " row 3"])
     }
 
     @Test func sumsKeepTheirDecimals() {

@@ -53,7 +53,8 @@ extension ForeignParser {
         }
         let reading = TableReading(category: "kind", amount: "cents")
         guard let header = reading.header(in: rows) else { return .refused }
-        let table = try reading.table(of: CSVRows(rows), header: header)
+        var table = try reading.table(of: CSVRows(rows), header: header)
+        table.doubts = []
         return .promise((try? PlainTable(table.shape, packed: table.packed)) == table, "the daemon would refuse it")
     }
 
@@ -63,7 +64,7 @@ extension ForeignParser {
         return [table.packed]
     } parse: { bytes in
         var shape = TableShape()
-        (shape.categories, shape.rows) = (["food", "rent"], bytes.count / 9)
+        (shape.categories, shape.rows) = (["food", "rent"], bytes.count / 10)
         let table = try PlainTable(shape, packed: bytes)
         return .promise(
             table.packed == bytes && table.amounts.allSatisfy(Amount.range.contains), "an amount is out of range")

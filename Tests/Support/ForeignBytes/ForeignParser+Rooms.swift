@@ -183,7 +183,9 @@ extension ForeignParser {
         var record = TableRecord()
         (record.shape.categories, record.shape.rows, record.code) = (["food", "rent"], 3, blob)
         (record.evaluators, record.parts) = ([NodeID(name)], [ByteRange(offset: 0, count: 9)])
-        return [TableEntry("costs", record), TableEntry("costs", nil)]
+        var counted = record
+        counted.counts = [1, 2]
+        return [TableEntry("costs", record), TableEntry("costs", counted), TableEntry("costs", nil)]
     }
 
     private static let engineFrame = ForeignParser("engine-frame") {

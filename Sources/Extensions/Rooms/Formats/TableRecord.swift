@@ -4,6 +4,8 @@ import QuloudSharing
 
 /// What a table's rows mean. Evaluators never get it.
 package struct TableShape: WireValue, Codable {
+    package static let categoriesMax = 2000
+
     package var categoryColumn = ""
     package var amountColumn = ""
     package var categories: [String] = []
@@ -41,6 +43,8 @@ package struct TableRecord: WireValue {
     package var code = Blob([])
     /// The parts of its file: the relinearisation keys, then the blocks.
     package var parts: [ByteRange] = []
+    /// The rows of each category; nil in format 1. `TableEntry` writes them.
+    package var counts: [Int]?
 
     package init() {}
 
@@ -57,17 +61,26 @@ package struct TableRecord: WireValue {
 
 /// An entry of the log `bfv-tables`.
 package struct TableEntry: WireValue {
-    private static let format: UInt8 = 1
 
     package var name: String
     /// nil drops the table.
     package var record: TableRecord?
 
     package init(_ name: String, _ record: TableRecord?) { (self.name, self.record) = (name, record) }
-    package func write(to writer: inout WireWriter) { writer.put(code: Self.format, name, record) }
+    package func write(to writer: inout WireWriter) {
+        guard let counts = record?.counts else { return writer.put(code: 1, name, record) }
+        writer.put(code: 2, name, record, counts)
+    }
 
     package init(from reader: inout WireReader) throws {
-        try reader.version(Self.format)
+        let format = try reader.integer(UInt8.self)
+        guard 1...2 ~= format else { throw WireError.newerVersion(format) }
         (name, record) = (try reader.value(), try reader.value() as TableRecord?)
+        guard format == 2 else { return }
+        let counts: [Int] = try reader.list(countMax: TableShape.categoriesMax)
+        guard counts.count == record?.shape.categories.count, counts.reduce(0, +) == record?.shape.rows else {
+            throw WireError.outOfRange("the rows of the table's categories")
+        }
+        record?.counts = counts
     }
 }

@@ -98,7 +98,9 @@ package struct QueryTableRequest: Operation {
                 guard let position = shape.categories.position(of: value) else {
                     throw Failure(
                         .usage, "the table has no \(shape.categoryColumn) \"\(value)\"",
-                        hint: "choose from: \(shape.categories.joined(separator: ", "))")
+                        hint: shape.categories.count > 20
+                            ? "`quloud table list --json` lists the categories"
+                            : "choose from: \(shape.categories.joined(separator: ", "))")
                 }
                 selected.insert(position)
             }

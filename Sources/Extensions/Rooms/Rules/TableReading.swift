@@ -11,13 +11,20 @@ package struct CSVRows: Sendable {
 }
 
 /// Takes two columns from the rows of a CSV file. It refuses what it would have to guess or round.
-package struct TableReading: Sendable {
-    private typealias Row = (number: Int, text: String, cell: AmountCell)
+package struct TableReading: Sendable, Equatable {
+    private typealias Row = (number: Int, category: String, text: String, cell: AmountCell)
+
+    /// The category of the rows that have none.
+    package static let unnamed = "(empty)"
 
     package let categoryColumn: String
     package let amountColumn: String
     /// nil lets the amounts decide.
     package let mark: Amount.Mark?
+    /// Without one, the columns are named 1, 2, 3 and so on.
+    package var hasHeader = true
+    /// nil lets `TotalRule` decide.
+    package var lastRow: TotalRule.Meaning?
 
     package init(category: String, amount: String, mark: Amount.Mark? = nil) {
         (categoryColumn, amountColumn, self.mark) = (category, amount, mark)
@@ -28,65 +35,127 @@ package struct TableReading: Sendable {
         rows.firstIndex { $0.position(of: categoryColumn) != nil && $0.position(of: amountColumn) != nil }
     }
 
-    package func table(of csv: CSVRows, header: Int) throws(Failure) -> PlainTable {
+    /// Whether a file without a header was split at the right separator.
+    func hasAmounts(_ rows: [[String]]) -> Bool {
+        guard let category = Int(categoryColumn), let amount = Int(amountColumn), amount > 0 else { return false }
+        return rows.contains { $0.count >= max(category, amount) && (try? cell($0[amount - 1], 0)) != nil }
+    }
+
+    /// - Parameter header: nil for a file without one.
+    package func table(of csv: CSVRows, header: Int?) throws(Failure) -> PlainTable {
         if let problem = csv.problem { throw refusal(csv.rows.count + 1, problem, "check the quotation marks there") }
-        let names = csv.rows[header]
-        let (categoryPlace, amountPlace) = (
-            try place(categoryColumn, names, header), try place(amountColumn, names, header)
-        )
         var table = PlainTable()
-        (table.shape.categoryColumn, table.shape.amountColumn) = (
-            names[categoryPlace].stripped, names[amountPlace].stripped
-        )
-        var (rows, known): ([Row], [String: UInt8]) = ([], [:])
-        for (number, cells) in zip((header + 2)..., csv.rows[(header + 1)...]) where !cells.allSatisfy(\.isBlank) {
+        var rows = try rows(of: csv, header: header, for: &table)
+        let end = csv.rows.lastIndex { !$0.allSatisfy(\.isBlank) }.map { $0 + 1 }
+        if lastRow == .total, let total = rows.popLast(), total.number != end {
+            table.doubts.append("row \(total.number) is the last with an amount, and is left out as the total")
+        }
+        guard (1...PlainTable.rowsMax).contains(rows.count) else {
+            throw Failure(
+                .usage, "a table needs 1 to \(Wording.number(PlainTable.rowsMax)) rows with an amount",
+                hint: rows.isEmpty ? "check the file" : "split the file into several tables")
+        }
+        try take(rows, into: &table)
+        if lastRow == nil, try endsWithTotal(rows, table.amounts) {
+            table.amounts.removeLast()
+            let total = rows.removeLast()
+            table.doubts.append(
+                "row \(total.number) is the total of the others, and is left out; `--last-row data` would count it")
+        }
+        table.shape.rows = rows.count
+        try categorise(rows, in: &table)
+        return table
+    }
+
+    /// The rows that have an amount.
+    private func rows(of csv: CSVRows, header: Int?, for table: inout PlainTable) throws(Failure) -> [Row] {
+        let start = header.map { $0 + 1 } ?? 0
+        let names = header.map { csv.rows[$0] } ?? Self.numberedColumns(of: csv.rows)
+        let categoryPlace = try place(categoryColumn, names, start)
+        let amountPlace = try place(amountColumn, names, start)
+        table.shape.categoryColumn = names[categoryPlace].stripped
+        table.shape.amountColumn = names[amountPlace].stripped
+        var rows: [Row] = []
+        var empty: [Int] = []
+        for (number, cells) in zip((start + 1)..., csv.rows[start...]) where !cells.allSatisfy(\.isBlank) {
             // A decimal comma without quotation marks splits an amount, and moves the rest to the right.
             if cells.count > names.count, amountPlace < names.count - 1 || !cells[names.count...].allSatisfy(\.isBlank)
             {
                 throw refusal(
-                    number, "it has \(cells.count) cells, and the header has \(names.count)",
+                    number,
+                    "it has \(cells.count) cells, and \(hasHeader ? "the header has" : "most have") \(names.count)",
                     "put quotation marks around values that contain the separator")
             }
             let category = cells.indices.contains(categoryPlace) ? cells[categoryPlace] : ""
             let text = cells.indices.contains(amountPlace) ? cells[amountPlace] : ""
-            let index = if let index = known[category] { index } else { try add(category, to: &table.shape, number) }
-            known[category] = index
-            table.categories.append(index)
-            rows.append((number, text, try cell(text, number)))
+            if text.isBlank {
+                empty.append(number)
+            } else {
+                rows.append((number, category, text, try cell(text, number)))
+            }
         }
-        guard (1...PlainTable.rowsMax).contains(rows.count) else {
-            throw Failure(
-                .usage, "a table needs 1 to \(Wording.number(PlainTable.rowsMax)) rows below its header",
-                hint: rows.isEmpty ? "check the file" : "split the file into several tables")
-        }
-        try take(rows, into: &table)
-        try refuseTotal(in: table, at: rows[rows.count - 1].number)
-        return table
+        if !empty.isEmpty { table.doubts.append("left out, because column \(amountColumn) is empty: \(listed(empty))") }
+        return rows
     }
 
-    private func place(_ column: String, _ names: [String], _ header: Int) throws(Failure) -> Int {
+    private static func numberedColumns(of rows: [[String]]) -> [String] {
+        let widths = Dictionary(rows.lazy.filter { $0.count > 1 }.map { ($0.count, 1) }, uniquingKeysWith: +)
+        let usual = widths.max { ($0.value, $1.key) < ($1.value, $0.key) }?.key ?? 1
+        return (1...usual).map(String.init)
+    }
+
+    private func place(_ column: String, _ names: [String], _ row: Int) throws(Failure) -> Int {
         let places = names.indices.filter { names[$0].folded == column.folded }
-        guard places.count == 1 else { throw refusal(header + 1, "several columns are named \(column)", "rename one") }
-        return places[0]
+        guard let place = places.first else {
+            throw Failure(.usage, "most rows have no column \(column)", hint: "columns are numbered from 1")
+        }
+        guard places.count == 1 else { throw refusal(row, "several columns are named \(column)", "rename one") }
+        return place
     }
 
-    private func add(_ category: String, to shape: inout TableShape, _ number: Int) throws(Failure) -> UInt8 {
-        if let position = shape.categories.position(of: category) { return UInt8(position) }
+    private func categorise(_ rows: [Row], in table: inout PlainTable) throws(Failure) {
+        var bySpelling: [String: UInt16] = [:]
+        var byFolded: [String: UInt16] = [:]
+        for row in rows {
+            if let index = bySpelling[row.category] {
+                table.categories.append(index)
+                continue
+            }
+            // Banks pad payees with spaces, and break them into lines.
+            let words = row.category.split(whereSeparator: \.isWhitespace)
+            let name = words.isEmpty ? Self.unnamed : words.joined(separator: " ")
+            let index =
+                if let index = byFolded[name.folded] { index } else { try add(name, to: &table.shape, row.number) }
+            byFolded[name.folded] = index
+            bySpelling[row.category] = index
+            table.categories.append(index)
+        }
+        let unnamed = rows.filter(\.category.isBlank).map(\.number)
+        guard !unnamed.isEmpty else { return }
+        table.doubts.append(
+            "counted as \"\(Self.unnamed)\", because column \(categoryColumn) is empty: \(listed(unnamed))")
+    }
+
+    private func add(_ category: String, to shape: inout TableShape, _ number: Int) throws(Failure) -> UInt16 {
         if let complaint = category.complaint(sizeMax: RoomLimits.label) {
             throw refusal(
-                number, "\(categoryColumn) \(complaint)", "correct it, or remove the row if it is a total or a note")
+                number, "\(categoryColumn) \(complaint)", "correct it, or name the file's encoding with --encoding")
         }
-        guard shape.categories.count < TableStep.categoriesMax else {
+        guard shape.categories.count < TableShape.categoriesMax else {
             throw refusal(
-                number, "\"\(category)\" would be category \(TableStep.categoriesMax + 1)",
-                "a table has at most \(TableStep.categoriesMax) categories; merge some, or split the file")
+                number, "\"\(category)\" would be category \(TableShape.categoriesMax + 1)",
+                "a table has at most \(TableShape.categoriesMax) categories; merge some, or split the file")
         }
         shape.categories.append(category.stripped)
-        return UInt8(shape.categories.count - 1)
+        return UInt16(shape.categories.count - 1)
+    }
+
+    private func listed(_ rows: [Int]) -> String {
+        let rest = rows.count > 5 ? " and \(Wording.number(rows.count - 5)) more" : ""
+        return (rows.count == 1 ? "row " : "rows ") + rows.prefix(5).map(String.init).joined(separator: ", ") + rest
     }
 
     private func cell(_ text: String, _ number: Int) throws(Failure) -> AmountCell {
-        guard !text.isBlank else { throw refusal(number, "\(amountColumn) is empty", "write 0, or remove the row") }
         guard text.utf8.count <= 100, let cell = AmountCell(text),
             Amount.Mark.allCases.contains(where: { cell.amount(with: $0) != nil })
         else {
@@ -122,7 +191,7 @@ package struct TableReading: Sendable {
             return amount
         }
         let scale = amounts.map(\.scale).max() ?? 0
-        (table.shape.scale, table.shape.rows) = (scale, rows.count)
+        table.shape.scale = scale
         table.shape.decimals = min(amounts.map(\.decimals).max() ?? 0, Amount.decimalsMax)
         for (row, amount) in zip(rows, amounts) {
             guard let units = amount.units(at: scale) else {
@@ -155,12 +224,19 @@ package struct TableReading: Sendable {
             "add --decimal point or --decimal comma")
     }
 
-    private func refuseTotal(in table: PlainTable, at number: Int) throws(Failure) {
-        guard let last = table.categories.last, table.categories.count(where: { $0 == last }) == 1,
-            table.amounts.dropLast().reduce(0, +) == table.amounts.last, table.amounts.count > 1,
-            ["total", "sum", "gesamt"].contains(where: table.shape.categories[Int(last)].folded.contains)
-        else { return }
-        throw refusal(number, "it is the total of the other rows, which would be counted twice", "remove the row")
+    private func endsWithTotal(_ rows: [Row], _ amounts: [Int]) throws(Failure) -> Bool {
+        guard let last = rows.last, let amount = amounts.last else { return false }
+        let label = last.category.folded
+        let isShared = !label.isEmpty && Set(rows.dropLast().map(\.category)).contains { $0.folded == label }
+        let others = Array(amounts.dropLast())
+        if let meaning = TotalRule.meaning(ofLast: amount, labelled: isShared ? nil : label, after: others) {
+            return meaning == .total
+        }
+        let reason =
+            amount == others.reduce(0, +)
+            ? "it equals the sum of the other rows, so it may be their total"
+            : "it is called a total, but the other rows have a different sum"
+        throw refusal(last.number, reason, "add `--last-row total` to leave it out, or `--last-row data` to count it")
     }
 
     private func refusal(_ row: Int, _ reason: String, _ hint: String) -> Failure {

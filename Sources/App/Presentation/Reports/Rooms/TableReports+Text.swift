@@ -44,7 +44,8 @@ extension TableSumReport {
         facts.add("count", HumanText.number(count))
         facts.add("sum", sum)
         facts.add("of", categories.listed)
-        facts.add("computed by", evaluators.joined(separator: " and ") + ", with equal results")
+        facts.add("selected by", evaluators.joined(separator: " and ") + ", under encryption and with equal results")
+        facts.add("added up by", "this node")
         return facts.text
     }
 }
@@ -61,5 +62,9 @@ extension BFVReport {
 }
 
 extension [String] {
-    fileprivate var listed: String { map { $0.contains(",") ? "\"\($0)\"" : $0 }.joined(separator: ", ") }
+    fileprivate var listed: String {
+        let shown = prefix(16).map { $0.contains(",") ? "\"\($0)\"" : $0 }
+        let rest = count > shown.count ? " and \(HumanText.number(count - shown.count)) more" : ""
+        return shown.joined(separator: ", ") + rest
+    }
 }

@@ -31,15 +31,17 @@ package struct TableOwner: Sendable {
         if let complaint = name.nameComplaint { throw Failure(.usage, "the table's name \(complaint)") }
         try await TableQuery(me).requireWilling(evaluators)
         let keys = try await KeyKeeper(me).keys(.table)
+        let amounts = table.amountsByCategory
+        let plan = SlotPlan(counts: amounts.map(\.count))
         return try await me.memory.tables.inTurn {
             let parts = Mutex<[ByteRange]>([])
             let stored = try await me.files.store(name.folded) { [me] in
                 let (block, end) = parts.withLock { ($0.count - 1, $0.last.map { $0.offset + $0.count } ?? 0) }
-                guard block < table.blocks else { return nil }
+                guard block < plan.blocks else { return nil }
                 let bytes =
                     block < 0
                     ? keys.relinearisation.bytes
-                    : try await me.bfv.encrypt(table.plaintexts(ofBlock: block), with: keys).encoded
+                    : try await me.bfv.encrypt(plan.plaintexts(ofBlock: block, amounts), with: keys).encoded
                 parts.withLock { $0.append(ByteRange(offset: end, count: bytes.count)) }
                 return bytes
             }
@@ -48,6 +50,7 @@ package struct TableOwner: Sendable {
                 table.shape, me.time.now, keys.hash, evaluators
             )
             (record.version, record.parts) = (stored.version, parts.withLock { $0 })
+            record.counts = amounts.map(\.count)
             record = try await share(name, record)
             guard stored.isProtected else { return (record, false) }
             _ = try await me.files.remove(name.folded, keeping: record.version)

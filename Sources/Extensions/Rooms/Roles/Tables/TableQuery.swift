@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudSharing
 
-/// Has two evaluators compute a count and a sum.
+/// Has two evaluators select rows, then decrypts, counts and adds them.
 ///
 /// Their results are compared before anything is decrypted, and nothing is sent to them afterwards.
 package struct TableQuery: Sendable {
@@ -34,7 +34,7 @@ package struct TableQuery: Sendable {
         let selected = try categories(record.shape)
         let engine = try await me.bfv.selfTest().digest
         let keys = try await KeyKeeper(me).keys(of: name, record)
-        let query = try await me.bfv.encrypt(PlainTable.query(selecting: selected, in: record.shape), with: keys)
+        let query = try await me.bfv.encrypt(record.query(selecting: selected), with: keys)
         var waiting = try checked(evaluators.isEmpty ? record.evaluators : evaluators)[...]
         var (results, failures): ([(node: NodeID, blocks: [Blob])], [RoomError]) = ([], [])
         while results.count < 2 {
@@ -55,7 +55,7 @@ package struct TableQuery: Sendable {
         try RoomError.require(
             results[0].blocks == results[1].blocks, .evaluatorsDisagree, .evaluator,
             "\(names) returned different results")
-        var total = try await decrypt(results[0].blocks, of: record.shape, with: keys)
+        var total = try await decrypt(results[0].blocks, of: record, selecting: selected, with: keys)
         total.evaluators = results.map(\.node)
         return (record.shape, selected, total)
     }
@@ -102,12 +102,15 @@ package struct TableQuery: Sendable {
         return blocks
     }
 
-    private func decrypt(_ blocks: [Blob], of shape: TableShape, with keys: BFVKeys) async throws -> Total {
+    private func decrypt(_ blocks: [Blob], of record: TableRecord, selecting wanted: Set<Int>, with keys: BFVKeys)
+        async throws -> Total
+    {
         var total = Total()
         for start in stride(from: 0, to: blocks.count, by: 16) {
             let plaintexts = try await me.bfv.decrypt(Array(blocks[start...].prefix(16)), with: keys)
             for (block, plain) in zip(start..., plaintexts) {
-                guard plain.budget > 0, let amounts = PlainTable.amounts(in: plain.slots, ofBlock: block, shape) else {
+                guard plain.budget > 0, let amounts = record.amounts(in: plain.slots, ofBlock: block, selecting: wanted)
+                else {
                     throw RoomError(
                         .decryptionInvalid, .evaluator, "both evaluators returned the same impossible result")
                 }
