@@ -68,16 +68,16 @@ import Testing
         #expect(waits.exit == .code(10), "\(waits)")
     }
 
-    /// The machine is gone, with the event that only it had.
+    /// The node uploads its last event when it stops, and then the machine is gone.
     private func recover(_ fleet: Fleet) async throws {
         await fleet.owner.stop()
         let other = Node("other", in: fleet.folder, fleet.broker.settings)
         let recovered = try await fleet.recover(on: other)
         #expect(recovered.exit == .code(0), "\(recovered)")
         let all = try await other.run("log", "query", "house", "--json")
-        #expect(all.lines(Line.self).map(\.number) == Array(1...2501), "\(all)")
-        let next = try await other.run("log", "append", "house", #"{"n":2502}"#)
-        #expect(next.text == "appended event 2502 to log house\n", "\(next)")
+        #expect(all.lines(Line.self).map(\.number) == Array(1...2502), "\(all)")
+        let next = try await other.run("log", "append", "house", #"{"n":2503}"#)
+        #expect(next.text == "appended event 2503 to log house\n", "\(next)")
     }
 
     @Test(.longForm, .timeLimit(.minutes(10))) func whatCannotBeTakenIsNamed() async throws {

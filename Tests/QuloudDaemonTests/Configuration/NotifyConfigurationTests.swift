@@ -26,7 +26,9 @@ import Testing
             """
         ).notifies
         #expect(notifies.map(\.title) == ["mail", "phone"])
-        #expect(notifies[0].on == ["attention", "loss", "recovered"] && notifies[1].on == ["loss", "backup_failed"])
+        #expect(
+            notifies[0].on == ["attention", "loss", "recovered", "room_waits"]
+                && notifies[1].on == ["loss", "backup_failed"])
         #expect(notifies[1].secretFile == "/etc/quloud/token")
     }
 

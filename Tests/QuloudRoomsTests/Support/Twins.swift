@@ -41,6 +41,7 @@ struct MemoryStore: RoomStore {
 
     func upload(_ log: String) async throws {
         if village.areHoldersAway.value { throw Failure(.partly, "no holder answers") }
+        member.uploaded.change { $0[log] = member.logs.value[log] }
     }
 }
 

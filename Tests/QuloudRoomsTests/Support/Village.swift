@@ -21,6 +21,8 @@ final class Member: Sendable {
     let keys: ContactKeys
     let secret: SecretBytes
     let logs = Box<[String: [[UInt8]]]>([:])
+    /// What a recovery would bring back.
+    let uploaded = Box<[String: [[UInt8]]]>([:])
     let memory = Box(Participant.Memory())
     let engine = Box<any BFVEngine>(RealEngine())
     let conduct = Box(Member.honest)

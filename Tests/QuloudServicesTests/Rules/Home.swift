@@ -39,6 +39,7 @@ final class Home {
     let input = Latest<[UInt8]>([])
     var settings = OwnerSettings()
     var sets: [BackupSet] = []
+    var extensions = ExtensionList()
     var accounts = ListedAccounts()
     private(set) var holders: [Holder] = []
     private(set) var catalog = InMemoryOwnerCatalog()
@@ -131,7 +132,8 @@ final class Home {
             keys: try OwnerKeys(root: SecretBytes(copying: TokenBench.bytes(8))), catalog: catalog,
             fabric: fabric.owner(as: id),
             time: time, entropy: entropy(), settings: settings, ownNode: id, databases: databases, accounts: accounts)
-        let owner = OwnerService(context, tree: tree, sets: BackupSets(sets, commands: commands))
+        let owner = OwnerService(
+            context, tree: tree, sets: BackupSets(sets, commands: commands), extensions: extensions)
         let unused = Failure(.notFound, "this node has no such part")
         var node = NodeServices(
             node: id, dataDirectory: "/data", isRunning: true, owner: { [owner] in owner },

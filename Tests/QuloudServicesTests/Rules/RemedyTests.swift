@@ -248,7 +248,7 @@ import Testing
         .brokerTakeover,
         .clusterDegraded, .certificateEnds, .diskFull, .nodeStopped, .nodeWaits, .nodeLeaving, .storeTroubled,
         .storeFull,
-        .storeDamaged, .bucketCapped, .friendMissed, .messagesStuck, .keyAsked, .redundancyWeak,
+        .storeDamaged, .bucketCapped, .friendMissed, .messagesStuck, .keyAsked, .roomWaits, .redundancyWeak,
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
         .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,

@@ -84,6 +84,9 @@ package struct Daemon: Sendable {
         logger.tell(.nodeStopping, "node stopping")
         await control.drain()
         await node.operations.close()
+        if failure == nil, let owner = node.owner.value?.service {
+            for one in node.extensions.all { await one.finish(for: owner) }
+        }
         await supervisor.stop()
         logger.tell(.nodeStopped, "node stopped")
         if let failure { throw failure }

@@ -52,7 +52,7 @@ async function addChannel() {
   ], "Add", async (answers) => {
     const kind = answers.text("kind");
     const name = answers.text("name") || kind;
-    const values = { [kind]: [answers.text("target")], ...serverValues(answers), ...(answers.has("backups") && { on: ["attention", "loss", "recovered", "backup.finished"] }) };
+    const values = { [kind]: [answers.text("target")], ...serverValues(answers), ...(answers.has("backups") && { on: ["attention", "loss", "recovered", "room_waits", "backup.finished"] }) };
     await save("channels/add", { name, values, secret: answers.exact("secret").trim() || undefined }, settings);
     return kind === "mail" && name;
   });

@@ -54,6 +54,7 @@ extension StatusReport {
         report.owner?.keyDisclosures = nil
         report.owner?.revokedWorkers = nil
         report.owner?.oldKeys = nil
+        report.owner?.waitingRooms = nil
         report.owner?.repairTokens?.problem = owner.repairTokens?.problem.map { _ in Self.hidden }
         for (index, given) in (owner.repairTokens?.given ?? []).enumerated() where given.problem != nil {
             report.owner?.repairTokens?.given[index].problem = Self.hidden

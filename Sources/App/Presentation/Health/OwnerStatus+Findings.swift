@@ -71,7 +71,10 @@ extension OwnerStatus {
     }
 
     private func keyNotices(_ time: TimeText) -> [Finding] {
-        [keyDisclosures?.findings(time), revokedWorkers?.findings(time), oldKeys?.findings(time)].flatMap { $0 ?? [] }
+        [
+            keyDisclosures?.findings(time), revokedWorkers?.findings(time), oldKeys?.findings(time),
+            waitingRooms?.map(\.finding),
+        ].flatMap { $0 ?? [] }
     }
 
     /// Of keys that the owner can still refuse.

@@ -50,8 +50,30 @@ package struct EventLogExtension: NodeExtension {
 
     package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {
         guard let logs else { return }
-        let underWay = try await logs.spool.unrecorded(limit: .max).map(\.entry.name)
-        facts.unsentLogs = Set(try await logs.spool.logs().filter { $0.waiting > 0 }.map(\.name.text) + underWay)
+        facts.unsentLogs = Set(try await logs.unsent().map(\.text))
+    }
+
+    package func reseal(_ vault: String, of owner: OwnerService) async throws -> ResealResult {
+        guard let logs, vault == KeyRing.usual else { return ResealResult() }
+        return try await LogKeeper(owner.context.forNewWork(), logs.spool, logs.rules).reseal()
+    }
+
+    /// The machine may stay off for long, or for good.
+    package func finish(for owner: OwnerService) async {
+        guard let logs, !owner.context.settings.readsOnly else { return }
+        let context = owner.context
+        do {
+            let names = try await logs.unsent()
+            guard !names.isEmpty else { return }
+            let patience: Duration = .seconds(context.broker.isInTrouble ? 3 : 15)
+            guard try await context.time.limit(patience, { try await LogService(owner).upload(names) }) != nil else {
+                throw Failure(.partly, "the holders did not take them in time")
+            }
+        } catch {
+            owner.logger.tellFailure(
+                of: "sending of event logs", error, saying: "some events stay only on this machine until the next start"
+            )
+        }
     }
 
     /// Why events do not reach the holders; nil if they do.

@@ -14,3 +14,12 @@ package struct EventLogs: Sendable {
         appender = LogAppender(spool, time)
     }
 }
+
+extension EventLogs {
+    /// The logs with events that only this machine has.
+    func unsent() async throws -> Set<LogName> {
+        let waiting = try await spool.logs().filter { $0.waiting > 0 }.map(\.name)
+        let underWay = try await spool.unrecorded(limit: .max).map { try LogName($0.entry.name) }
+        return Set(waiting + underWay)
+    }
+}

@@ -18,6 +18,7 @@ package struct LogSendRequest: Operation {
         try await LogKeeper(owner.context.forNewWork(), spool, LogRules()).learn()
         guard let last = try await spool.log(name)?.last else { throw LogError.unknown(name) }
         try await LogService(owner).keepLogs(only: [name], observer: OperationEvent.observer(emit))
+        try await LogService(owner).requireHeadElsewhere()
         var report = LogAppendReport(log: log, first: last, last: last)
         let batch = try await spool.batch(with: last, in: name)?.entry
         (report.batch, report.root) = (batch?.number, batch.map { "\($0.root)" })

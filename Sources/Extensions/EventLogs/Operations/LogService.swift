@@ -39,11 +39,24 @@ package struct LogService: Sendable {
         return try await LogReader(context.forNewWork(), spool).page(LogQuery(name), after: number, limit: limit)
     }
 
-    /// Whether holders have all events of a log.
-    package func isUploaded(_ name: LogName) async throws -> Bool {
-        let spool = try requiredLogs().spool
-        guard try await spool.log(name)?.waiting ?? 0 == 0 else { return false }
-        return try await !spool.unrecorded(limit: .max).contains { $0.entry.name == name.text }
+    /// Returns once a recovery would find every event that these logs have now.
+    package func upload(_ names: Set<LogName>) async throws {
+        if try await !requiredLogs().unsent().isDisjoint(with: names) { try await keepLogs(only: names) { _ in } }
+        try await requireHeadElsewhere()
+    }
+
+    /// Only a catalog head leads to the batches, and the upload that wrote it may have failed or still be under way.
+    func requireHeadElsewhere() async throws {
+        while let head = try await context.catalog.head(), try await context.catalog.headKeepers().isEmpty {
+            let copies = try await HeadKeeper(context).spread(head)
+            if !copies.kept.isEmpty || !copies.stores.isEmpty { return }
+            // Holders refuse a head that a newer one has overtaken.
+            guard try await context.catalog.head() != head else {
+                throw Failure(
+                    .partly, "no holder has taken the catalog head that leads to the events",
+                    hint: "check `quloud status`, then try again")
+            }
+        }
     }
 
     /// Returns once the events are durable, with their numbers.

@@ -73,7 +73,9 @@ package struct LogKeeper: Sendable {
     /// Each step may be repeated: a batch makes the same chunk again, and an entry is proposed once.
     private func record(_ batches: [SpooledBatch]) async throws -> Int {
         // A recovery, or a pruning before the history named them, may have forgotten chunks that were placed.
-        let there = try await held(batches.map(\.entry))
+        // Those that were placed before a rotation are placed again, under the new keys.
+        let epoch = try await context.vaults.all().current(KeyRing.usual)?.id
+        let there = try await held(batches.map(\.entry).filter { $0.chunks.allSatisfy { $0.epoch == epoch } })
         let placed = try await place(batches.filter { !there.contains($0.entry) })
         try await spool.note(placed: placed.map(\.entry))
         let all = (batches.filter { there.contains($0.entry) } + placed).sorted {
@@ -100,7 +102,7 @@ package struct LogKeeper: Sendable {
     }
 
     /// Returns those that are whole, with their chunks.
-    private func place(_ batches: [SpooledBatch]) async throws -> [SpooledBatch] {
+    func place(_ batches: [SpooledBatch]) async throws -> [SpooledBatch] {
         guard !batches.isEmpty else { return [] }
         let run = try await PlacingRun(
             context, vault: try await context.vaults.current(KeyRing.usual),

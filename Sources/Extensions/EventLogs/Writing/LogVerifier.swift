@@ -39,6 +39,7 @@ package struct LogVerifier: Sendable {
         guard let log = try await spool.log(name) else { throw LogError.unknown(name) }
         var result = Result()
         (result.size, result.root) = (book.log.size, book.log.root)
+        let current = Dictionary(try await context.catalog.batches(of: name.text).map { ($0.root, $0) }) { $1 }
         var (last, index, roots): (LogBatch?, UInt64, Set<Bytes32>) = (nil, 0, [])
         while true {
             let leaves = try await context.catalog.leaves(
@@ -49,13 +50,13 @@ package struct LogVerifier: Sendable {
             for leaf in leaves {
                 guard case .logBatch(let batch) = try leaf.entry().fact else { continue }
                 if let damage = try await damage(of: leaf, batch, in: book) { result.note(damage) }
-                // One may have been placed anew while its first entry waited for a head.
+                // One that was re-encrypted or placed again has several entries.
                 guard roots.insert(batch.root).inserted else { continue }
                 if let gap = Self.gap(between: last, batch) { result.note(gap) }
                 last = batch
                 // Holders may have let go of these.
                 guard batch.events.upperBound >= log.trimmedBefore else { continue }
-                batches.append(batch)
+                batches.append(current[batch.root] ?? batch)
                 if try await spool.batch(with: batch.events.lowerBound, in: name)?.entry.root != batch.root {
                     result.note(LogDamage(of: batch, .unlisted))
                 }

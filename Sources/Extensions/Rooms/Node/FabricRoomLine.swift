@@ -11,12 +11,18 @@ struct FabricRoomLine: RoomLine {
     private let node: NodeServices
     private let context: OwnerContext
     private let card: ContactCard
+    /// Makes do with the members that this node knows of, instead of asking the network for them.
+    var isInBackground = false
 
     init(_ node: NodeServices, _ context: OwnerContext, as name: String) {
         (self.node, self.context, card) = (node, context.withoutWaiting, context.keys.contact.card(of: name).card)
     }
 
-    func members() async throws -> Set<NodeID> { try await node.possibleTrustees().subtracting([node.node]) }
+    func members() async throws -> Set<NodeID> {
+        guard isInBackground else { return try await node.possibleTrustees().subtracting([node.node]) }
+        let listed = Set((node.friends.roster?.names ?? [:]).keys)
+        return (listed.isEmpty ? try await context.holdingNodes() : listed).subtracting([node.node])
+    }
 
     func name(of other: NodeID) -> String? { node.friends.name(of: other) }
 

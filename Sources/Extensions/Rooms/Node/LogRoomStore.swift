@@ -81,9 +81,8 @@ struct LogRoomStore: RoomStore {
 
     func upload(_ log: String) async throws {
         let name = try LogName(log)
-        guard try await !logs.isUploaded(name) else { return }
-        let done = try await owner.context.time.limit(Self.uploadPatience) {
-            try await logs.keepLogs(only: [name]) { _ in }
+        let done: Void? = try await owner.context.time.limit(Self.uploadPatience) {
+            try await logs.upload([name])
         }
         guard done != nil else {
             throw Failure(.partly, "the holders did not take it in time", hint: "check `quloud status`, then try again")

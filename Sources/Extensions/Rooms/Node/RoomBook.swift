@@ -7,6 +7,9 @@ import Synchronization
 package struct RoomBook: Sendable {
     final class Cache: Sendable {
         fileprivate let rooms = Mutex<[String: Slot]>([:])
+
+        /// The rooms that have been read so far.
+        var states: [RoomState] { rooms.withLock { Array($0.values) }.compactMap { $0.state.withLock { $0 } } }
     }
 
     fileprivate final class Slot: Sendable {

@@ -26,6 +26,7 @@ package struct RoomExtension: NodeExtension, LogGuard {
     private final class State: Sendable {
         let memory = Participant.Memory()
         let pending = PendingSteps()
+        let watch = RoomWatch()
         /// The running node.
         let node = Mutex<NodeServices?>(nil)
         let hasRoom = Promise<Void>()
@@ -103,10 +104,7 @@ package struct RoomExtension: NodeExtension, LogGuard {
             return .refused(
                 RoomError(step is RoomStep ? .hostAway : .evaluationRefused, .local, "it has no owner role"))
         }
-        let me = try participant(in: node) { event in
-            guard case .note(let note) = event, note.isWarning else { return }
-            owner.logger.tell(.workFailed, note.text, [.work: .string("rooms and tables"), .error: .string(note.text)])
-        }
+        let me = try backgroundParticipant(in: node)
         let key = SHA256.hash(parts: type(of: step).kind.rawValue, request.sender.signingKey, request.step.bytes)
         return try await state.pending.answer(key, of: member, time: time) {
             await StepRouter(me).answer(step, from: request.sender, at: member)
@@ -121,18 +119,45 @@ package struct RoomExtension: NodeExtension, LogGuard {
             state.memory.queries.expire(now: time.uptime)
             stagedRows.expire(now: time.uptime)
         }
-        return [expiry]
+        let watching = PeriodicTask("check of rooms", after: RoomWatch.interval, every: RoomWatch.interval) { _ in
+            guard let node = state.node.withLock({ $0 }), try !node.owner().context.settings.isAlone,
+                !owner.context.settings.readsOnly
+            else { return }
+            do {
+                try await state.watch.look(as: backgroundParticipant(in: node))
+            } catch is FabricError {
+                // Status reports the outage, and the next look makes up for this one.
+            }
+        }
+        return [expiry, watching]
     }
 
-    func participant(in node: NodeServices, emit: @escaping Emit) throws -> Participant {
+    package func add(to status: inout OwnerStatus, of owner: OwnerService) {
+        guard let equipment else { return }
+        let waiting = state.memory.waitingRooms(for: equipment.keys.id, at: equipment.time.now)
+        status.waitingRooms = waiting.isEmpty ? nil : waiting
+    }
+
+    /// Its warnings go to the daemon log.
+    private func backgroundParticipant(in node: NodeServices) throws -> Participant {
+        let logger = try node.owner().logger
+        return try participant(in: node, isInBackground: true) { event in
+            guard case .note(let note) = event, note.isWarning else { return }
+            logger.tell(.workFailed, note.text, [.work: .string("rooms and tables"), .error: .string(note.text)])
+        }
+    }
+
+    func participant(in node: NodeServices, isInBackground: Bool = false, emit: @escaping Emit) throws -> Participant {
         guard let equipment else { throw Failure(.failed, "this node cannot take part in rooms or tables") }
         let owner = try node.owner()
         let (context, name) = (owner.context, node.friends.name(of: node.node) ?? node.host)
+        var line = FabricRoomLine(node, context, as: name)
+        line.isInBackground = isInBackground
         var me = Participant(
             equipment.keys, context.keys.contact, named: name, secret: LogRoomStore.secret(of: context),
             time: context.time,
             store: LogRoomStore(owner: owner) { [state] in state.hasRoom.fulfil(.success(())) },
-            line: FabricRoomLine(node, context, as: name), files: SnapshotTables(node: node, emit: emit),
+            line: line, files: SnapshotTables(node: node, emit: emit),
             engine: equipment.engine, memory: state.memory)
         me.evaluatesFor = equipment.evaluatesFor
         me.warn = { emit(.note(NoteReport(isWarning: true, text: $0))) }

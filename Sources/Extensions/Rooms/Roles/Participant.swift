@@ -8,6 +8,8 @@ package struct Participant: Sendable {
     /// What a process remembers between steps. A restart may lose all of it.
     package final class Memory: Sendable {
         let rooms = RoomBook.Cache()
+        /// The running rooms that other members listed when they last answered.
+        let listed = Mutex<[NodeID: [SeenRoom]]>([:])
         let connections = Connections()
         let challenges = Sessions<PINHost.Session>()
         let queries = Sessions<Evaluator.Query>()
@@ -96,12 +98,16 @@ package struct Participant: Sendable {
     }
 
     /// For what is durable on this machine already, and goes on without the holders.
-    func tryUpload(_ log: String) async throws {
+    /// - Returns: whether holders have the log.
+    @discardableResult
+    func tryUpload(_ log: String) async throws -> Bool {
         do {
             try await store.upload(log)
+            return true
         } catch {
             try Task.checkCancellation()
             warn("log \(log) is only on this machine for now: \(Failure(explaining: error).message)")
+            return false
         }
     }
 }

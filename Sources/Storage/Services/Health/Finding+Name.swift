@@ -64,6 +64,7 @@ extension Finding {
         case portUnmapped = "port_unmapped"
         case workerRevoked = "worker_revoked"
         case keysOld = "keys_old"
+        case roomWaits = "room_waits"
         case repairTokenEnds = "repair_token_ends"
         case revocationOpen = "revocation_open"
         case delegateBehind = "delegate_behind"
@@ -149,6 +150,7 @@ extension Finding.Name {
         case .friendMissed: ("friends", "A peer has been offline for longer than its `missed_after` setting.")
         case .keyAsked:
             ("vaults", "A reader has requested the key to a vault, and will get it unless you veto the request.")
+        case .roomWaits: ("rooms", "A room waits for you to tally, join, open, answer or close it.")
         case .messagesStuck: ("messages", "Notifications to a `[[notify]]` channel cannot be delivered.")
         case .sourceShrunk: ("backups", "A folder is empty or much smaller than in its last whole snapshot.")
         case .setUnsaved: ("backups", "A set has no snapshot yet.")

@@ -36,7 +36,7 @@ package struct TellRule: Sendable, Equatable {
     }
 
     package static let recovered = "recovered"
-    package static let usual = ["attention", "loss", recovered]
+    package static let usual = ["attention", "loss", recovered, Finding.Name.roomWaits.rawValue]
 
     /// All words that it takes.
     package static let words =

@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudHolder
+import QuloudOwner
 import QuloudRuntime
 
 /// The part of an extension that the owner role calls.
@@ -15,6 +16,10 @@ package protocol OwnerExtension: Sendable {
     func add(to status: inout OwnerStatus, of owner: OwnerService) async throws
     /// Must not use the network: status asks every few seconds.
     func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws
+    /// Moves the chunks that only this extension refers to into the vault's newest epoch. No prune runs meanwhile.
+    func reseal(_ vault: String, of owner: OwnerService) async throws -> ResealResult
+    /// The daemon is about to stop, and still has its network. Must return within half a minute.
+    func finish(for owner: OwnerService) async
     func handle(_ event: OwnerEvent, of owner: OwnerService) async throws
 }
 
@@ -24,6 +29,8 @@ extension OwnerExtension {
     package func periodicTasks(of owner: OwnerService) -> [PeriodicTask] { [] }
     package func add(to status: inout OwnerStatus, of owner: OwnerService) async throws {}
     package func add(to facts: inout ExtensionFacts, of owner: OwnerService) async throws {}
+    package func reseal(_ vault: String, of owner: OwnerService) async throws -> ResealResult { ResealResult() }
+    package func finish(for owner: OwnerService) async {}
     package func handle(_ event: OwnerEvent, of owner: OwnerService) async throws {}
 }
 

@@ -237,7 +237,11 @@ package struct OwnerService: Sendable {
         let result = try await taking(.resealing, observer) { _ in
             try await history.watching {
                 let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
-                let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault)
+                let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault) {
+                    var moved = ResealResult()
+                    for one in extensions.all { moved.add(try await one.reseal(vault, of: self)) }
+                    return moved
+                }
                 // A recovered machine would take the move for unfinished, and its next rotation would make no new keys.
                 if isAnnounced { try await HeadKeeper(context).spread(HistoryWriter(context).write(.keep).head) }
                 return result

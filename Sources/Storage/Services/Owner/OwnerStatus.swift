@@ -133,6 +133,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var revokedWorkers: [RevokedWorker]?
     /// Vaults whose keys are due for rotation; nil if there are none.
     package var oldKeys: [OldKey]?
+    /// Rooms that wait for you; nil if there are none.
+    package var waitingRooms: [WaitingRoom]?
     /// The repair tokens that this node has given or holds; nil if there are none.
     package var repairTokens: DelegatesReport?
     /// Why events or custody log entries are not safely stored on holders.

@@ -27,11 +27,12 @@ extension RotateReport {
         let new = "vault \(SafeText.line(vault)) has new keys: later backups will be encrypted with them"
         guard reseals else { return new }
         return new
-            + "\nre-encrypted \(HumanText.count(chunks, "chunk")) of \(HumanText.count(snapshots, "snapshot")) in "
+            + "\nre-encrypted \(HumanText.count(chunks, "chunk")) of \(HumanText.count(snapshots, "snapshot"))"
+            + (vault == KeyRing.usual ? " and any event logs in " : " in ")
             + "\(HumanText.duration(Duration(reported: seconds))); run `quloud prune` to release the old chunks"
             + (logsLeft.map {
-                "\nuploaded events stay under the old keys, in \($0.count == 1 ? "log" : "logs") \($0.joined(separator: ", ")); "
-                    + "only `quloud log trim` removes them"
+                "\nsome events are still under the old keys, in \($0.count == 1 ? "log" : "logs") \($0.joined(separator: ", ")); "
+                    + "check `quloud status`, then run this command again"
             } ?? "")
     }
 

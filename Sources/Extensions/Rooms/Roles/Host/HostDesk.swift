@@ -50,6 +50,7 @@ struct HostDesk: Sendable {
             if room.transcript.terms.needsPIN { try PINHost(me, room: id, card: card, member: member).admit(pin) }
             try room.add(.enrolment(signed))
         }
+        try await me.tryUpload(RoomBook.log(of: id))
         return view(of: room)
     }
 
@@ -69,6 +70,7 @@ struct HostDesk: Sendable {
             try require(before: room.transcript.terms.answerUntil, "answering")
             try room.add(.ballot(ballot))
         }
+        try await requireUpload(of: id)
         return Signed(BallotReceipt(room: id, card: card, ballot: ballot.value.digest), by: room.plan.key)
     }
 
@@ -81,6 +83,13 @@ struct HostDesk: Sendable {
             "only talliers, and respondents who matched, get the result from the host")
         if !isTallier || transcript.phase != .closed { try transcript.require(.counted, "get the result") }
         return try await me.book.page(of: id, from: start)
+    }
+
+    /// A receipt must hold even if this machine is lost right afterwards.
+    private func requireUpload(of id: Bytes32) async throws {
+        guard try await me.tryUpload(RoomBook.log(of: id)) else {
+            throw RoomError(.hostAway, .local, "it has the ballot, but signs no receipt until its holders have it too")
+        }
     }
 
     private func view(of room: HostedRoom) -> RoomView {

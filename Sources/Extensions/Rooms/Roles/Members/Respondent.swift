@@ -109,7 +109,7 @@ package struct Respondent: Sendable {
 
     /// The host's transcript after the count, checked from its beginning and against this node's receipt.
     package func result(of found: RoomState) async throws -> Transcript {
-        let state = found.phase == .counted ? found : try await finder.refresh(found)
+        let state = try await finder.refresh(found)
         let room = try state.current()
         try room.phase.require(.counted, "show the result", in: room.founding.terms.name)
         let transcript = try await finder.transcript(of: room.founding.id, at: room.host, until: .counted)
@@ -139,7 +139,9 @@ package struct Respondent: Sendable {
             receipt.isSigned(by: room.founding.proposal.key)
                 && receipt.value == BallotReceipt(room: id, card: ballot.value.card, ballot: ballot.value.digest),
             .signatureInvalid, .host, "the host's receipt is not for this ballot")
-        return try await me.book.change(id) { $0.receipt == nil ? [.receipt(receipt)] : [] }
+        let answered = try await me.book.change(id) { $0.receipt == nil ? [.receipt(receipt)] : [] }
+        try await me.tryUpload(RoomBook.log(of: id))
+        return answered
     }
 
     /// A seat belongs to a card, and a new recovery phrase makes a new card.

@@ -36,6 +36,8 @@ package struct RoomFinder: Sendable {
             }
         }
         if silent.count == lists.count, let error = outage.withLock({ $0 }) { throw error }
+        let listed = Dictionary(grouping: rooms, by: \.host)
+        me.memory.listed.withLock { $0 = $0.filter { silent.contains($0.key) }.merging(listed) { $1 } }
         return (rooms, silent)
     }
 
@@ -78,13 +80,23 @@ package struct RoomFinder: Sendable {
         var host = state.isHosted ? me.node.id : state.seen?.host ?? me.node.id
         let step = RoomStep.state(room: known.id)
         var view: RoomView? = try await me.ask(host, step, as: .host)
-        if view == nil, let moved = try await survey().rooms.first(where: { $0.founding.id == known.id }) {
+        if view == nil, let moved = try await find(known.id, besides: host) {
             host = moved.host
-            view = try await me.ask(host, step, as: .host)
+            view = moved.view
         }
         guard let view else { throw away(host, known) }
         if !logs, try await me.book.state(of: known.id) == nil { return RoomState(try seen(view, at: host)) }
         return try await note(view, of: known.id, at: host)
+    }
+
+    /// A host that has recovered its machine is another node. Its list would not do, because it lacks rooms that are over.
+    private func find(_ id: Bytes32, besides former: NodeID) async throws -> SeenRoom? {
+        let others = try await me.line.members().subtracting([me.node.id, former])
+        let answers = try await me.each(others) { node -> SeenRoom? in
+            let view: RoomView? = try await me.ask(node, RoomStep.state(room: id), as: .host, isBrief: true)
+            return try view.map { try seen($0, at: node) }
+        }
+        return answers.compactMap { try? $0.result.get() }.filter { $0.founding.id == id }.max { $0.phase < $1.phase }
     }
 
     /// Logs a host's view, if it can follow the one before it.

@@ -22,7 +22,34 @@ extension CustodyCatalog {
     package func links(of name: String) async throws -> [CustodyLink] {
         let pointers = try await leaves(of: .pointerMoved, about: name, from: 0, limit: .max)
         let leaves = pointers.isEmpty ? try await leaves(of: .logBatch, about: name, from: 0, limit: .max) : pointers
-        return try leaves.compactMap { CustodyLink($0, try $0.entry()) }
+        var numbers: Set<UInt64> = []
+        return try leaves.compactMap { leaf in
+            let entry = try leaf.entry()
+            if case .logBatch(let batch) = entry.fact, !numbers.insert(batch.number).inserted { return nil }
+            return CustodyLink(leaf, entry)
+        }
+    }
+
+    /// The batches of a log, each once and in order. One that was uploaded again has the chunks of its last entry.
+    /// - Throws: `CatalogError`, `CustodyError`.
+    package func batches(of log: String) async throws -> [LogBatch] {
+        var batches: [LogBatch] = []
+        var places: [UInt64: Int] = [:]
+        var next: UInt64 = 0
+        while case let page = try await leaves(of: .logBatch, about: log, from: next, limit: 1024), let last = page.last
+        {
+            next = last.index + 1
+            for leaf in page {
+                guard case .logBatch(let batch) = try leaf.entry().fact else { continue }
+                if let place = places[batch.number], batches[place].root == batch.root {
+                    batches[place] = batch
+                } else {
+                    places[batch.number] = batches.count
+                    batches.append(batch)
+                }
+            }
+        }
+        return batches
     }
 
     /// The number of the first event of a log that was not let go of, as far as the log tells.

@@ -6,7 +6,14 @@ extension CustodyCatalog {
         // Proposals first: they may move into the log meanwhile.
         let proposed = try await proposals(limit: .max).compactMap(\.entry.fact.reference)
         let liveness = try await ReferenceLiveness(in: self, proposed: proposed)
-        for kind in CustodyKind.allCases {
+        for log in try await subjects(of: .logBatch) {
+            let batches = try await batches(of: log)
+            for start in stride(from: 0, to: batches.count, by: 1024) {
+                let references = batches[start...].prefix(1024).compactMap { CustodyFact.logBatch($0).reference }
+                try await body(references.filter(liveness.counts))
+            }
+        }
+        for kind in CustodyKind.allCases where kind != .logBatch {
             subjects: for subject in try await subjects(of: kind) {
                 var next: UInt64 = 0
                 while true {

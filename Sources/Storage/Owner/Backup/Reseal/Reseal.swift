@@ -7,6 +7,12 @@ package struct ResealResult: Sendable, Equatable {
     /// Chunks that neither this machine nor any holder gave back: they stay what they were.
     package var missing = 0
     package init() {}
+
+    package mutating func add(_ other: ResealResult) {
+        snapshots += other.snapshots
+        chunks += other.chunks
+        missing += other.missing
+    }
 }
 
 /// Moves what was sealed in earlier epochs of a vault into its newest: one snapshot after the other, the safest and newest first. Each can be restored
@@ -27,8 +33,11 @@ package struct Reseal: Sendable {
         self.settings = settings ?? { _ in context.settings }
     }
 
+    /// - Parameter others: moves what is in no snapshot. The move is not over before it has returned.
     /// - Throws: `VaultError` when there is no such vault, or something would be less safe; `BackupError.unplaced`, `HistoryError`.
-    package func run(_ name: String) async throws -> ResealResult {
+    package func run(_ name: String, others: () async throws -> ResealResult = { ResealResult() }) async throws
+        -> ResealResult
+    {
         let ring = try await context.vaults.all()
         guard let newest = ring.current(name) else { throw VaultError.unknown(name) }
         let earlier = ring.epochs(of: name).subtracting([newest.id])
@@ -49,6 +58,7 @@ package struct Reseal: Sendable {
             result.missing += moved.missing
         }
         try await mendCache(earlier)
+        result.add(try await others())
         try await context.vaults.noteMoved(name)
         return result
     }

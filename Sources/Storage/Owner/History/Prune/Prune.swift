@@ -65,12 +65,37 @@ package struct Prune: Sendable {
             try await count(unwanted, into: &result)
             if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
         }
+        if !dropsUnfinished { try await pruneBatches(after: position, besides: wanted, isDry: isDry, into: &result) }
         if dropsUnfinished, !isDry {
             for node in try await context.catalog.pendingReleases().keys.sorted() {
                 try await context.catalog.hastenReleases(at: node)
             }
         }
         return result
+    }
+
+    /// Chunks that came after the newest snapshot may be an interrupted backup's, but not those of event batches. A node
+    /// that only keeps logs would otherwise never release what it has trimmed or re-encrypted.
+    private func pruneBatches(
+        after start: Int, besides wanted: WantedChunks, isDry: Bool, into result: inout PruneResult
+    )
+        async throws
+    {
+        var batches: Set<ChunkID> = []
+        for log in try await context.catalog.subjects(of: .logBatch) {
+            batches.formUnion(try await context.catalog.entries(.logBatch, about: log).flatMap(\.chunks).map(\.id))
+        }
+        var position = start
+        while !batches.isEmpty {
+            try Task.checkCancellation()
+            let page = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.batch)
+            guard let last = page.last else { return }
+            position = last.number
+            let unwanted = page.filter { batches.contains($0.id) && !wanted.contains($0.number) }
+            guard !unwanted.isEmpty else { continue }
+            try await count(unwanted, into: &result)
+            if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
+        }
     }
 
     private func addUnfinished(to wanted: inout WantedChunks, isDry: Bool, dropsStopped: Bool) async throws {

@@ -10,6 +10,6 @@ package struct RotateReport: Codable, Sendable, Equatable {
     /// Chunks that could not be re-encrypted because neither this machine nor any holder returned them.
     package var missingChunks: Int
     package var seconds: Double
-    /// Event logs whose uploaded events stay under the old keys; nil if there are none, or without `--reseal`.
+    /// Event logs with events that could not be re-encrypted; nil if there are none, or without `--reseal`.
     package var logsLeft: [String]?
 }

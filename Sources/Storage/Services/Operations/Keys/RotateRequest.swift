@@ -23,10 +23,24 @@ package struct RotateRequest: Operation {
         let (moved, took) = try await owner.timed {
             reseals ? try await owner.reseal(vault, observer: observer) : ResealResult()
         }
-        // A batch's chunks are part of its custody entry, which cannot change.
-        let logs = reseals && vault == KeyRing.usual ? try await owner.context.catalog.subjects(of: .logBatch) : []
+        let logs = reseals ? try await logsUnderOldKeys(in: owner.context) : []
         return RotateReport(
             vault: vault, reseals: reseals, snapshots: moved.snapshots, chunks: moved.chunks,
             missingChunks: moved.missing, seconds: took.inSeconds, logsLeft: logs.isEmpty ? nil : logs.sorted())
+    }
+
+    private func logsUnderOldKeys(in context: OwnerContext) async throws -> Set<String> {
+        guard vault == KeyRing.usual else { return [] }
+        let newest = try await context.vaults.all().current(vault)?.id
+        var logs: Set<String> = []
+        try await context.catalog.liveReferences { references in
+            for reference in references where reference.chunks.contains(where: { $0.epoch != newest }) {
+                switch reference.subject {
+                case .eventLog(let batch), .orphanedBatch(let batch): logs.insert(batch.name)
+                case .custodyLog, .share, .vaultList: break
+                }
+            }
+        }
+        return logs
     }
 }
