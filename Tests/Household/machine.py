@@ -24,8 +24,10 @@ ENVIRONMENT |= {name: os.environ[name] for name in ["QULOUD_SANITIZER"] if name 
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 HELPER = "/run/quloud-helper/socket"
 MODELS, ENGINE, POSTGRES = "/opt/models", "/opt/bfv", "/opt/postgres"
+NODE = "/opt/node"
 # Folders of the test machine that every machine sees, by the variables that name them.
-SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES}
+SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES,
+         "QULOUD_TEST_NODE": NODE}
 INSTALL = """
     hostname {name}
     ip link set lo up

@@ -10,8 +10,10 @@ import sqlite3
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from datetime import UTC, datetime
 
 import readme
+from machine import NODE, Machine
 from network import ROOT
 from openapi import OPERATIONS, SERVER, Client, right_for
 from story import Skipped, eventually, expect
@@ -184,6 +186,31 @@ class Tests(Programs):
         self.sudo("quloud database restore shop.db --to /srv/by-root.db")
         expect(restores() == [new["snapshot"], old["snapshot"], new["snapshot"]], "each restore is on record")
 
+    def a_database_is_uploaded_and_only_its_changes_are_stored(self):
+        append, read = (self.token(f"till-{right}", f"--database till.db --{right}") for right in ("append", "read"))
+        file, sizes = self.hub.path("/srv/till.db"), []
+        for script in ("CREATE TABLE orders(item); CREATE TABLE scans AS SELECT randomblob(3000000)",
+                       "INSERT INTO orders VALUES ('hoe')"):
+            with closing(sqlite3.connect(file)) as till:
+                till.executescript(script)
+            expect(self.call("putDatabase", append, "till.db", body=file.read_bytes()).json["isProtected"], "it is stored")
+            sizes.append(self.json("quloud status", None)[0]["owner"]["sealedBytes"])
+        expect(sizes[1] - sizes[0] < 100_000, f"the second version adds little: {sizes}")
+        good = file.read_bytes()
+        for bad in b"", b"no database" * 100, good[:MIB], good[:4096] + bytes(8192) + good[12288:]:
+            self.call("putDatabase", append, "till.db", body=bad, status=400)
+        self.call("putDatabase", append, "till.db", headers={"Content-Length": str(17 << 30)}, status=413)
+        self.call("backUpDatabase", append, "till.db", status=400)
+        self.use("putDatabase", body=good, status=409)
+        with closing(self.client.connection()) as broken_off:
+            broken_off.request("PUT", f"{SERVER.path}/databases/till.db/content", good[:MIB],
+                               {"Authorization": f"Bearer {append}", "Content-Length": str(len(good))})
+        eventually("no upload is left", lambda: not list(self.garden.path("/var/lib/quloud").glob("*/upload-*")))
+        expect(len(self.call("listVersions", read, "till.db").json) == 2, "only the good uploads are versions")
+        file.write_bytes(self.call("getDatabase", read, "till.db").body)
+        expect(rows_in(file) == ["hoe"], "the newest comes back")
+        self.sudo("quloud ls latest").says("shop")
+
     def objects_have_versions_and_leave_the_status_green(self):
         name, large = "plan für 2030.txt", os.urandom(8 * MIB)
         self.use("getObject", name, status=404)
@@ -230,8 +257,46 @@ class Tests(Programs):
         eventually("the token's time is over", lambda: time.time() * 1000 > brief["expiresAt"])
         self.call("queryEvents", brief["token"], "house", status=401)
 
-    def resealing_names_the_logs_that_it_leaves(self):
-        self.sudo("quloud key rotate --reseal").says("stay under the old keys, in logs actions, house")
+    def resealing_covers_the_logs(self):
+        report = self.json("quloud key rotate --reseal")[-1]
+        expect("logsLeft" not in report, f"no log stays under the old keys: {report}")
+        self.sudo("quloud log verify house")
+
+    def the_typescript_example_runs_on_another_machine(self):
+        if not os.environ.get("QULOUD_TEST_NODE"):
+            raise Skipped("QULOUD_TEST_NODE does not name a folder with Node.js")
+        laptop, address = Machine(self.garden.home, "laptop"), self.garden.address
+        laptop.write("~/database.mts", (ROOT / "docs/examples/database.mts").read_text())
+        tokens = {right: self.token(f"app-{right}", f"--database app.db --{right}") for right in ("append", "read")}
+        self.sudo(f"openssl req -config /dev/null -x509 -newkey rsa:2048 -nodes -subj /CN=garden"
+                  f" -addext subjectAltName=IP:{address} -keyout /etc/quloud/page.key -out /etc/quloud/page.pem")
+        self.sudo("chown quloud /etc/quloud/page.key")
+        laptop.write("~/page.pem", self.garden.path("/etc/quloud/page.pem").read_text())
+
+        def run(right, arguments, status=0):
+            return laptop.sudo(f"env NODE_EXTRA_CA_CERTS=page.pem QULOUD_URL=https://{address}:7856"
+                               f" QULOUD_TOKEN={tokens[right]} {NODE}/bin/node database.mts {arguments}", status)
+
+        configuration = self.garden.path(self.garden.configuration)
+        before = configuration.read_text()
+        self.garden.configure('[page]\nlisten = "0.0.0.0:7856"\ntls_cert_file = "/etc/quloud/page.pem"\n'
+                              'tls_key_file = "/etc/quloud/page.key"')
+        try:
+            self.garden.reload()
+            with closing(sqlite3.connect(laptop.path("~/app.db"))) as app:
+                app.executescript("PRAGMA journal_mode=WAL; CREATE TABLE orders AS SELECT 'spade' AS item")
+                run("append", "upload app.db app.db").says("stored as snapshot")
+                between = datetime.now(UTC).isoformat(timespec="milliseconds")
+                app.executescript("INSERT INTO orders VALUES ('rake')")
+                run("append", "upload app.db app.db")
+            run("read", "download app.db new.db")
+            run("read", f"download app.db old.db {between}")
+            run("append", "download app.db other.db", 1).says("403")
+        finally:
+            configuration.write_text(before)
+            self.garden.reload()
+        expect([rows_in(laptop.path(f"~/{age}.db")) for age in ("old", "new")] == [["spade"], ["spade", "rake"]],
+               "both versions come back")
 
     def every_operation_and_parameter_was_used(self):
         parameters = {(name, parameter["name"]) for name, operation in OPERATIONS.items()
@@ -239,9 +304,22 @@ class Tests(Programs):
         missing = (set(OPERATIONS) - self.client.operations) | (parameters - self.client.parameters)
         expect(not missing, f"the story uses {missing}")
 
-    def an_object_is_refused_while_no_holder_can_be_reached(self):
+    def with_the_host_off_whatever_needs_holders_answers_503(self):
+        self.use("putObject", "unread", body=b"only on the holder")
+        self.change_shop("INSERT INTO orders VALUES ('twine')")
+        token = self.token("late", "--database late.db --append")
         self.hub.stop()
-        self.use("putObject", "late", body=b"x", status=503)
+        with ThreadPoolExecutor(5) as pool:
+            requests = [
+                pool.submit(self.use, "putObject", "late", body=b"x", status=503),
+                pool.submit(self.use, "getObject", "unread", status=503),
+                pool.submit(self.use, "backUpDatabase", status=503),
+                pool.submit(self.use, "appendEvents", body={"door": "gate"}, query={"upload": "true"}, status=503),
+                pool.submit(self.call, "putDatabase", token, "late.db", body=self.garden.path(SHOP).read_bytes(),
+                            status=503)]
+        for request in requests:
+            request.result()
+        expect(self.numbers(**{"where.door": "gate"}), "the log is still read from this machine")
 
 
 def story(internet):

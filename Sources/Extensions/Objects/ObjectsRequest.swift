@@ -9,7 +9,10 @@ package struct ObjectsRequest: Operation {
 
     package var vault: String
 
-    package init(in vault: String) { self.vault = vault }
+    /// Only the object of this name; nil for all.
+    package var object: String?
+
+    package init(in vault: String, named object: String? = nil) { (self.vault, self.object) = (vault, object) }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [ObjectReport] {
         let context = try node.owner().context
@@ -17,7 +20,9 @@ package struct ObjectsRequest: Operation {
         guard !epochs.isEmpty else { throw VaultError.unknown(vault) }
         var newest: [[UInt8]: ObjectReport] = [:]
         for snapshot in try await context.catalog.snapshots() where epochs.contains(snapshot.manifest.epoch) {
-            guard let name = place.name(in: snapshot), let path = try? place.path(of: name) else { continue }
+            guard let name = place.name(in: snapshot), object?.utf8.elementsEqual(name.utf8) ?? true,
+                let path = try? place.path(of: name)
+            else { continue }
             newest[path] = ObjectReport(
                 name: name, path: RawText(bytes: path), snapshot: snapshot.id.description,
                 storedAt: snapshot.createdAt.milliseconds, bytes: snapshot.bytes,

@@ -27,18 +27,9 @@ package struct PutObjectRequest: Operation {
                 hint: "back up larger data with `quloud backup --stdin`")
         }
         guard try await context.vaults.all().current(vault) != nil else { throw VaultError.unknown(vault) }
-        try await Self.requireBroker(context)
         var backup = BackupRequest(paths: [], forcesReading: true, vault: vault)
-        backup.tags = ["object"]
+        backup.tags = [Snapshot.objectTag]
         let tree = OneFileTree([UInt8](content), at: path, now: context.time.now)
         return try await backup.run(onFileAt: path, of: tree, in: node, emit: emit)
-    }
-
-    /// A backup would wait minutes for the broker, and the program for its answer.
-    private static func requireBroker(_ context: OwnerContext) async throws {
-        guard try await context.time.limit(.seconds(30), { try await context.fabric.brokerTime() }) != nil else {
-            throw Failure(
-                .fabricUnreachable, "the broker is unreachable, so nothing was stored", hint: "try again later")
-        }
     }
 }

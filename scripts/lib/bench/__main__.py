@@ -20,6 +20,7 @@ import lines as line_benchmark
 import logs
 import migration
 import nas
+import objects
 import proofs
 import rooms
 import rounds
@@ -36,7 +37,7 @@ UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
-         "rooms": rooms, "buckets": buckets, "stores": stores}
+         "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects}
 LINES, SCALE, CUTS, NAS = "lines", "scale", "cuts", "nas"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
@@ -113,6 +114,7 @@ def show_names():
     print("  migration      ten snapshots of restic and of Borg: bytes stored, memory; only when it is named")
     print("  search         50 questions about 1,000 documents: passages found, cost of indexing; only when it is named")
     print("  api            events appended over HTTP with a token; only when it is named")
+    print("  objects        time and bytes of the 10,000th PUT beside the 10th; only when it is named")
     print("  jobs           attested jobs: time beyond the model's, size and check of a proof; only when it is named")
     print("  rooms          steps of a room, a count of 1,000 ballots, a query of 100,000 rows; only when it is named")
     print(f"  {DATABASES:14} what a backup places of a database, how long it holds up a writer, how fast it reads")

@@ -5,7 +5,8 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
         custody: CustodyAddition?, at moment: Timestamp
     ) throws(CatalogError) -> Bool {
-        try write { (database) throws(DatabaseError) in
+        let before = listed.take()
+        let isNewest: Bool = try write { (database) throws(DatabaseError) in
             let newest = try Self.head(database)
             guard newest == head || newest?.mark == previous else { return false }
             if let ring { try Self.keepRing(ring, database) }
@@ -22,6 +23,11 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             try Self.keep(head, database)
             return true
         }
+        if isNewest, let before, before.head == previous, forgetting.isEmpty {
+            let replaced = Set(adding.map(\.id))
+            listed = (head.mark, (before.snapshots.filter { !replaced.contains($0.id) } + adding).inHistoryOrder)
+        }
+        return isNewest
     }
 
     /// What is there now is no backup's that goes on.
@@ -33,6 +39,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         snapshots: [Snapshot], unlearnt: Set<SnapshotID>, head: HeadRecord, history: [HeadMark],
         custody: CustodyAddition?
     ) throws(CatalogError) {
+        listed = nil
         try write { (database) throws(DatabaseError) in
             try database.run("DELETE FROM snapshots WHERE forgotten_at IS NULL")
             for snapshot in snapshots { try Self.insert(snapshot, database) }
@@ -153,9 +160,13 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     }
 
     package func allSnapshots() throws(CatalogError) -> [Snapshot] {
-        try read { (database) throws(DatabaseError) in
+        let mark = try head()?.mark
+        if let listed, listed.head == mark { return listed.snapshots }
+        let snapshots = try read { (database) throws(DatabaseError) in
             try Self.snapshots("forgotten_at IS NULL", database).map(\.snapshot).inHistoryOrder
         }
+        listed = (mark, snapshots)
+        return snapshots
     }
 
     package func forgotten() throws(CatalogError) -> [ForgottenSnapshot] {

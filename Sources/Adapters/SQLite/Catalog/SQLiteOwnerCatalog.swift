@@ -14,6 +14,9 @@ package actor SQLiteOwnerCatalog: DatabaseActor {
     /// The chunks that recent pages ended with, the latest last. One may be pruned before the next page is asked for.
     private var pageEnds: [(chunk: ChunkID, number: Int64)] = []
 
+    /// The snapshots as of one head. Every backup asks for them several times, and objects make thousands.
+    var listed: (head: HeadMark?, snapshots: [Snapshot])?
+
     private init(_ executor: any SerialExecutor) { self.executor = executor }
 
     /// Opens the catalog at `path`, or makes it, readable by its owner alone. The folder must exist, on a file system with

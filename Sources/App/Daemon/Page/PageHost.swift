@@ -95,11 +95,12 @@ final class PageHost: Sendable {
     ) throws {
         do {
             _ = try listener?.get()
-            let server = PageServer(
-                PageService(
-                    node, access: access, time: SystemTime(), version: ProgramVersion.text, host: host, jobs: jobs,
-                    administration: administration, firstRun: firstRun, token: try token(),
-                    tokens: { [tokens] in try tokens.read() }))
+            var service = PageService(
+                node, access: access, time: SystemTime(), version: ProgramVersion.text, host: host, jobs: jobs,
+                administration: administration, firstRun: firstRun, token: try token(),
+                tokens: { [tokens] in try tokens.read() })
+            service.uploadFolder = directory.copies
+            let server = PageServer(service)
             self.server.withLock { $0 = server }
             if let socket {
                 try server.listen(on: socket.listening, at: PageService.Door(RequestRule(hosts: configuration.hosts)))

@@ -9,6 +9,9 @@ final class Exchange {
     private let target: String
     private var hasBegun = false
     private var body: [UInt8] = []
+    private var received = 0
+    /// In place of `body`.
+    private var file: Result<BodyFile, any Error>?
     private var bodyMax = HTTPServer.bodyMax
     private var token: AccessToken?
 
@@ -41,20 +44,12 @@ final class Exchange {
     ) -> MHD_Result {
         guard hasBegun else {
             hasBegun = true
-            let headers = Self.headers(of: connection)
-            let head = HTTPRequest.Method(rawValue: method).flatMap { HTTPRequest($0, target, headers: headers) }
-            switch head.map(server.screen) {
-            case .refuse(let response): return send(response, to: connection)
-            case .read(let most, let found): (bodyMax, token) = (most, found)
-            case nil: break
-            }
-            let length = headers["content-length"].map { Int($0) ?? .max } ?? 0
-            return length > bodyMax ? send(tooLarge, to: connection) : .YES
+            return screen(method, Self.headers(of: connection)).map { send($0, to: connection) } ?? .YES
         }
         guard part.isEmpty else {
             // Of a body that did not say how long it is.
-            guard body.count + part.count <= bodyMax else { return .NO }
-            body += part
+            guard received + part.count <= bodyMax else { return .NO }
+            keep(part)
             size.pointee = 0
             return .YES
         }
@@ -62,8 +57,44 @@ final class Exchange {
             var request = HTTPRequest(known, target, headers: Self.headers(of: connection), body: body)
         else { return send(Self.notUnderstood, to: connection) }
         request.token = token
+        do { request.file = try file.take()?.get() } catch { return send(Self.unkept(error), to: connection) }
         quloud_http_wait(connection, HTTPServer.longPatience)
         return send(wait(for: request), to: connection)
+    }
+
+    /// Prepares for the body, or returns the refusal.
+    private func screen(_ method: String, _ headers: [String: String]) -> HTTPResponse? {
+        let head = HTTPRequest.Method(rawValue: method).flatMap { HTTPRequest($0, target, headers: headers) }
+        var folder: String?
+        switch head.map(server.screen) {
+        case .refuse(let response): return response
+        case .read(let most, let found): (bodyMax, token) = (most, found)
+        case .spool(let place, let most, let found): (folder, bodyMax, token) = (place, most, found)
+        case nil: break
+        }
+        let length = headers["content-length"].map { Int($0) ?? .max } ?? 0
+        guard length <= bodyMax else { return tooLarge }
+        guard let folder else { return nil }
+        do { file = .success(try BodyFile(in: folder, size: max(length, 0))) } catch { return Self.unkept(error) }
+        return nil
+    }
+
+    private func keep(_ part: UnsafeRawBufferPointer) {
+        switch file {
+        case nil: body += part
+        case .success(let open): do { try open.write(Array(part), at: received) } catch { file = .failure(error) }
+        // libmicrohttpd can answer only once the body has ended.
+        case .failure: break
+        }
+        received += part.count
+    }
+
+    private static func unkept(_ error: any Error) -> HTTPResponse {
+        .failure(
+            507,
+            Failure(
+                .failed, "the node cannot keep the upload: \(Failure(explaining: error).message)",
+                hint: "it needs the owner role, and twice the upload's size free in its data directory"))
     }
 
     private var tooLarge: HTTPResponse {

@@ -9,6 +9,8 @@ package struct HTTPRequest: Sendable, Equatable {
     /// Names in lower case. Of one that came twice, both, with a comma.
     package var headers: [String: String]
     package var body: [UInt8] = []
+    /// In place of `body`, for a route that takes a large one.
+    var file: BodyFile?
     /// The limited token that it came with, if that is valid.
     var token: AccessToken?
 

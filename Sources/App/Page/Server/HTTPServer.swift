@@ -12,6 +12,8 @@ final class HTTPServer: Sendable {
     enum Screening: Sendable {
         case refuse(HTTPResponse)
         case read(bodyMax: Int, AccessToken?)
+        /// The body goes to a file in this folder.
+        case spool(to: String, bodyMax: Int, AccessToken?)
     }
     /// Runs on the connection's thread.
     typealias Screen = @Sendable (HTTPRequest) -> Screening

@@ -28,10 +28,14 @@ struct DataAPI: Sendable {
     }
 
     let node: any OperationRunner
+    let time: any TimeSource
     let route: DataRoute
     let request: HTTPRequest
 
     private var database: RawText { RawText(route.subject) }
+    /// An uploaded database keeps its name, even if a local one of that name is backed up later.
+    private var databaseFolder: RawText { RawText(route.subject.contains("/") ? "/" : Snapshot.uploadsFolder) }
+    private var limited: OutageLimit { OutageLimit(node: node, time: time) }
 
     func answer() async throws -> HTTPResponse {
         try requireKnownParameters()
@@ -42,7 +46,8 @@ struct DataAPI: Sendable {
             guard let number = UInt64(text) else { throw Failure(.usage, "the event's number must be a whole number") }
             return .json(try await perform(LogProveRequest(log: route.subject, number: number)))
         case .backUpDatabase: return .json(Stored(try await perform(DatabaseBackupRequest(database))))
-        case .listVersions: return .json(try await perform(DatabaseVersionsRequest(database, from: "/")))
+        case .listVersions: return .json(try await perform(DatabaseVersionsRequest(database, from: databaseFolder)))
+        case .putDatabase: return .json(try await putDatabase(), status: 201)
         case .getDatabase: return try await getDatabase()
         case .restoreDatabase: return .json(try await restore())
         case .listObjects: return .json(try await perform(ObjectsRequest(in: route.subject)))
@@ -51,8 +56,7 @@ struct DataAPI: Sendable {
                 Stored(try await perform(PutObjectRequest(name, in: route.subject, content: request.body))), status: 201
             )
         case .getObject(let name):
-            let objects = try await perform(ObjectsRequest(in: route.subject))
-            guard let object = objects.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else {
+            guard let object = try await perform(ObjectsRequest(in: route.subject, named: name)).first else {
                 throw Failure(
                     .notFound, "the vault has no object of this name", hint: "GET the vault's objects to list them")
             }
@@ -61,7 +65,7 @@ struct DataAPI: Sendable {
     }
 
     private func perform<Wanted: Operation>(_ operation: Wanted) async throws -> Wanted.Report {
-        try await node.perform(operation) { _ in }
+        try await limited.perform(operation) { _ in }
     }
 
     // MARK: Parameters
@@ -133,7 +137,10 @@ struct DataAPI: Sendable {
         query.fields = request.query.filter { $0.key.hasPrefix("where.") }.map {
             [String($0.key.dropFirst("where.".count)), String(decoding: $0.value, as: UTF8.self)]
         }
-        let page = try await perform(query)
+        var runner = limited
+        // Waiting for an event is no sign of an outage.
+        if query.waits { runner.patience += .seconds(20) }
+        let page = try await runner.perform(query) { _ in }
         let json: JSONValue = [
             "after": .integer(Int(clamping: page.after)), "events": .array(page.events.map { .text($0.json) }),
             "isEnd": .bool(page.isEnd),
@@ -143,10 +150,16 @@ struct DataAPI: Sendable {
 
     // MARK: Databases and objects
 
+    private func putDatabase() async throws -> Stored {
+        guard let file = request.file else { throw Failure(.failed, "this node takes no uploads") }
+        defer { withExtendedLifetime(file) {} }
+        return Stored(try await perform(PutDatabaseRequest(route.subject, from: RawText(file.path))))
+    }
+
     private func getDatabase() async throws -> HTTPResponse {
         let end: Int64 = try number("before") ?? .max
         guard
-            let version = try await perform(DatabaseVersionsRequest(database, from: "/")).last(where: {
+            let version = try await perform(DatabaseVersionsRequest(database, from: databaseFolder)).last(where: {
                 $0.firstAt < end
             })
         else {
@@ -164,12 +177,15 @@ struct DataAPI: Sendable {
             throw Failure(.usage, "the target must be an absolute path on the node's machine")
         }
         let restore = DatabaseRestoreRequest(
-            database, from: "/", before: wanted.before, to: RawText(wanted.target), overwrite: wanted.overwrite ?? false
+            database, from: databaseFolder, before: wanted.before, to: RawText(wanted.target),
+            overwrite: wanted.overwrite ?? false
         )
         return try await perform(restore)[0]
     }
 
     private func file(_ path: RawText, in snapshot: String) async throws -> HTTPResponse {
+        // Once the response has begun, a failure can only cut it short.
+        _ = try await perform(ReadRequest(snapshot: snapshot, path: path, offset: 0, count: 1))
         let dump = try await SnapshotDump(LookRequest(snapshot: snapshot, path: path), of: node)
         return HTTPResponse(
             "application/octet-stream",

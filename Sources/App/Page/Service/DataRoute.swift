@@ -5,7 +5,7 @@ struct DataRoute: Sendable, Equatable {
     enum Action: Sendable, Equatable {
         case appendEvents, queryEvents
         case proveEvent(String)
-        case backUpDatabase, listVersions, getDatabase, restoreDatabase
+        case backUpDatabase, listVersions, putDatabase, getDatabase, restoreDatabase
         case listObjects
         case putObject(String)
         case getObject(String)
@@ -28,6 +28,7 @@ struct DataRoute: Sendable, Equatable {
         case (.get, "logs", "events", 2) where rest[1] == "proof": (kind, action) = (.log, .proveEvent(rest[0]))
         case (.post, "databases", "backup", 0): (kind, action) = (.database, .backUpDatabase)
         case (.get, "databases", "versions", 0): (kind, action) = (.database, .listVersions)
+        case (.put, "databases", "content", 0): (kind, action) = (.database, .putDatabase)
         case (.get, "databases", "content", 0): (kind, action) = (.database, .getDatabase)
         case (.post, "databases", "restore", 0): (kind, action) = (.database, .restoreDatabase)
         case (.get, "vaults", "objects", 0): (kind, action) = (.vault, .listObjects)
@@ -40,7 +41,7 @@ struct DataRoute: Sendable, Equatable {
     /// nil if only full access will do: a restore writes files on the node's machine.
     var right: AccessToken.Right? {
         switch action {
-        case .appendEvents, .backUpDatabase, .putObject: .append
+        case .appendEvents, .backUpDatabase, .putDatabase, .putObject: .append
         case .queryEvents, .proveEvent, .listVersions, .getDatabase, .listObjects, .getObject: .read
         case .restoreDatabase: nil
         }

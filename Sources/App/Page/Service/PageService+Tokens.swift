@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudDatabases
 
 extension PageService {
     /// Looks at a request before its body is read, so that only an authorized client can send a large one. It may block.
@@ -18,7 +19,11 @@ extension PageService {
             return .read(bodyMax: bodyMax, nil)
         }
         guard let route = DataRoute(request) else { return .read(bodyMax: HTTPServer.bodyMax, request.token) }
-        return refusal(of: request, to: route).map { .refuse($0) } ?? .read(bodyMax: route.bodyMax, request.token)
+        if let refusal = refusal(of: request, to: route) { return .refuse(refusal) }
+        if route.action == .putDatabase, let uploadFolder {
+            return .spool(to: uploadFolder, bodyMax: PutDatabaseRequest.sizeMax, request.token)
+        }
+        return .read(bodyMax: route.bodyMax, request.token)
     }
 
     /// nil if the request may use the route.

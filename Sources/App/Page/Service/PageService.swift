@@ -29,6 +29,9 @@ package struct PageService: Sendable {
     /// The limited tokens, as they are now. It may block.
     let tokens: @Sendable () throws -> [AccessToken]
 
+    /// Where large request bodies wait.
+    package var uploadFolder: String?
+
     /// - Parameter version: of the program.
     package init(
         _ node: any OperationRunner, access: Access, time: any TimeSource, version: String,
@@ -80,7 +83,7 @@ package struct PageService: Sendable {
         let place = request.place
         if let route = DataRoute(request) {
             if let refusal = refusal(of: request, to: route) { return refusal }
-            return try await DataAPI(node: node, route: route, request: request).answer()
+            return try await DataAPI(node: node, time: time, route: route, request: request).answer()
         }
         guard request.method != .put else { return Self.nothing }
         if request.method != .post, place.count == 1, let asset = PageAssets.named(place[0]) { return asset }

@@ -16,6 +16,9 @@ package struct DatabaseBackupRequest: Operation {
         let owner = try node.owner()
         let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: "/"))
         let newest = versions[versions.count - 1]
+        guard !newest.snapshot.isOfUpload else {
+            throw Failure(.usage, "this database is not on the node's machine", hint: "PUT its content instead")
+        }
         let own = owner.sets.all.first { $0.paths.map { Array($0.utf8) } == [newest.path] }
         if let set = own ?? owner.sets.all.first(where: { $0.name == newest.snapshot.notes.set }) {
             return try await BackupRequest(set: set.name).run(in: node, emit: emit)

@@ -6,7 +6,7 @@ package struct DatabaseExtension: NodeExtension {
     package static let component = ComponentName.databases
     package static let operations: [any Operation.Type] = [
         DatabasesRequest.self, DatabaseVersionsRequest.self, DatabaseRestoreRequest.self, DatabaseDrillRequest.self,
-        DatabaseBackupRequest.self,
+        DatabaseBackupRequest.self, PutDatabaseRequest.self,
     ]
 
     package init() {}

@@ -13,7 +13,7 @@ package struct DatabaseService: Sendable {
     /// - Parameter end: what was backed up from then on does not count.
     func databases(before end: Timestamp? = nil) async throws -> [DatabaseVersion] {
         let known = try await context.catalog.snapshots().filter { snapshot in
-            end.map { snapshot.createdAt < $0 } ?? true
+            !snapshot.isOfObject && end.map { snapshot.createdAt < $0 } ?? true
         }
         var databases: [SystemPath: DatabaseVersion] = [:]
         for snapshot in known.newestOfEach {
@@ -25,15 +25,20 @@ package struct DatabaseService: Sendable {
         return databases.values.sorted { $0.path.lexicographicallyPrecedes($1.path) }
     }
 
-    /// What the snapshots have of one database, the oldest first.
-    func versions(of name: DatabaseName) async throws -> [DatabaseVersion] {
+    /// The versions of every database that a name could mean, the oldest first.
+    func fitting(_ name: DatabaseName) async throws -> [DatabaseVersion] {
         var fitting: [DatabaseVersion] = []
-        for snapshot in try await context.catalog.snapshots() {
+        for snapshot in try await context.catalog.snapshots() where !snapshot.isOfObject {
             fitting += try await owner.browser.databases(in: snapshot)
                 .map { DatabaseVersion(snapshot: snapshot, saved: $0) }.filter(name.fits)
         }
+        return fitting
+    }
+
+    /// What the snapshots have of one database, the oldest first.
+    func versions(of name: DatabaseName) async throws -> [DatabaseVersion] {
         var read: [DatabaseVersion] = []
-        for version in try name.choice(of: fitting) {
+        for version in try await name.choice(of: fitting(name)) {
             let problem = try await problem(of: version)
             if problem == nil || read.last?.saved.digest != version.saved.digest { read.append(version) }
             if let problem { read[read.count - 1].supersededBy = (version.snapshot.createdAt, problem) }

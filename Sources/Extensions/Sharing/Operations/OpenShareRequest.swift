@@ -22,6 +22,7 @@ package struct OpenShareRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
         let owner = try node.owner()
         let code = try read(with: owner.context.keys.contact)
+        try await owner.context.requireBroker(to: "open the share")
         let reading = try ReadShare(owner.context, code, over: try await node.openCatalog())
         guard isUndoable == true else { return try await restore(reading, in: node, emit: emit) }
         let folder = await owner.tree.resolvePresent(target.bytes)

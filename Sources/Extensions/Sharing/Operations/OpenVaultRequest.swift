@@ -27,6 +27,7 @@ package struct OpenVaultRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> OpenedVaultReport {
         let service = try node.owner()
+        try await service.context.requireBroker(to: "open the vault")
         let (offer, opened) = try await VaultWish(vault, owner, trustee, passphrase).open(in: node)
         guard let opened else { return OpenedVaultReport(offer: VaultOfferReport(offer, node), restore: nil) }
         let (reading, chosen) = (opened.reading, try choose(among: opened.snapshots))

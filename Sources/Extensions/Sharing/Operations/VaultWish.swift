@@ -116,3 +116,15 @@ extension NodeServices {
         return holder == nil ? nodes.subtracting([node]) : nodes.union([node])
     }
 }
+
+extension OwnerContext {
+    /// Only the broker can find another owner's data, and its reader should not wait for minutes to learn that.
+    func requireBroker(to action: String) async throws {
+        let answer = try? await time.limit(.seconds(20)) { try await self.fabric.brokerTime() }
+        try Task.checkCancellation()
+        guard answer == nil else { return }
+        throw Failure(
+            .fabricUnreachable, "cannot \(action), because the broker is unreachable",
+            hint: "try again when the broker host is back")
+    }
+}

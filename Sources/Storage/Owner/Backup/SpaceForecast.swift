@@ -10,7 +10,8 @@ final class SpaceForecast: Sendable {
 
     init(_ context: OwnerContext) async throws {
         self.context = context
-        storedBytes = try await context.catalog.allSnapshots().newestOfEach.reduce(0) { $0 + $1.bytes }
+        let backups = try await context.catalog.allSnapshots().filter { !$0.isOfObject }
+        storedBytes = backups.newestOfEach.reduce(0) { $0 + $1.bytes }
     }
 
     /// Passes on `progress`, after the warning if it is due.

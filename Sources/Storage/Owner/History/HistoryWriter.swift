@@ -141,9 +141,8 @@ package struct HistoryWriter: Sendable {
                 hint: "remove old snapshots with `quloud forget`")
         }
         var refs: [ChunkRef] = []
-        for start in stride(from: 0, to: bytes.count, by: SealedChunk.plainSizeMax) {
-            let part = bytes[start..<min(start + SealedChunk.plainSizeMax, bytes.count)]
-            refs.append(try await place(part, through: stage))
+        for range in list.chunkRanges(ofSize: bytes.count) {
+            refs.append(try await place(bytes[range], through: stage))
         }
         return refs
     }

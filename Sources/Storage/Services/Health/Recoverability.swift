@@ -6,7 +6,7 @@ package struct Recoverability: Codable, Sendable, Equatable {
     package enum Kind: String, Codable, Sendable { case set, folders, database, log, vault }
 
     package struct Item: Codable, Sendable, Equatable {
-        /// "set", "folders" (backups without a set), "database", "log" or "vault".
+        /// "set", "folders" (backups without a set, or a vault's objects), "database", "log" or "vault".
         package var kind: Kind
         package var name: String
         /// The newest backup is complete: no file was unreadable, no folder has shrunk, and no event awaits upload.
@@ -37,7 +37,7 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var isTooWeak: Bool
         /// Folders that are empty or much smaller than before, until you run `quloud accept`.
         package var shrunk: [ShrunkFolder]
-        /// What its backups have observed; nil for databases, logs and vaults.
+        /// What its backups have observed; nil for databases, logs, objects and vaults.
         package var source: Source?
         /// The own stores that have all of its content; nil if the node has none.
         package var stores: [String]?

@@ -70,24 +70,12 @@ struct DatedSelector: Sendable, Equatable {
 }
 
 extension Snapshot {
-    /// Where the ciphertexts of encrypted tables lie in their snapshots.
-    package static let tablesFolder = "/quloud-tables/"
-    /// Where the objects that programs store lie in theirs.
-    package static let objectsFolder = "/quloud-objects/"
-
     package static let deviceTag = "device"
 
     /// It holds the image of a block device.
     var isOfDevice: Bool {
         notes.set.isEmpty && notes.tags.contains(Self.deviceTag)
             && roots.allSatisfy { $0.parent == .base && $0.name.suffix(4).elementsEqual(".img".utf8) }
-    }
-
-    /// It holds a table or an object, and no files of a machine.
-    var isOfProgram: Bool {
-        [("table", Self.tablesFolder), ("object", Self.objectsFolder)].contains { tag, folder in
-            notes.tags.contains(tag) && roots.allSatisfy { base.appending($0).starts(with: folder.utf8) }
-        }
     }
 
     /// Its set, or its folders if it has none.

@@ -12,7 +12,12 @@ extension OwnerService {
         let references = try await custodyCensus(survey)
         var facts: [RecoverabilityFacts] = []
         var vaults: [String: RecoverabilityFacts] = [:]
-        let (groups, records) = (snapshots.bySeries, try await SeriesRecords(context))
+        func addToVault(_ whole: RecoverabilityFacts, of snapshot: Snapshot) {
+            guard let vault = ring?.epochs.first(where: { $0.id == snapshot.manifest.epoch })?.name else { return }
+            let list = survey.facts(content: [:], index: references.vaults[vault] ?? [:])
+            vaults[vault, default: RecoverabilityFacts(.vault, vault, list, context.settings)].include(whole)
+        }
+        let (groups, records) = (snapshots.filter { !$0.isOfObject }.bySeries, try await SeriesRecords(context))
         let newest = groups.compactMap(\.last)
         for (own, snapshot) in zip(groups, newest) {
             let census = try await survey.census(of: snapshot)
@@ -29,9 +34,12 @@ extension OwnerService {
                 (database.copies.content, database.source) = (content, nil)
                 facts.append(database)
             }
-            guard let vault = ring?.epochs.first(where: { $0.id == snapshot.manifest.epoch })?.name else { continue }
-            let list = survey.facts(content: [:], index: references.vaults[vault] ?? [:])
-            vaults[vault, default: RecoverabilityFacts(.vault, vault, list, context.settings)].include(whole)
+            addToVault(whole, of: snapshot)
+        }
+        for folder in ObjectFolder.all(in: snapshots) {
+            let whole = try await folder.facts(survey, wanting: context.settings)
+            facts.append(whole)
+            addToVault(whole, of: folder.newest[0])
         }
         let added = try await extensionFacts()
         facts += logFacts(references.logs, waiting: added.unsentLogs, survey)

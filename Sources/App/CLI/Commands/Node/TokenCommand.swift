@@ -32,7 +32,7 @@ enum TokenCommand {
               --log NAME          create: an event log. The first append creates it
               --database NAME     create: a database, named as for `quloud database versions`
               --vault NAME        create: the objects in a vault, but not its other files
-              --append            create: append events, start a backup, or put objects
+              --append            create: append events, back up or upload a database, or put objects
               --read              create: query and prove events, or list and download versions or objects
               --expires TIME      create: how long the token lasts, such as 90d (default: until it is revoked)
 

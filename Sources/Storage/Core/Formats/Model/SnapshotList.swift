@@ -11,6 +11,7 @@ package struct SnapshotList: Sendable, Equatable {
     package let history: [HeadMark]
     /// The `KeyRing`, sealed.
     package let ring: [UInt8]
+    static let markSize = 40
     static let ringSizeMax = 1 << 20
     package let custody: CustodyPart
 
@@ -24,7 +25,7 @@ package struct SnapshotList: Sendable, Equatable {
     }
 
     package var encoded: [UInt8] {
-        var writer = WireWriter(capacity: 64 + snapshots.count * 256 + history.count * 40 + ring.count)
+        var writer = WireWriter(capacity: 64 + snapshots.count * 256 + history.count * Self.markSize + ring.count)
         writer.put(Self.version)
         writer.put(snapshots.count, as: UInt32.self)
         for snapshot in snapshots { writer.put(snapshot) }

@@ -24,14 +24,17 @@ package struct RestoreSurvey: Sendable {
         shared.hasExpiredLeases = try await RenewLeases(context).ended(atMost: 1) > 0
     }
 
-    package func census(of snapshot: Snapshot) async throws -> SnapshotCensus {
+    package func census(of snapshot: Snapshot) async throws -> SnapshotCensus { try await census(of: [snapshot]) }
+
+    /// - Parameter snapshots: at least one. They are counted as one, and all are read again when one changes.
+    package func census(of snapshots: [Snapshot]) async throws -> SnapshotCensus {
         do {
-            return try await SnapshotTally.census(of: snapshot, in: context, counter.holders)
+            return try await SnapshotTally.census(of: snapshots, in: context, counter.holders)
         } catch  where error is ChunkUnavailable || error is ManifestError {
-            var census = try await SnapshotTally.census(of: nil, in: context, counter.holders)
+            var census = try await SnapshotTally.census(of: [], in: context, counter.holders)
             census.isExact = false
             // A restore has to fetch the manifest, too.
-            census.content.add(try await counter.census(of: [snapshot.manifest]))
+            census.content.add(try await counter.census(of: snapshots.map(\.manifest)))
             return census
         }
     }
@@ -39,7 +42,7 @@ package struct RestoreSurvey: Sendable {
     /// The chunks of all snapshots, however old. Empty while every stored copy is within reach, which saves the count.
     package func censusDuringOutage() async throws -> CopyCensus {
         guard hasCopiesOutOfReach else { return [:] }
-        return try await SnapshotTally.census(of: nil, in: context, counter.holders).content
+        return try await SnapshotTally.census(of: [], in: context, counter.holders).content
     }
 
     /// - Parameter index: what leads from the history to the content.

@@ -49,6 +49,12 @@ struct SnapshotChunks: Sendable {
         databases = found
     }
 
+    mutating func add(_ other: SnapshotChunks) {
+        content.add(other.content)
+        manifest.add(other.manifest)
+        databases.merge(other.databases) { $1 }
+    }
+
     private mutating func add(_ parts: [[ChunkRef]], _ reader: ManifestReader, _ catalog: any OwnerCatalog) async throws
     {
         let kept = try await catalog.tallies(parts.compactMap(\.first?.id))

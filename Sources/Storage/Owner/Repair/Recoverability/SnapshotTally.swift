@@ -4,22 +4,22 @@ import QuloudCrypto
 /// The stored counts from which a snapshot's census follows at once. Each series has one, which passes from snapshot to
 /// snapshot, so a nightly backup counts only what it changed.
 struct SnapshotTally: Sendable, Equatable {
-    /// The manifest whose chunks these are; nil if they have to be gathered again.
+    /// The manifest whose chunks these are, or a hash of several; nil if they have to be gathered again.
     private var root: ChunkID?
     private var content = LayoutTally()
     private var manifest = LayoutTally()
     private var databases: [TreePath: LayoutTally] = [:]
 
     /// Brings the stored tally up to date, and returns the census.
-    /// - Parameter snapshot: nil for every chunk that some snapshot may need.
+    /// - Parameter snapshots: counted as one. None stands for every chunk that some snapshot may need.
     static func census(
-        of snapshot: Snapshot?, in context: OwnerContext, _ holders: HolderStates
+        of snapshots: [Snapshot], in context: OwnerContext, _ holders: HolderStates
     ) async throws -> SnapshotCensus {
-        let (catalog, id) = (context.catalog, id(of: snapshot))
+        let (catalog, id) = (context.catalog, id(of: snapshots))
         let stored = try await catalog.tallies([id])[id].flatMap { try? SnapshotTally(encoded: $0) } ?? SnapshotTally()
         var tally = stored
-        if let snapshot {
-            try await tally.follow(snapshot, in: context)
+        if !snapshots.isEmpty {
+            try await tally.follow(snapshots, in: context)
         } else {
             tally.content.follow(ChunkSet(upTo: try await catalog.lastSettledNumber()))
         }
@@ -34,9 +34,10 @@ struct SnapshotTally: Sendable, Equatable {
             databases: tally.databases.mapValues { $0.census(holders) })
     }
 
-    private static func id(of snapshot: Snapshot?) -> ChunkID {
+    private static func id(of snapshots: [Snapshot]) -> ChunkID {
         var writer = WireWriter()
-        if let snapshot {
+        if snapshots.count > 1 { writer.put(UInt8.max) }
+        if let snapshot = snapshots.first {
             writer.put(long: snapshot.notes.set.utf8)
             writer.put(long: snapshot.base)
             for root in snapshot.roots { writer.put(long: root.bytes) }
@@ -44,13 +45,16 @@ struct SnapshotTally: Sendable, Equatable {
         return ChunkID(SHA256.hash(writer.bytes))
     }
 
-    private mutating func follow(_ snapshot: Snapshot, in context: OwnerContext) async throws {
+    private mutating func follow(_ snapshots: [Snapshot], in context: OwnerContext) async throws {
+        let manifests = snapshots.map(\.manifest.id)
+        let newRoot = manifests.count == 1 ? manifests[0] : ChunkID(SHA256.hash(manifests.flatMap(\.value.bytes)))
         // A number may be given again once its chunk has been pruned, and so may the whole manifest's.
-        let number = try await context.catalog.numbers(of: [snapshot.manifest.id]).values
+        let number = try await context.catalog.numbers(of: manifests).values
         var known = manifest.chunks
         known.formUnion(ChunkSet(number))
-        guard root != snapshot.manifest.id || known != manifest.chunks else { return }
-        let chunks = try await SnapshotChunks(snapshot, in: context)
+        guard root != newRoot || known != manifest.chunks else { return }
+        var chunks = try await SnapshotChunks(snapshots[0], in: context)
+        for other in snapshots.dropFirst() { chunks.add(try await SnapshotChunks(other, in: context)) }
         content.follow(chunks.content.known, unknownBytes: chunks.content.unknownBytes)
         manifest.follow(chunks.manifest.known, unknownBytes: chunks.manifest.unknownBytes)
         var tallies: [TreePath: LayoutTally] = [:]
@@ -61,7 +65,7 @@ struct SnapshotTally: Sendable, Equatable {
         }
         databases = tallies
         let isComplete = chunks.content.unknownBytes == nil && chunks.manifest.unknownBytes == nil
-        root = isComplete ? snapshot.manifest.id : nil
+        root = isComplete ? newRoot : nil
     }
 
     private init() {}

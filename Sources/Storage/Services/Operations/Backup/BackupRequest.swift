@@ -96,11 +96,36 @@ package struct BackupRequest: Operation {
         var (task, settings) = try await work(of: owner)
         (task.paths, task.excludes, task.notes.isPinned) = ([path], [], isPinned)
         task.checksSource = false
+        // SQLite can copy only what is on a disk.
+        task.copiesDatabases = false
         // Shortens only the wait for a stranded upload: the fabric's own patience is fixed when the node opens.
         settings.brokerPatience = min(settings.brokerPatience, .seconds(10))
         task.accept = { try BackupStream.requireComplete($0) }
         return try await owner.tellingOfBackup("") { [task, settings] in
             try await owner.backUp(task, from: tree, with: settings, emit: emit)
+        }
+    }
+
+    /// Backs up one file that this node has received into its own folders, in place of `paths`.
+    package func run(onReceived file: SourcePlace, in node: NodeServices, emit: @escaping Emit) async throws
+        -> BackupReport
+    {
+        let owner = try node.owner()
+        var (task, settings) = try await work(of: owner)
+        task.paths = [file.name]
+        task.places = [file]
+        task.excludes = []
+        task.own = []
+        task.checksSource = false
+        let warning = Latest("the file could not be read")
+        task.accept = { progress in
+            guard progress.problems == 0 else { throw Failure(.failed, "no snapshot was made: \(warning.value)") }
+        }
+        return try await owner.tellingOfBackup("") { [task, settings] in
+            try await owner.backUp(task, from: task.view(of: owner.tree), with: settings) { event in
+                if case .note(let note) = event, note.event == .fileUnread { warning.set(note.text) }
+                emit(event)
+            }
         }
     }
 
