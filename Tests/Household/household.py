@@ -25,6 +25,7 @@ import clusters
 import delegate
 import disasters
 import discovery
+import extensions
 import getting_started
 import job_faults
 import jobs
@@ -54,6 +55,7 @@ from story import PATIENCE, Skipped, transcript
 STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES,
+    **extensions.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
