@@ -27,6 +27,23 @@ struct FabricRoomLine: RoomLine {
     func name(of other: NodeID) -> String? { node.friends.name(of: other) }
 
     func send(_ step: some Step, to other: NodeID, timeout: Duration) async throws -> StepAnswer? {
+        // A request outlasts its timeout only by waiting for the broker, which could go on for many minutes.
+        let outcome = try await context.time.limit(timeout + .seconds(15)) {
+            Outcome(answer: try await exchange(step, with: other, timeout: timeout))
+        }
+        guard let outcome else {
+            let peer = name(of: other) ?? other.short
+            throw FabricError(.unreachable, "the broker is unreachable, and there is no direct link to \(peer)")
+        }
+        return outcome.answer
+    }
+
+    private struct Outcome: Sendable {
+        /// nil if the node is silent.
+        let answer: StepAnswer?
+    }
+
+    private func exchange(_ step: some Step, with other: NodeID, timeout: Duration) async throws -> StepAnswer? {
         let replyKey = try X25519.KeyPair.generate()
         let kind = type(of: step).kind
         return try await context.peers.answer(from: other, kind, timeout: timeout) {
