@@ -115,7 +115,7 @@ let package = Package(
             name: "QuloudWorker",
             dependencies: [
                 "QuloudCore", "QuloudCrypto", "QuloudFiles", "QuloudHTTP", "QuloudJobs", "QuloudSearch", "QuloudSystem",
-            ], path: "Sources/Extensions/Worker"),
+            ], path: "Sources/Extensions/Worker", resources: [.embedInCode("Assets/document_text.py")]),
         .target(
             name: "QuloudRooms",
             dependencies: [

@@ -16,9 +16,6 @@ import Testing
         "node.data_dir": "stop the node", "holder.blob_dir": "blob directory",
     ]
 
-    /// No component has them, because each command reads them anew.
-    private static func isForCommands(_ key: ConfigurationKey) -> Bool { key.section == "search" }
-
     @Test func eachKeyAppliesOrSaysWhyNotAndTheBackupGoesOn() async throws {
         try await Pair.with { pair in
             let values = try Self.values(in: pair)
@@ -54,7 +51,7 @@ import Testing
         #expect(outcome.exit == .code(0), "\(key.path): \(outcome)")
         let changed = (try? outcome.object(ReloadReport.self))?.changed ?? []
         #expect(changed.contains(key.path), "\(key.path): \(outcome)")
-        #expect(!key.components.isEmpty || Self.isForCommands(key), "no component gets \(key.path)")
+        #expect(!key.components.isEmpty, "no component gets \(key.path)")
     }
 
     /// A neighbour of the current value, where the key's kind gives one.
@@ -108,6 +105,7 @@ import Testing
             "limits.only_if": "'true'", "page.listen": "'127.0.0.2:0'", "page.hosts": "['nas.example']",
             "page.token_file": secret, "search.runtime": "'\(folder)'", "backup.keep.within": "'2d'",
             "worker.runtime": "'\(folder)'", "worker.tpm": "'device:/dev/null'",
+            "worker.endorsement_certificate_file": certificate, "worker.endorsement_password_file": secret,
             "attestation.ca_files": "['\(folder)/ca.pem']", "tables.evaluate_for": "['member']",
             "bfv.folder": "'\(folder)'",
             "backup.name": "'renamed'", "backup.paths": "['\(folder)/documents/many']", "backup.schedule": "'yearly'",

@@ -61,6 +61,7 @@ STORIES = {
     "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
+    "jobs-host-off": jobs.host_off,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }

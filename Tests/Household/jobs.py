@@ -5,6 +5,7 @@ import os
 import versions
 import workers
 from machine import MODELS, Machine
+from openapi import Client
 from story import Skipped, eventually, expect
 from workers import Maker, Worker, keeps_key_from, member, refused, switched_off
 
@@ -29,7 +30,7 @@ def story(internet):
         ada.write("/etc/quloud/makers.pem", maker.certificates)
         ada.configure(f'[attestation]\nca_files = ["/etc/quloud/makers.pem"]\n[search]\nruntime = "{RUNTIME}"')
         ada.reload()
-        ada.sudo("quloud worker approve work").says(rf"(?s){words}.*certified by a trusted maker.*PCR 11")
+        ada.sudo("quloud worker approve work").says(rf"(?s){words}.*certified by a trusted maker.*PCR 9.*are empty")
 
     def doctor_checks_tpm_sandbox_and_runtime():
         work.sudo("quloud-worker doctor", (0, 3)).says(r"(?s)ok +tpm.*ok +sandbox.*ok +runtime")
@@ -84,6 +85,24 @@ def story(internet):
                == [("Mia", "work", "done", 1), ("Mia", "work", "done", 2)], f"both are listed: {jobs}")
         ada.sudo("quloud job list -v").says("lease.txt")
 
+    def a_program_runs_a_job_and_gets_its_proof():
+        client = Client(mia)
+        token, other = (mia.sudo(f"quloud token create {vault} --vault {vault} --jobs").output.strip()
+                        for vault in ("papers", "other"))
+        done = client.call("runJob", token, "papers", body={"question": QUESTION}).json
+        expect(DATE in done["answer"], f"the answer has the date: {done}")
+        expect(client.call("getJobProof", token, "papers", done["job"]).body.decode() == done["proof"], "it is the same")
+        client.call("getJobProof", other, "other", done["job"], status=404)
+        client.call("getJobProof", token, "papers", done["job"][:12], status=404)
+        proof = client.call("getJobProof", token, "papers", done["job"], query={"hide": "question"}).body
+        ada.write("~/program.proof", proof.decode())
+        ada.sudo("quloud job verify program.proof").says(r"(?s)still approved.*question +\(hidden\)")
+
+    def the_owners_node_says_that_the_worker_of_a_proof_is_revoked():
+        ada.sudo("quloud worker revoke work", (0, 3))
+        ada.sudo("quloud job verify lease.proof").says("its worker has been revoked")
+        mia.sudo("quloud job verify lease.proof").says("only the owner's node knows")
+
     yield a_worker_is_approved_once_its_maker_is_trusted
     yield doctor_checks_tpm_sandbox_and_runtime
     yield one_trustee_lets_a_question_be_answered_while_the_owner_is_off
@@ -92,6 +111,38 @@ def story(internet):
     yield proofs_are_verified_without_node_and_network
     yield the_owner_repeats_the_inference
     yield the_owner_learns_of_both_jobs
+    yield a_program_runs_a_job_and_gets_its_proof
+    yield the_owners_node_says_that_the_worker_of_a_proof_is_revoked
+
+
+def host_off(internet):
+    hub, ada, mia = workers.office(internet)
+    hub.sudo("quloud config set holder.capacity 0")
+    hub.stop()
+    hub.start()
+    garden = member(hub, "garden")
+    Worker(hub, "work").enrol()
+    ada.sudo("quloud worker approve work --unverified-tpm")
+    model = workers.back_up_with_small_model(ada, "papers", f"The lease ends on 31 March {DATE}.\n")
+    ada.sudo("quloud vault trust papers garden")
+    ada.sudo(f"quloud job allow papers --model {model} --worker work")
+    ada.sudo("quloud vault entitle papers mia.card")
+    run, index = f"quloud job run papers '{QUESTION}'", "quloud vault index papers"
+    mia.sudo(run).says(DATE)
+    away = "cannot ask the vault's trustees"
+
+    def a_reader_with_a_link_to_the_trustee_gets_a_result_or_a_plain_reason():
+        hub.stop()
+        mia.sudo(run, (0, 3, 20)).says(f"{DATE}|NoWorker|{away}")
+        mia.sudo(index, (0, 20)).says(f"indexed 1|{away}")
+
+    def a_reader_without_a_link_is_refused():
+        garden.stop()
+        mia.sudo(run, (3, 20)).says(f"TrusteesAway|{away}")
+        mia.sudo(index, 20).says(away)
+
+    yield a_reader_with_a_link_to_the_trustee_gets_a_result_or_a_plain_reason
+    yield a_reader_without_a_link_is_refused
 
 
 def previous_trustee(internet):

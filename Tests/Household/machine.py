@@ -23,6 +23,7 @@ ENVIRONMENT |= {name: os.environ[name] for name in ["QULOUD_SANITIZER"] if name 
 # /tmp comes last: the others are usually below it.
 FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 HELPER = "/run/quloud-helper/socket"
+SANDBOX = "/run/quloud-sandbox/socket"
 MODELS, ENGINE, POSTGRES = "/opt/models", "/opt/bfv", "/opt/postgres"
 # Folders of the test machine that every machine sees, by the variables that name them.
 SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES}
@@ -71,6 +72,7 @@ class Machine:
         self.home, self.name, self.root = home, name, internet.folder / f"machine{number}"
         self.address, self.port = home.lease(), f"port{number}"
         self.node, self.helper, self.history = None, None, []
+        self.sandbox = None
         # Further variables for the service.
         self.variables = {}
         self._make_folders()
@@ -197,25 +199,25 @@ class Machine:
         return [*self.namespaces.enter, "unshare", "--mount", "--propagation=slave",
                 "/usr/bin/python3", "-B", UNIT_RUNNER, f"{UNITS}/{service or self.service}.service", directive]
 
-    def _offer_helper(self):
-        """As quloud-helper.socket does: an instance of the unit for each connection."""
-        if self.helper:
-            return
-        self.path(HELPER).parent.mkdir()
+    def _offer_socket(self, path, unit, *options):
+        """As a socket unit does: an instance of the service for each connection."""
+        self.path(path).parent.mkdir()
         with open(self.log, "ab") as log:
-            self.helper = subprocess.Popen(
-                [*self.namespaces.enter, "systemd-socket-activate", "--accept", "--inetd", "--listen", HELPER,
+            listener = subprocess.Popen(
+                [*self.namespaces.enter, "systemd-socket-activate", "--accept", "--inetd", *options, "--listen", path,
                  *(f"--setenv={name}" for name in ENVIRONMENT),
-                 *self._unit("ExecStart", "quloud-helper@")[len(self.namespaces.enter):]],
+                 *self._unit("ExecStart", unit)[len(self.namespaces.enter):]],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT | {"SYSTEMD_LOG_LEVEL": "warning"})
-        while not self.path(HELPER).exists():
-            expect(self.helper.poll() is None, "the helper's socket opens")
+        while not self.path(path).exists():
+            expect(listener.poll() is None, f"{path} opens")
             time.sleep(0.01)
-        self.namespaces.shell(f"chgrp quloud {HELPER}; chmod 660 {HELPER}")
+        self.namespaces.shell(f"chgrp quloud {path}; chmod 660 {path}")
+        return listener
 
     def start(self, is_set_up=True):
         """Returns when the node says that it is ready, as with Type=notify."""
-        self._offer_helper()
+        self.helper = self.helper or self._offer_socket(HELPER, "quloud-helper@")
+        self.sandbox = self.sandbox or self._offer_socket(SANDBOX, "quloud-sandbox@", "--seqpacket")
         expect(self.node is None and self.path(self.configuration).exists() == is_set_up, "the service can be started")
         address = self.path("/run/notify")
         address.unlink(missing_ok=True)

@@ -40,9 +40,9 @@ class Handler(BaseHTTPRequestHandler):
 
 
 @contextmanager
-def serving(machine):
+def serving(machine, handler=Handler):
     """Yields its URL, and the list of the requests that it gets."""
-    with HTTPServer(None, Handler, bind_and_activate=False) as server:
+    with HTTPServer(None, handler, bind_and_activate=False) as server:
         server.socket.close()
         server.socket, server.requests = loopback.listen(machine), []
         threading.Thread(target=server.serve_forever, daemon=True).start()

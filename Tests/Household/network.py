@@ -118,7 +118,7 @@ class Internet:
             files = [(program, "/usr/bin/quloud"), (PACKAGING / "worker/quloud-worker", "/usr/bin/quloud-worker"),
                      (HERE / "unit.py", UNIT_RUNNER),
                      *((PACKAGING / f"quloud.{name}", f"{UNITS}/{name}")
-                       for name in ("quloud-helper@.service", "quloud-notice.service"))]
+                       for name in ("quloud-helper@.service", "quloud-notice.service", "quloud-sandbox@.service"))]
             for name in "quloud", "quloud-worker":
                 files += [(PACKAGING / f"{name}.service", f"{UNITS}/{name}.service"),
                           (PACKAGING / f"{name}.sysusers", f"/usr/lib/sysusers.d/{name}.conf"),

@@ -10,7 +10,7 @@ TEXTS = {
     "chinese.txt": "我的护照放在书房的抽屉里。\n",
     "japanese.txt": "自転車の鍵は玄関にあります。\n",
 }
-SKIPPED = {"beach.jpg": "not a text file or PDF", "broken.pdf": "damaged", "noise.txt": "not text"}
+SKIPPED = {"beach.jpg": "not a supported format", "broken.pdf": "damaged", "noise.txt": "not text"}
 
 
 def pdf(line):

@@ -38,6 +38,7 @@ class Programs:
         self.sudo("quloud vault create notes")
         self.tokens = {(kind, right): self.token(f"{kind}-{right}", f"--{kind} {subject} --{right}")
                        for kind, subject in SUBJECTS.items() for right in ("append", "read")}
+        self.tokens |= {("vault", right): self.token(right, f"--vault notes --{right}") for right in ("ask", "jobs")}
 
     def token(self, name, options):
         return self.sudo(f"quloud token create {name} {options}").output.strip()
@@ -199,6 +200,19 @@ class Tests(Programs):
                "an earlier version is a snapshot")
         eventually("the status is green", lambda: readme.is_green(self.garden))
 
+    def a_vault_is_asked_once_it_has_an_index(self):
+        question = {"question": "Where is the spare key?"}
+        self.use("askVault", body=question, status=404)
+        self.garden.write("~/notes/key.txt", "The spare key is in the shed.")
+        self.sudo("quloud backup --vault notes ~/notes")
+        self.sudo("quloud vault index notes")
+        expect("shed" in self.use("askVault", body=question).json["passages"][0]["text"], "the passage is found")
+        expect(self.json("quloud vault history notes") == [], "the question is not in the history")
+        for name in "askVault", "runJob":
+            self.use(name, body={"question": " "}, status=400)
+        expect(self.use("runJob", body=question, status=422).json["error"]["code"] == "NotEntitled", "no job runs")
+        self.use("getJobProof", "0" * 64, status=404)
+
     def a_token_opens_one_subject_with_one_right(self):
         for name, operation in OPERATIONS.items():
             kind = re.search(r"{(\w+)}", operation["path"])[1]
@@ -237,6 +251,8 @@ class Tests(Programs):
         parameters = {(name, parameter["name"]) for name, operation in OPERATIONS.items()
                       for parameter in operation.get("parameters", [])}
         missing = (set(OPERATIONS) - self.client.operations) | (parameters - self.client.parameters)
+        # The story `jobs` has the worker for these.
+        missing -= {"runJob", "getJobProof", ("getJobProof", "hide")}
         expect(not missing, f"the story uses {missing}")
 
     def an_object_is_refused_while_no_holder_can_be_reached(self):

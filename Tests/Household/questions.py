@@ -8,10 +8,13 @@ import socket
 from pathlib import PurePath
 
 import loopback
+import model_hub
 import model_server
 import papers
 import readme
 from machine import MODELS
+from network import ROOT
+from openapi import Client
 from story import Skipped, eventually, expect
 
 PASSPHRASE = "walnut harbour velvet compass meadow lantern"
@@ -143,6 +146,9 @@ class Tests(Questions):
     def an_endpoint_on_another_machine_is_refused(self):
         self.mia.sudo(f"quloud config set search.endpoint http://{self.hub.address}:11434", 2).says("on this machine")
 
+    def a_model_is_kept_only_with_the_hash_that_the_hub_states(self):
+        model_hub.play(self.mia)
+
     def a_rental_contract_is_found_as_a_lease(self):
         require_models()
         expect(not self.ask("rental contract")["passages"], "no keyword leads to the lease")
@@ -157,6 +163,13 @@ class Tests(Questions):
         require_models()
         self.mia.sudo("quloud vault ask papers 'When does the lease end?'").says(
             rf"(?s)2029.*\nSources:\n\[1\] {papers.FOLDER}/flat.txt")
+
+    def a_program_gets_an_answer_from_the_service_which_runs_the_models_in_another_unit(self):
+        require_models()
+        self.mia.reload()
+        token = self.mia.sudo("quloud token create bot --vault papers --ask").output.strip()
+        report = Client(self.mia).call("askVault", token, "papers", body={"question": "When does the lease end?"}).json
+        expect("2029" in report["answer"] and report["isByMeaning"], f"both models have run: {report}")
 
     def index_and_history_stay_with_the_reader_who_can_clear_the_history(self):
         question = "What is my tax id?"
@@ -193,6 +206,14 @@ class Tests(Questions):
         found = self.owner.sudo("quloud vault ask papers tax").says("Fridays").string
         expect("99-123" not in found, f"the deleted file is gone: {found}")
 
+    def the_service_indexes_the_documents_of_a_new_backup(self):
+        before, = self.owner.json("quloud vault ask papers scaffolding")
+        shutil.copytree(ROOT / "Tests/Documents/samples", self.owner.path("~/extra/samples"))
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        eventually("the index has the new backup",
+                   lambda: self.owner.json("quloud vault ask papers scaffolding")[0]["backedUpAt"] > before["backedUpAt"])
+        self.owner.sudo("quloud vault ask papers scaffolding").says(r"(?s)ferry.eml.*900 euros.*searched the backup of")
+
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()
         self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "old")
@@ -213,7 +234,7 @@ class Tests(Questions):
 
 
 def story(internet):
-    for program in "bwrap", "pdftotext":
+    for program in "bwrap", "pdftotext", "uchardet":
         if not shutil.which(program):
             raise Skipped(f"{program} is not installed")
     tests = Tests(internet)

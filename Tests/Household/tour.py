@@ -204,6 +204,9 @@ class Tour:
         self.sudo("quloud vault ask papers 'insurance number'").says("4711")
         self.sudo("quloud vault history papers").says("insurance number")
 
+    def a_model_is_named_by_its_file(self):
+        self.sudo("quloud model fetch llama", 2).says("OWNER/REPOSITORY/FILE")
+
     def jobs_need_a_worker(self):
         self.sudo("quloud worker enrol", 2).says("worker.runtime")
         self.sudo("quloud worker approve nobody", 10).says("no peer named nobody")

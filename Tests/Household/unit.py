@@ -29,6 +29,8 @@ IGNORED = {
     "DevicePolicy", "DeviceAllow", "MemorySwapMax", "TasksMax",
     # machine.py hands the helper its connection, and collects what it prints.
     "StandardInput", "StandardOutput", "LogLevelMax", "SyslogLevel",
+    # Priorities would only starve a story.
+    "Nice", "OOMScoreAdjust",
     # These protect files that only root may write anyway.
     "ProtectKernelTunables", "ProtectControlGroups",
 }
@@ -39,7 +41,7 @@ DENIED_BY = {
 }
 # Only these values are implemented.
 FIXED = {
-    "ProtectSystem": "full", "ProtectHome": "read-only", "SystemCallArchitectures": "native",
+    "ProtectSystem": "full", "ProtectHome": "read-only", "SystemCallArchitectures": "native", "PrivateNetwork": "yes",
     **dict.fromkeys([*DENIED_BY, "NoNewPrivileges", "RestrictSUIDSGID", "RestrictRealtime", "LockPersonality"], "yes"),
 }
 APPLIED = {
@@ -111,7 +113,9 @@ def become_user(service, command):
     os.environ.update(HOME=user.pw_dir, USER=user.pw_name, LOGNAME=user.pw_name)
     os.environ.update(word.split("=", 1) for word in words(service, "Environment"))
     ambient = capabilities("AmbientCapabilities")
-    os.execvp("setpriv", [
+    launcher = ["unshare", "--net"] if "PrivateNetwork" in service else []
+    os.execvp("env", [
+        "env", *launcher,
         "setpriv", f"--reuid={user.pw_uid}", f"--regid={service['Group'][-1]}", "--init-groups",
         f"--inh-caps={ambient}", f"--ambient-caps={ambient}", f"--bounding-set={capabilities('CapabilityBoundingSet')}",
         *["--no-new-privs"] * ("NoNewPrivileges" in service), *command])

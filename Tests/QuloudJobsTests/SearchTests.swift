@@ -32,21 +32,21 @@ import Testing
     ])
     func keywordsFindTheirFile(question: String, path: String) async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
-            _ = try await Indexer(index).fetch(Self.papers, readsPDF: false)
+            _ = try await Indexer(index).fetch(Self.papers, for: [])
             #expect(try await index.search(question, limit: 5).first?.path == path)
         }
     }
 
     @Test func everyFileIsIndexedOrNamed() async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
-            let fetched = try await Indexer(index).fetch(Self.papers, readsPDF: false)
+            let fetched = try await Indexer(index).fetch(Self.papers, for: [])
             let skipped = try await fetched.skipped + index.skipped()
             #expect(skipped.map(\.path).sorted() == ["/binary", "/empty.txt", "/photo.jpg", "/scan.pdf"])
             #expect(try await index.counts().files == 6)
 
             var fewer = Self.papers
             fewer.contents["/a.txt"] = nil
-            let again = try await Indexer(index).fetch(fewer, readsPDF: false)
+            let again = try await Indexer(index).fetch(fewer, for: [])
             #expect(again.read == 0 && again.removed == 1)
             #expect(try await index.search("tax", limit: 5).isEmpty)
         }
@@ -54,7 +54,7 @@ import Testing
 
     @Test func meaningFindsWhatSharesNoWord() async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
-            _ = try await Indexer(index).fetch(Papers(), readsPDF: false)
+            _ = try await Indexer(index).fetch(Papers(), for: [])
             try await Indexer(index).embed(with: Thesaurus())
             #expect(try await index.search("rental contract", limit: 1).isEmpty)
             #expect(try await index.search("rental contract", vector: [1, 0], limit: 1).map(\.path) == ["/lease.txt"])

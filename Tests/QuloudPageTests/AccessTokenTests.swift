@@ -19,6 +19,14 @@ import Testing
         }.map(\.offset)
     }
 
+    @Test(arguments: [("ask", AccessToken.Right.ask), ("jobs", .jobs), ("jobs/1/proof", .jobs)])
+    func questionsNeedARightThatOpensNothingElse(path: String, right: AccessToken.Right) throws {
+        let request = try #require(
+            HTTPRequest(path.hasSuffix("proof") ? .get : .post, "/api/v1/vaults/x/" + path, headers: [:]))
+        #expect(DataRoute(request)?.right == right)
+        for kind in AccessToken.Kind.allCases { #expect(try opened(right, kind) == []) }
+    }
+
     @Test func aTokenOpensOneThingInOneDirection() throws {
         let found = try AccessToken.Kind.allCases.flatMap { try [opened(.append, $0), opened(.read, $0)] }
         #expect(found == [[0], [1, 2], [3], [4, 5], [7], [8, 9]], "token-opens-too-much")

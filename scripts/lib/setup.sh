@@ -23,6 +23,8 @@ quloud_test_packages+=(vde-switch vde-wirefilter)
 quloud_test_packages+=(mariadb-server-core mariadb-client postgresql-client libxslt1.1 python3-aiosmtpd openssl acl)
 # Questions and jobs: the sandbox, PDFs, a software TPM with its certificate authority, and a check of JSON schemas.
 quloud_job_packages=(python3-pip ca-certificates bubblewrap poppler-utils swtpm swtpm-tools tpm2-tools python3-jsonschema)
+# The converter for other documents.
+quloud_job_packages+=(python3-lxml python3-openpyxl uchardet)
 quloud_test_packages+=("${quloud_job_packages[@]}")
 # The BFV engine's virtual environment.
 quloud_test_packages+=(python3-venv)

@@ -17,6 +17,8 @@ extension Configuration {
     package struct Worker: Sendable, Equatable {
         package var runtime = ""
         package var tpm = "device:/dev/tpmrm0"
+        package var endorsementCertificateFile = ""
+        package var endorsementPasswordFile = ""
         package var threads = 0
     }
 

@@ -2,7 +2,7 @@ import QuloudRuntime
 
 extension ConfigurationKey {
     /// The components of a running node that get a new value. Each applies it in place, or restarts. There are none for
-    /// `data_dir`, which needs a restart of the daemon, and for the keys that only commands read.
+    /// `data_dir`, which needs a restart of the daemon.
     package var components: Set<ComponentName> {
         switch path {
         case "node.data_dir": []
@@ -22,7 +22,7 @@ extension ConfigurationKey {
         case "log.level", "log.format": [.process]
         // The first store and the last decide whether the node needs its broker.
         case "store.id": [.owner, .broker, .holder]
-        case "search.runtime", "search.threads": [.jobs]
+        case "search.runtime", "search.threads": [.jobs, .search]
         default: Self.components[section] ?? []
         }
     }
@@ -32,7 +32,7 @@ extension ConfigurationKey {
         "fabric": [.broker], "broker": [.broker], "links": [.linkPort], "holder": [.holder], "owner": [.owner],
         "audit": [.owner], "heal": [.owner], "drill": [.owner], "limits": [.process], "page": [.page],
         "log": [.eventLogs], "worker": [.jobs], "attestation": [.jobs], "tables": [.rooms], "bfv": [.rooms],
-        backup: [.owner], notify: [.notifications], store: [.owner],
+        backup: [.owner], notify: [.notifications], store: [.owner], "search": [.search],
     ]
 
     /// It names a file that its component reads only when it starts, so new content counts as a new value.

@@ -42,6 +42,12 @@ extension ConfigurationKey {
             "worker", "tpm", \.worker.tpm,
             "How tpm2-tools reach the TPM, as for their option --tcti. For a software TPM: \"swtpm:path=SOCKET\".",
             check: { $0.isEmpty || $0 == "none" ? "names no TPM; use a value such as \"device:/dev/tpmrm0\"" : nil }),
+        .path(
+            "worker", "endorsement_certificate_file", \.worker.endorsementCertificateFile,
+            "The certificate of the TPM's RSA endorsement key, in PEM or DER, for a TPM that does not store it."),
+        .path(
+            "worker", "endorsement_password_file", \.worker.endorsementPasswordFile,
+            "A file with the password of the TPM's endorsement hierarchy, if it has one."),
         .number(
             "worker", "threads", \.worker.threads, in: 0...1024, "The threads that llama.cpp uses. 0 lets it choose."),
         .paths(

@@ -84,6 +84,9 @@ static const struct {
     {"saving.js", (text){
 #embed "../Page/Assets/saving.js" suffix(, 0)
     }},
+    {"documents.js", (text){
+#embed "../Page/Assets/documents.js" suffix(, 0)
+    }},
     {"selection.js", (text){
 #embed "../Page/Assets/selection.js" suffix(, 0)
     }},

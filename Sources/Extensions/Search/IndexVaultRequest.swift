@@ -11,23 +11,27 @@ package struct IndexVaultRequest: Operation {
     package var vault: String
     /// The text of a contact card, or a name; nil for this node's own vault if it has one, and else anybody's.
     package var owner: String?
-    /// The command can convert PDFs.
-    package var readsPDF: Bool
+    /// Those that the caller has.
+    package var converters: Set<Converter>
 
-    package init(_ vault: String, of owner: String? = nil, readsPDF: Bool = false) {
-        (self.vault, self.owner, self.readsPDF) = (vault, owner, readsPDF)
+    package init(_ vault: String, of owner: String? = nil, for converters: Set<Converter> = []) {
+        (self.vault, self.owner, self.converters) = (vault, owner, converters)
     }
 
     package struct Report: Codable, Sendable, Equatable {
         let index: IndexName
         let counts: TextIndexReport
         let isComplete: Bool
+        let fingerprint: String
+        let backedUpAt: Int64?
+        let fetchedAt: Int64
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> Report {
         let search = try node.extensions.required(SearchExtension.self)
         guard let indexes = search.indexes else { throw Failure(.failed, "this node cannot store a search index") }
         let (card, files) = try await open(in: node, search)
+        let now = try node.owner().context.time.now
         let name = IndexName(vault: vault, owner: card.map(IndexName.owner))
         // Without a card to choose by, the trustees offered only this one.
         if let card, owner.flatMap({ try? ContactCard(text: $0) }) == nil {
@@ -42,11 +46,13 @@ package struct IndexVaultRequest: Operation {
                 try await index.set(.owner, to: card.name)
                 try await index.set(.isSuperseded, to: "no")
             }
-            let fetched = try await Indexer(index).fetch(files.newest, readsPDF: readsPDF)
+            let fetched = try await Indexer(index).fetch(files.newest, for: converters)
             let counts = TextIndexReport(
                 vault: vault, owner: card?.name, read: fetched.read, removed: fetched.removed, skipped: fetched.skipped,
-                skippedCount: fetched.skippedCount)
-            return Report(index: name, counts: counts, isComplete: fetched.isComplete)
+                skippedCount: fetched.skippedCount, undecoded: fetched.undecoded)
+            return Report(
+                index: name, counts: counts, isComplete: fetched.isComplete, fingerprint: files.newest.fingerprint,
+                backedUpAt: files.backedUpAt?.milliseconds, fetchedAt: now.milliseconds)
         }
     }
 

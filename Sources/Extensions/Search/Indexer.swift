@@ -8,6 +8,8 @@ package struct Indexer: Sendable {
         /// Files that were not even read, up to `namedMax`, and their number.
         package var skipped: [SkippedFile] = []
         package var skippedCount = 0
+        /// Files of the kind `undecoded`.
+        package var undecoded = 0
         /// False if the step stopped so that the waiting documents can be converted first.
         package var isComplete = true
     }
@@ -17,19 +19,27 @@ package struct Indexer: Sendable {
     static let namedMax = 10_000
     private static let transactionBytes = 4 << 20
     private static let waitingBytesMax = 256 << 20
+    private static let conversionBatch = 128
     private static let embeddingBatch = 256
 
     package init(_ index: any TextIndex) { self.index = index }
 
     /// Reads new and changed files.
-    /// - Parameter willRead: is told the size of each file first, and may throw.
-    package func fetch(_ files: any VaultFiles, readsPDF: Bool, willRead: (Int) throws -> Void = { _ in }) async throws
+    /// - Parameter willKeep: is told the size of each text, and may throw.
+    package func fetch(
+        _ files: any VaultFiles, for converters: Set<Converter>, willKeep: (Int) throws -> Void = { _ in }
+    ) async throws
         -> Fetched
     {
         var (gone, fetched) = (try await index.stamps(), Fetched())
+        let converts = converters.contains(.general)
+        // These were read before there was a converter.
+        for file in try await index.skipped() where converts && file.reason == TextParts.notUnicode {
+            gone[file.path] = ""
+        }
         var (batch, batchBytes, waitingBytes) = ([IndexedFile](), 0, 0)
         try await files.each { file in
-            let kind = TextParts.kind(of: file.path, size: file.size, readsPDF: readsPDF)
+            let kind = FileKind(file.path, size: file.size, converters)
             if case .skipped(let reason) = kind {
                 fetched.skippedCount += 1
                 if fetched.skipped.count < Self.namedMax {
@@ -37,15 +47,16 @@ package struct Indexer: Sendable {
                 }
                 return true
             }
-            guard gone.removeValue(forKey: file.path) != file.stamp else { return true }
-            try willRead(Int(file.size))
-            let bytes = try await file.read(0, Int(file.size))
-            batch.append(
-                IndexedFile(
-                    file.path, stamp: file.stamp, kind == .document ? .document(bytes) : TextParts.content(of: bytes)))
+            if kind == .undecoded { fetched.undecoded += 1 }
+            // What was once indexed undecoded is read again.
+            let stamp = file.stamp + (kind == .document || kind == .unnamed ? " decoded" : "")
+            guard gone.removeValue(forKey: file.path) != stamp else { return true }
+            let content = try await Self.content(of: file, kind, converts: converts)
+            batch.append(IndexedFile(file.path, stamp: stamp, content))
             fetched.read += 1
-            batchBytes += bytes.count + 256
-            if kind == .document { waitingBytes += bytes.count }
+            batchBytes += Int(file.size) + 256
+            if case .passages = content { try willKeep(Int(file.size)) }
+            if case .document = content { waitingBytes += Int(file.size) }
             if batchBytes >= Self.transactionBytes {
                 try await index.put(batch)
                 (batch, batchBytes) = ([], 0)
@@ -61,18 +72,39 @@ package struct Indexer: Sendable {
         return fetched
     }
 
+    private static func content(of file: VaultFile, _ kind: FileKind, converts: Bool) async throws
+        -> IndexedFile.Content
+    {
+        if kind == .unnamed, file.size > TextParts.fileMax, try await !FileKind.isMail(file.read(0, FileKind.headSize))
+        {
+            return .skipped(FileKind.tooLarge(TextParts.fileMax))
+        }
+        let bytes = try await file.read(0, Int(file.size))
+        if kind == .pdf || kind == .document || (kind == .unnamed && FileKind.isMail(bytes)) { return .document(bytes) }
+        return converts ? TextParts.contentOrDocument(of: bytes) : TextParts.content(of: bytes)
+    }
+
     /// Replaces the waiting documents with their text.
-    package func convert(with reader: any DocumentReader) async throws {
-        while let file = try await index.nextDocument(), case .document(let bytes) = file.content {
+    package func convert(with reader: any DocumentReader, willKeep: (Int) throws -> Void = { _ in }) async throws {
+        while case let files = try await index.documents(limit: Self.conversionBatch, bytes: Self.transactionBytes),
+            !files.isEmpty
+        {
+            let documents = files.map { Document(format: FileKind.format(of: $0.path, $0.bytes), bytes: $0.bytes) }
+            let texts = try await reader.texts(of: documents)
+            // An interrupted converter says nothing about its document.
             try Task.checkCancellation()
-            let content: IndexedFile.Content
-            do {
-                content = TextParts.content(
-                    of: try await reader.text(ofPDF: bytes), ifBlank: "a PDF without text, such as a scan")
-            } catch let error as UnreadableDocument {
-                content = .skipped(error.reason)
+            var converted: [IndexedFile] = []
+            for (file, result) in zip(files, texts) {
+                let content: IndexedFile.Content
+                switch result {
+                case .success(let text):
+                    try willKeep(text.count)
+                    content = TextParts.content(of: text, ifBlank: "a document without text, such as a scan")
+                case .failure(let error): content = .skipped(error.reason)
+                }
+                converted.append(IndexedFile(file.path, stamp: file.stamp, content))
             }
-            try await index.put([IndexedFile(file.path, stamp: file.stamp, content)])
+            try await index.put(converted)
         }
     }
 

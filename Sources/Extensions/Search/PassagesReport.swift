@@ -8,4 +8,8 @@ package struct PassagesReport: Codable, Sendable, Equatable {
     package var isByMeaning = false
     /// Why the search by meaning did not cover every passage, although an embedding model is configured.
     package var warning: String?
+    /// When the index was last brought up to date; nil if no run of this release has finished.
+    package var indexedAt: Int64?
+    /// The time of the newest backup that it had then.
+    package var backedUpAt: Int64?
 }

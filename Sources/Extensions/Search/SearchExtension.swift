@@ -5,7 +5,9 @@ import QuloudServices
 
 package struct SearchExtension: NodeExtension {
     package static let component = ComponentName.search
-    package static let operations: [any Operation.Type] = [IndexVaultRequest.self]
+    package static let operations: [any Operation.Type] = [
+        IndexVaultRequest.self, UpdateIndexRequest.self, AskVaultRequest.self,
+    ]
 
     /// Obtains the key to a vault of somebody else. `owner` is a name or the text of a card.
     package typealias SharedOpener =
@@ -15,7 +17,22 @@ package struct SearchExtension: NodeExtension {
     package var indexes: (any TextIndexes)?
     package var openShared: SharedOpener = { vault, _, _ in throw Failure(.notFound, "there is no vault \(vault)") }
 
+    package var tools = VaultSearch.Tools()
+    /// Each question may load a model, so they take turns.
+    let turn = ByteGate(capacity: 1)
+
     package init() {}
+
+    func search(_ vault: String) throws(Failure) -> VaultSearch {
+        guard let indexes else { throw Failure(.failed, "this node cannot store a search index") }
+        return VaultSearch(vault, of: nil, in: indexes, tools)
+    }
+
+    package func run(in node: NodeServices) async {
+        guard let indexes, let owner = try? node.owner() else { return }
+        var follower = IndexFollower(node: node, owner: owner, indexes: indexes)
+        await follower.run()
+    }
 
     /// An index has the text in the clear, so it must not outlive the file.
     package func handle(_ event: OwnerEvent, of owner: OwnerService) async throws {

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudServices
 
-/// The commands' part of searching a vault. Only `index` needs the node.
+/// Indexes and searches one vault. Only `index` needs the node.
 package struct VaultSearch: Sendable {
     package struct Tools: Sendable {
         package var documents: (any DocumentReader)?
@@ -29,17 +29,27 @@ package struct VaultSearch: Sendable {
     /// - Parameter fetch: has the node carry the request out.
     package func index(
         fetch: (IndexVaultRequest) async throws -> IndexVaultRequest.Report,
-        progress: (_ done: Int, _ total: Int) -> Void
+        willWait: () -> Void = {}, progress: (_ done: Int, _ total: Int) -> Void = { _, _ in }
     ) async throws -> TextIndexReport {
-        let embedder = try await tools.embedder()
+        try await indexes.exclusively(willWait: willWait) { try await update(fetch: fetch, progress: progress) }
+    }
+
+    private func update(
+        fetch: (IndexVaultRequest) async throws -> IndexVaultRequest.Report, progress: (Int, Int) -> Void
+    ) async throws -> TextIndexReport {
         var read = 0
         while true {
-            let step = try await fetch(IndexVaultRequest(vault, of: owner, readsPDF: tools.documents != nil))
+            let step = try await fetch(IndexVaultRequest(vault, of: owner, for: tools.documents?.converters ?? []))
             read += step.counts.read
             let report = try await indexes.open(step.index).closing { index -> TextIndexReport? in
                 if let documents = tools.documents { try await Indexer(index).convert(with: documents) }
                 guard step.isComplete else { return nil }
-                if let embedder { try await Indexer(index).embed(with: embedder, progress: progress) }
+                try await index.set(.backedUpAt, to: step.backedUpAt.map(String.init) ?? "")
+                try await index.set(.indexedAt, to: String(step.fetchedAt))
+                if let embedder = try await tools.embedder() {
+                    try await Indexer(index).embed(with: embedder, progress: progress)
+                }
+                try await index.set(.snapshots, to: step.fingerprint)
                 var report = step.counts
                 let (counts, unreadable) = (try await index.counts(), try await index.skipped())
                 (report.read, report.files, report.passages, report.embedded) = (
@@ -56,8 +66,9 @@ package struct VaultSearch: Sendable {
     /// - Parameters:
     ///   - continues: the question follows up on the last one.
     ///   - answers: asks the language model, if one is configured.
+    ///   - now: nil to keep the question out of the history.
     /// - Returns: the report, and the prompt for a model.
-    package func ask(_ question: String, continues: Bool, answers: Bool, at now: Timestamp) async throws -> (
+    package func ask(_ question: String, continues: Bool, answers: Bool, at now: Timestamp?) async throws -> (
         PassagesReport, prompt: String
     ) {
         try await existingIndex().closing { index in
@@ -70,16 +81,19 @@ package struct VaultSearch: Sendable {
             }
             let query = question + (earlier.map { " " + $0.question } ?? "")
             var report = PassagesReport(question: question, passages: [])
+            report.indexedAt = try await index.setting(.indexedAt).flatMap { Int64($0) }
+            report.backedUpAt = try await index.setting(.backedUpAt).flatMap { Int64($0) }
             let vector = try await vector(of: query, index, counts, &report)
             report.passages = try await index.search(query, vector: vector, limit: Self.passagesMax)
             if answers, !report.passages.isEmpty, let model = try await tools.model() {
-                report.passages = Prompt.fitting(report.passages, tokens: tools.passageTokens)
-                report.answer = try await model.answer(Prompt.text(question, report.passages, after: earlier))
+                let fitted = try await answer(question, from: report.passages, after: earlier, by: model)
+                (report.passages, report.answer) = (fitted.passages, fitted.text)
             }
-            try await index.add(
-                AskedQuestion(
-                    at: now.milliseconds, question: question, answer: report.answer, files: report.passages.map(\.path))
-            )
+            if let now {
+                let files = report.passages.map(\.path)
+                try await index.add(
+                    AskedQuestion(at: now.milliseconds, question: question, answer: report.answer, files: files))
+            }
             return (report, Prompt.text(question, report.passages, after: earlier))
         }
     }
@@ -89,6 +103,21 @@ package struct VaultSearch: Sendable {
     }
 
     package func clearHistory() async throws { try await existingIndex().closing { try await $0.clearHistory() } }
+
+    private func answer(
+        _ question: String, from passages: [Passage], after earlier: AskedQuestion?, by model: any LanguageModel
+    ) async throws -> FittedAnswer {
+        let likely = Prompt.fitting(passages, question, after: earlier, tokens: tools.passageTokens)
+        let fitted = try await FittedAnswer.obtain(question, from: likely) {
+            try await model.answer(Prompt.text(question, $0, after: earlier))
+        }
+        guard let fitted else {
+            throw Failure(
+                .failed, "the question and its answer do not fit into the model's context",
+                hint: "shorten the question, or raise [search] context_tokens")
+        }
+        return fitted
+    }
 
     private func vector(of query: String, _ index: any TextIndex, _ counts: IndexCounts, _ report: inout PassagesReport)
         async throws -> [Float]?

@@ -5,7 +5,7 @@ import QuloudSystem
 
 /// Runs programs in namespaces of their own. They see `/usr`, a runtime, an empty `/tmp` and the files that they are given.
 package struct Bubblewrap: Sendable {
-    package struct Limits: Sendable {
+    package struct Limits: Codable, Sendable {
         package var timeout: Duration
         package var memoryMax: Int
         package var outputMax: Int
@@ -13,6 +13,15 @@ package struct Bubblewrap: Sendable {
         package init(timeout: Duration, memoryMax: Int, outputMax: Int) {
             (self.timeout, self.memoryMax, self.outputMax) = (timeout, memoryMax, outputMax)
         }
+    }
+
+    package struct Outcome: Sendable {
+        package let exit: ChildProcess.Exit
+        package let output: [UInt8]
+        /// The end of its standard error.
+        package let errors: String
+
+        package var isSuccess: Bool { exit == .code(0) }
     }
 
     /// Where programs see the runtime.
@@ -38,7 +47,17 @@ package struct Bubblewrap: Sendable {
     /// - Parameter files: it finds them at `ConfinedRun.path(ofFile:)`, and can change any that is not sealed.
     package func run(
         _ command: [String], runtime: String? = nil, files: [FileDescriptor] = [], _ limits: Limits
-    ) async throws(JobError) -> ConfinedRun.Outcome {
+    ) async throws(JobError) -> Outcome {
+        guard SandboxSocket.isForThisUser else {
+            return try await runHere(command, runtime: runtime, files: files, limits)
+        }
+        return try await SandboxSocket.run(
+            SandboxSocket.Order(command: command, runtime: runtime, limits: limits), files: files)
+    }
+
+    func runHere(_ command: [String], runtime: String?, files: [FileDescriptor], _ limits: Limits)
+        async throws(JobError) -> Outcome
+    {
         var run = ConfinedRun(program, Self.arguments(runtime) + ["--"] + command)
         (run.files, run.timeout, run.memoryMax, run.outputMax) = (
             files, limits.timeout, limits.memoryMax, limits.outputMax
@@ -59,7 +78,7 @@ package struct Bubblewrap: Sendable {
             let reason = String(outcome.errors.prefix { $0 != "\n" })
             throw JobError(reason.hasPrefix("bwrap: execvp") ? .runtimeFailed : .sandboxUnavailable, reason)
         }
-        return outcome
+        return Outcome(exit: outcome.exit, output: outcome.output, errors: outcome.errors)
     }
 
     private static func arguments(_ runtime: String?) -> [String] {

@@ -28,7 +28,8 @@ package struct LlamaRuntime: Sendable {
         return String(lines.first { $0.hasPrefix("version") } ?? "version unknown")
     }
 
-    package func complete(_ prompt: String, with model: ModelFile, _ parameters: JobParameters) async throws(JobError)
+    /// - Throws: `JobError`, `ContextFull`.
+    package func complete(_ prompt: String, with model: ModelFile, _ parameters: JobParameters) async throws
         -> String
     {
         let limits = Bubblewrap.Limits(
@@ -47,13 +48,17 @@ package struct LlamaRuntime: Sendable {
         guard !Self.hasLostItsEnd(outcome) else {
             throw JobError(.runtimeFailed, "llama-completion lost the end of its answer three times")
         }
+        guard !Self.isPromptTooLong(outcome) else { throw ContextFull() }
         var answer = String(decoding: outcome.output, as: UTF8.self).drop(while: \.isWhitespace)
         while answer.last?.isWhitespace == true { answer.removeLast() }
         guard !answer.isEmpty, answer != Self.endMark.dropFirst() else {
             throw JobError(.runtimeFailed, "the model gave no answer; it may not be a language model")
         }
         if answer.hasSuffix(Self.endMark) { return String(answer.dropLast(Self.endMark.count)) }
-        return Self.hasGenerated(outcome) ? Prompt.cutOff(String(answer), at: parameters.answerTokens) : String(answer)
+        guard Self.hasGenerated(outcome) else { return String(answer) }
+        let partial = Prompt.cutOff(String(answer), at: parameters.answerTokens)
+        guard !outcome.errors.contains("context full") else { throw ContextFull(partialAnswer: partial) }
+        return partial
     }
 
     package func embed(_ texts: [String], with model: ModelFile, timeout: Duration) async throws(JobError) -> [[Float]]
@@ -68,12 +73,21 @@ package struct LlamaRuntime: Sendable {
     }
 
     /// llama.cpp prints through a queue that it drops when it exits, so a busy machine can lose the end of an answer.
-    private static func hasLostItsEnd(_ outcome: ConfinedRun.Outcome) -> Bool {
+    private static func hasLostItsEnd(_ outcome: Bubblewrap.Outcome) -> Bool {
         hasGenerated(outcome) && !outcome.output.reversed().starts(with: "\n\n".utf8)
     }
 
-    private static func hasGenerated(_ outcome: ConfinedRun.Outcome) -> Bool {
+    private static func hasGenerated(_ outcome: Bubblewrap.Outcome) -> Bool {
         outcome.errors.contains("generate: n_ctx")
+    }
+
+    /// The same queue can lose the line that says why it failed.
+    private static func hasLostItsReason(_ outcome: Bubblewrap.Outcome) -> Bool {
+        outcome.exit == .code(1) && !outcome.errors.contains(" E ")
+    }
+
+    private static func isPromptTooLong(_ outcome: Bubblewrap.Outcome) -> Bool {
+        !outcome.isSuccess && outcome.errors.contains("prompt is too long")
     }
 
     private var common: [String] {
@@ -84,7 +98,7 @@ package struct LlamaRuntime: Sendable {
     private func run(
         _ name: String, _ arguments: [String], through launcher: [String] = [], files: [FileDescriptor],
         _ limits: Bubblewrap.Limits
-    ) async throws(JobError) -> ConfinedRun.Outcome {
+    ) async throws(JobError) -> Bubblewrap.Outcome {
         guard
             let place = ["/bin/\(name)", "/\(name)"].first(where: {
                 faccessat(AT_FDCWD, folder + $0, F_OK, AT_EACCESS) == 0
@@ -92,9 +106,13 @@ package struct LlamaRuntime: Sendable {
         else {
             throw JobError(.runtimeFailed, "neither \(folder) nor its folder bin has \(name)")
         }
-        let outcome = try await Bubblewrap.required().run(
-            launcher + [Bubblewrap.runtimeFolder + place] + arguments, runtime: folder, files: files, limits)
-        guard !outcome.isSuccess else { return outcome }
+        let sandbox = try Bubblewrap.required()
+        let command = launcher + [Bubblewrap.runtimeFolder + place] + arguments
+        var outcome = try await sandbox.run(command, runtime: folder, files: files, limits)
+        for _ in 0..<2 where Self.hasLostItsReason(outcome) {
+            outcome = try await sandbox.run(command, runtime: folder, files: files, limits)
+        }
+        if outcome.isSuccess || Self.isPromptTooLong(outcome) { return outcome }
         let errors = outcome.errors.lowercased()
         if limits.memoryMax > 0,
             ["failed to allocate", "cannot allocate", "bad_alloc", "failed to map"].contains(where: {
@@ -103,9 +121,6 @@ package struct LlamaRuntime: Sendable {
         {
             throw JobError(
                 .limitExceeded, "\(name) ran out of memory", expected: "at most \(Wording.bytes(limits.memoryMax))")
-        }
-        if errors.contains("prompt is too long") {
-            throw JobError(.limitExceeded, "the passages do not fit into the model's context")
         }
         let last = showsErrors ? outcome.errors.split(whereSeparator: \.isNewline).last.map { ": \($0)" } : nil
         throw JobError(.runtimeFailed, "\(name) \(outcome.exit.summary)\(last ?? "")")

@@ -11,7 +11,7 @@ package struct LlamaSandbox: Sandbox {
         var digest: Bytes32 { file.digest }
         func cache() async throws { try await sandbox.cache.keep(file) }
 
-        func answer(_ prompt: String, _ parameters: JobParameters) async throws(JobError) -> String {
+        func answer(_ prompt: String, _ parameters: JobParameters) async throws -> String {
             try await sandbox.runtime.complete(prompt, with: file, parameters)
         }
     }
@@ -32,7 +32,7 @@ package struct LlamaSandbox: Sandbox {
         (self.cache, self.makeIndex) = (ModelCache(folder: cache), makeIndex)
     }
 
-    package var documents: (any DocumentReader)? { PDFText() }
+    package var documents: (any DocumentReader)? { DocumentText() }
 
     package func check() async throws(JobError) { _ = try await runtime.version() }
 

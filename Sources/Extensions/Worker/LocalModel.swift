@@ -28,7 +28,9 @@ package struct LocalModel: Embedder, LanguageModel {
     }
 
     package func answer(_ prompt: String) async throws -> String {
-        do { return try await runtime.complete(prompt, with: file, parameters) } catch { throw Self.explain(error) }
+        do { return try await runtime.complete(prompt, with: file, parameters) } catch let error as JobError {
+            throw Self.explain(error)
+        }
     }
 
     private static func explain(_ error: JobError) -> Failure {

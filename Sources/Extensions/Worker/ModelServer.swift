@@ -91,6 +91,8 @@ package struct ModelServer: Embedder, LanguageModel {
             try Task.checkCancellation()
             throw failure("did not answer: \(error)")
         }
+        let overflows = ["context size", "context length", "context_length"].contains { answer.text.contains($0) }
+        if answer.status == 400, body is Chat, overflows { throw ContextFull() }
         guard answer.status == 200 else {
             throw failure("answered with status \(answer.status): \(answer.text.plain(sizeMax: 300))")
         }

@@ -1,1 +1,2 @@
-// The programs that Search and Jobs run: llama.cpp and pdftotext in bubblewrap, tpm2-tools, and a local model server.
+// The programs that Search and Jobs run: llama.cpp and the converters in bubblewrap, and tpm2-tools. Also the clients for
+// a local model server and for a model hub.

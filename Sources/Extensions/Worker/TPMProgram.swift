@@ -36,6 +36,11 @@ struct TPMProgram: Sendable {
             }
             let outcome = try await run.run()
             guard outcome.isSuccess else {
+                guard !outcome.errors.contains("authorization failure") else {
+                    throw JobError(
+                        .tpmUnavailable,
+                        "the TPM refuses the endorsement password; check [worker] endorsement_password_file")
+                }
                 let reason = outcome.errors.split(whereSeparator: \.isNewline).first { $0.hasPrefix("ERROR: ") }
                 throw JobError(
                     .tpmUnavailable,

@@ -10,6 +10,7 @@ package final class TPMTools: Attester {
     private let tpm: TPMProgram
     /// Has the attestation key since the enrolment.
     private let enrolment: SystemPath
+    private let supplied: Endorsement
     /// A TPM takes one command at a time, and has room for few objects.
     private let turn = ByteGate(capacity: 1)
     /// The saved context of the attestation key, which is good until the TPM is reset.
@@ -18,9 +19,12 @@ package final class TPMTools: Attester {
     private static let pool = BlockingPool(label: "quloud.tpm", width: 1)
     private static let attributes = "fixedtpm|fixedparent|sensitivedataorigin|userwithauth|restricted|sign|noda"
     /// Where the TCG's profile puts the certificate of the RSA endorsement key.
-    private static let certificateIndex = "0x01c00002"
+    private static let certificateIndex = 0x01c0_0002
+    /// Where it puts intermediate certificates, which Intel's TPMs have. One may continue at the next index.
+    private static let chainIndexes = 0x01c0_0100...0x01c0_01ff
 
-    package init(_ connection: String, enrolment: String) {
+    package init(_ connection: String, enrolment: String, _ supplied: Endorsement = Endorsement()) {
+        self.supplied = supplied
         (tpm, self.enrolment) = (TPMProgram(connection: connection), Array(enrolment.utf8))
     }
 
@@ -64,7 +68,8 @@ package final class TPMTools: Attester {
             var session = try await self.tpm.run("startauthsession", "--policy-session", "-S", .file())[0]
             var secret: [UInt8]?
             do {
-                session = try await self.tpm.run("policysecret", "-S", .file(session), "-c", "e")[0]
+                session = try await self.tpm.run(
+                    "policysecret", "-S", .file(session), "-c", "e", self.supplied.password())[0]
                 let files = try await self.tpm.run(
                     "activatecredential", "-c", .file(key), "-C", .file(endorsement), "-i", .file(credential), "-o",
                     .file(), "-P",
@@ -89,23 +94,44 @@ package final class TPMTools: Attester {
 
     private func read() async throws -> TPMIdentity {
         let (attestation, endorsement) = (try await attestationKey().key, try await endorsementKey().key)
+        return TPMIdentity(
+            endorsementKey: endorsement, attestationKey: attestation, certificate: try await certificates())
+    }
+
+    private func certificates() async throws -> [UInt8] {
+        var own = try await supplied.certificates()
+        if own == nil { own = await stored(at: Self.certificateIndex) }
         // Many TPMs have no certificate, which is for the owner to judge.
-        let certificate = try? await tpm.run("nvread", .text(Self.certificateIndex), "-o", .file())[0]
-        return TPMIdentity(endorsementKey: endorsement, attestationKey: attestation, certificate: certificate ?? [])
+        guard let own else { return [] }
+        var intermediates: [UInt8] = []
+        for index in Self.chainIndexes {
+            guard let part = await stored(at: index) else { break }
+            intermediates += part
+        }
+        let chain = Endorsement.unpadded(own) + Endorsement.unpadded(intermediates)
+        guard chain.count <= TPMIdentity.certificateMax else {
+            throw JobError(
+                .tpmUnavailable, "the TPM's certificates are longer than \(Wording.bytes(TPMIdentity.certificateMax))")
+        }
+        return chain
+    }
+
+    private func stored(at index: Int) async -> [UInt8]? {
+        try? await tpm.run("nvread", .text("0x" + String(index, radix: 16)), "-o", .file())[0]
     }
 
     private func attestationKey() async throws -> (context: [UInt8], key: [UInt8]) {
         try await flush()
         let saved = try await tpm.run(
             "createprimary", "-C", "e", "-G", "ecc256:ecdsa-sha256:null", "-g", "sha256", "-a", .text(Self.attributes),
-            "-c", .file())[0]
+            "-c", .file(), "-P", supplied.password())[0]
         context.withLock { $0 = saved }
         return (saved, try await tpm.run("readpublic", "-c", .file(saved), "-o", .file())[1])
     }
 
     private func endorsementKey() async throws -> (context: [UInt8], key: [UInt8]) {
         try await flush()
-        let files = try await tpm.run("createek", "-G", "rsa", "-c", .file(), "-u", .file())
+        let files = try await tpm.run("createek", "-G", "rsa", "-c", .file(), "-u", .file(), "-P", supplied.password())
         return (files[0], files[1])
     }
 

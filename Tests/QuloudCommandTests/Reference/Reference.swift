@@ -121,7 +121,7 @@ enum Reference {
         ("worker enrol", [WorkerReport.self]), ("worker approve", [WorkerReport.self]),
         ("worker list", [WorkerReport.self]), ("worker revoke", [RevocationReport.self]),
         ("job allow", [JobPolicyReport.self]), ("job list", [JobReport.self]), ("job run", [ProvenJob.self]),
-        ("job verify", [ProvenJob.self]),
+        ("job verify", [ProvenJob.self]), ("model fetch", [FetchedModel.self]),
         ("profile set", [ProfileReport.self]), ("profile list", [ProfileReport.self]),
         ("room create", [RoomReport.self]), ("room list", [RoomReport.self]), ("room show", [RoomReport.self]),
         ("room tally", [RoomReport.self]), ("room join", [RoomReport.self]), ("room open", [RoomReport.self]),

@@ -46,7 +46,7 @@ extension CommandDefinition {
             [
                 ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
                 VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition, JobCommand.definition,
-                WorkerCommand.definition,
+                WorkerCommand.definition, ModelCommand.definition,
             ]
         ),
         (

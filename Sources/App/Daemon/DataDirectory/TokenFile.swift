@@ -14,12 +14,14 @@ package struct TokenReport: Codable, Sendable, Equatable {
     /// "log", "database" or "vault".
     package var kind: String
     package var subject: String
-    /// "append" or "read".
+    /// "append", "read", "ask" or "jobs".
     package var right: String
     package var createdAt: Int64
     package var expiresAt: Int64?
     /// Only when it is created.
     package var token: String?
+
+    package var verb: String { AccessToken.Right(rawValue: right)?.verb ?? right }
 
     fileprivate init(_ token: AccessToken, secret: String? = nil) {
         (name, kind, subject, right) = (token.name, token.kind.rawValue, token.subject, token.right.rawValue)

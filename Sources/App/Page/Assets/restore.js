@@ -2,6 +2,7 @@
 import { workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show } from "./dialogs.js";
+import { documentResults } from "./documents.js";
 import { address, badge, fill, h, heading, notice, quiet, row, table } from "./dom.js";
 import { baseName, byName, bytes, count, date, entryName, readable, seriesOf } from "./format.js";
 import { select } from "./forms.js";
@@ -10,7 +11,7 @@ import { restoreEverythingButton, restoresCard } from "./restoring.js";
 import { download, restore, share } from "./selection.js";
 import { later, live } from "./state.js";
 
-/** @type {(entry: Entry, snapshots: Snapshot[]) => Promise<Child>} */
+/** @type {(entry: { encodedPath: string }, snapshots: Snapshot[]) => Promise<Child>} */
 async function versions({ encodedPath }, snapshots) {
   /** @type {Entry[]} */
   const found = await get(`versions?path=${encodedPath}`);
@@ -111,6 +112,7 @@ async function results(pattern, snapshots) {
   const cut = report.found > report.entries.length ? " There are more; narrow the search." : "";
   return [
     h("p", { role: "status" }, `${count(items.length, "match", "matches")} in ${count(report.snapshots, "snapshot")}${items.length ? ", each in its newest version" : ""}.${cut} `,
+      h("a", { href: address("restore", { for: pattern, inside: "1" }) }, "Search inside documents"), " · ",
       h("a", { href: address("restore") }, "Back to folders")),
     items.length > 0 && selectable(items, snapshots, (entry) => readable(entry.encodedPath)),
   ];
@@ -131,12 +133,22 @@ function timeFields(snapshot, snapshots, path) {
   return [series, times];
 }
 
-/** @type {(pattern: string) => HTMLElement} */
-function searchField(pattern) {
-  const field = /** @type {HTMLInputElement} */ (h("input", { name: "for", type: "search", value: pattern, required: true, placeholder: "Search all snapshots", "aria-label": "Search all snapshots" }));
+/**
+ * A path that is not plain text comes in quotes, and is found by its name instead.
+ * @type {(path: string, snapshots: Snapshot[]) => Child}
+ */
+function versionsButton(path, snapshots) {
+  const open = () => show(`Versions of ${baseName(path)}`, later(() => versions({ encodedPath: encodeURIComponent(path) }, snapshots)));
+  return path.startsWith("/") && button("Versions", open, { class: "link", "aria-label": `Versions of ${baseName(path)}` });
+}
+
+/** @type {(pattern: string, isInside: boolean) => HTMLElement} */
+function searchField(pattern, isInside) {
+  const label = isInside ? "Search inside documents" : "Search all snapshots";
+  const field = /** @type {HTMLInputElement} */ (h("input", { name: "for", type: "search", value: pattern, required: true, placeholder: label, "aria-label": label }));
   const onsubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    location.hash = address("restore", { for: field.value });
+    location.hash = address("restore", { for: field.value, ...(isInside && { inside: "1" }) });
   };
   return h("form.search", { role: "search", onsubmit }, field, h("button", { "aria-label": "Search" }, icon("search")));
 }
@@ -152,12 +164,13 @@ export async function restoreView(query) {
   const snapshot = wanted ? snapshots.find((one) => one.id === wanted) : snapshots.findLast((one) => one.set) ?? snapshots.at(-1);
   if (!snapshot) throw new Error("this snapshot has been forgotten");
   const content = h("section.card");
-  if (pattern) fill(content, later(() => results(pattern, snapshots)));
+  if (pattern && query.has("inside")) fill(content, later(() => documentResults(pattern, (file) => versionsButton(file, snapshots))));
+  else if (pattern) fill(content, later(() => results(pattern, snapshots)));
   else {
     fill(content, h("div.columns", {}, timeFields(snapshot, snapshots, path)),
       snapshot.problems > 0 && h("p", {}, badge("attention", `${count(snapshot.problems, "file")} could not be saved in this snapshot`)),
       h("header", {}, breadcrumbs(snapshot, path ?? ""), snapshots.length > 1 && h("a", { href: address("restore/compare", { to: snapshot.id }) }, "Compare with another snapshot")),
       later(() => folder(snapshot, query, snapshots)));
   }
-  return [heading("Restore", null, restoreEverythingButton(), searchField(pattern ?? "")), live(() => workCard((title) => title.startsWith("Restor"))), content, restoresCard()];
+  return [heading("Restore", null, restoreEverythingButton(), searchField(pattern ?? "", query.has("inside"))), live(() => workCard((title) => /^(Restor|Indexing)/.test(title))), content, restoresCard()];
 }

@@ -1,10 +1,23 @@
 import QuloudCore
 import QuloudCrypto
 
-/// Lets a program either append to or read one log, database or vault. Only the hash of its secret is kept.
+/// Lets a program do one thing with one log, database or vault. Only the hash of its secret is kept.
 package struct AccessToken: Codable, Sendable, Equatable {
     package enum Kind: String, Codable, Sendable, CaseIterable { case log, database, vault }
-    package enum Right: String, Codable, Sendable, CaseIterable { case append, read }
+    package enum Right: String, Codable, Sendable, CaseIterable {
+        case append, read
+        /// Only for vaults.
+        case ask, jobs
+
+        /// Follows "may", and precedes the subject.
+        package var verb: String {
+            switch self {
+            case .append: "append to"
+            case .read, .ask: rawValue
+            case .jobs: "run jobs on"
+            }
+        }
+    }
 
     package var name: String
     package var kind: Kind

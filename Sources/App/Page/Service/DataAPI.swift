@@ -36,6 +36,9 @@ struct DataAPI: Sendable {
     func answer() async throws -> HTTPResponse {
         try requireKnownParameters()
         switch route.action {
+        case .ask: return try await ask()
+        case .runJob: return try await runJob()
+        case .getProof(let job): return try await proof(of: job)
         case .appendEvents: return .json(try await append())
         case .queryEvents: return try await query()
         case .proveEvent(let text):
@@ -70,6 +73,7 @@ struct DataAPI: Sendable {
     private func requireKnownParameters() throws(Failure) {
         let known: [String] =
             switch route.action {
+            case .getProof: ["hide"]
             case .appendEvents: ["upload"]
             case .queryEvents: ["from", "to", "after", "last", "limit", "wait"]
             case .getDatabase: ["before"]

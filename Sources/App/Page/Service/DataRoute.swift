@@ -9,6 +9,8 @@ struct DataRoute: Sendable, Equatable {
         case listObjects
         case putObject(String)
         case getObject(String)
+        case ask, runJob
+        case getProof(String)
     }
 
     static let eventsMax = 1 << 20
@@ -33,6 +35,9 @@ struct DataRoute: Sendable, Equatable {
         case (.get, "vaults", "objects", 0): (kind, action) = (.vault, .listObjects)
         case (.put, "vaults", "objects", 1): (kind, action) = (.vault, .putObject(rest[0]))
         case (.get, "vaults", "objects", 1): (kind, action) = (.vault, .getObject(rest[0]))
+        case (.post, "vaults", "ask", 0): (kind, action) = (.vault, .ask)
+        case (.post, "vaults", "jobs", 0): (kind, action) = (.vault, .runJob)
+        case (.get, "vaults", "jobs", 2) where rest[1] == "proof": (kind, action) = (.vault, .getProof(rest[0]))
         default: return nil
         }
     }
@@ -43,6 +48,8 @@ struct DataRoute: Sendable, Equatable {
         case .appendEvents, .backUpDatabase, .putObject: .append
         case .queryEvents, .proveEvent, .listVersions, .getDatabase, .listObjects, .getObject: .read
         case .restoreDatabase: nil
+        case .ask: .ask
+        case .runJob, .getProof: .jobs
         }
     }
 

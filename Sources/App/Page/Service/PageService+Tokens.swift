@@ -36,11 +36,10 @@ extension PageService {
     }
 
     static func tooLimited(_ token: AccessToken) -> HTTPResponse {
-        let right = token.right == .append ? "append to" : "read"
-        return .failure(
+        .failure(
             403,
             Failure(
-                .usage, "this token may only \(right) \(token.kind) \(token.subject)",
+                .usage, "this token may only \(token.right.verb) \(token.kind) \(token.subject)",
                 hint: "run `quloud token create` to get another"))
     }
 }

@@ -4,8 +4,9 @@ import QuloudSharing
 
 /// Some of a TPM's platform configuration registers.
 package struct PCRSelection: Sendable, Equatable, CustomStringConvertible {
-    /// Firmware, option ROMs, boot loader, Secure Boot state, and unified kernel image.
-    package static let usual = PCRSelection(mask: 1 << 0 | 1 << 2 | 1 << 4 | 1 << 7 | 1 << 11)
+    /// Firmware, option ROMs, boot loader, Secure Boot state, and the kernel with its initrd and command line, as GRUB
+    /// (8, 9) and systemd's stub (11, 12) measure them.
+    package static let usual = PCRSelection(mask: [0, 2, 4, 7, 8, 9, 11, 12].reduce(UInt32(0)) { $0 | 1 << $1 })
 
     let mask: UInt32
 
@@ -86,7 +87,9 @@ package struct Quote: WireValue {
     }
 
     /// Requires that the worker's TPM quoted one of its approved states for this purpose.
-    package func appraise(as worker: ApprovedWorker, for purpose: Bytes32) throws(JobError) {
+    /// - Returns: what that state covers.
+    @discardableResult
+    package func appraise(as worker: ApprovedWorker, for purpose: Bytes32) throws(JobError) -> BootCoverage {
         let registers = try registers(by: worker.attestationKey, for: purpose)
         let seen = worker.states.compactMap { BootState($0.selection, of: registers) }
         guard !seen.isEmpty else {
@@ -100,6 +103,8 @@ package struct Quote: WireValue {
                 .measurementNotAllowed, "worker \(worker.name) is not in a boot state that the owner approved",
                 expected: worker.states.last?.values.hex, found: seen.last?.values.hex)
         }
+        let compared = seen.filter(worker.states.contains).flatMap(\.selection.numbers)
+        return BootCoverage(registers.filter { compared.contains($0.key) })
     }
 
     fileprivate static func digest(of values: [Bytes32]) -> Bytes32 { SHA256.hash(values.flatMap(\.bytes)) }

@@ -4,10 +4,12 @@ import QuloudSharing
 
 /// What identifies a TPM, as it gives it.
 package struct TPMIdentity: WireValue {
+    package static let certificateMax = 8192
+
     /// Both are a `TPM2B_PUBLIC`.
     package var endorsementKey: [UInt8]
     package var attestationKey: [UInt8]
-    /// Of the endorsement key, in DER; empty if the TPM has none.
+    /// Of the endorsement key, in DER, followed by any intermediate ones; empty if the TPM has none.
     package var certificate: [UInt8]
 
     package init(endorsementKey: [UInt8], attestationKey: [UInt8], certificate: [UInt8]) {
@@ -21,7 +23,7 @@ package struct TPMIdentity: WireValue {
     package init(from reader: inout WireReader) throws {
         self.init(
             endorsementKey: try reader.long(limit: 1024), attestationKey: try reader.long(limit: 1024),
-            certificate: try reader.long(limit: 8192))
+            certificate: try reader.long(limit: Self.certificateMax))
     }
 }
 

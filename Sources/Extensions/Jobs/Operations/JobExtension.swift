@@ -48,6 +48,7 @@ package struct JobExtension: NodeExtension {
         EnrolWorkerRequest.self, CheckWorkerRequest.self, ApproveWorkerRequest.self, RevokeWorkerRequest.self,
         WorkersRequest.self,
         AllowJobsRequest.self, RunJobRequest.self, JobAccessRequest.self, JobsRequest.self, RerunJobRequest.self,
+        WorkerStandingRequest.self,
     ]
 
     private let equipment: Equipment?
@@ -90,7 +91,8 @@ package struct JobExtension: NodeExtension {
         let tools = Worker.Tools(
             line: FabricLine(owner.context, as: owner.folders.host), attester: attester, sandbox: sandbox,
             openVault: { trust, secret in
-                let reading = try await ReadVault(owner.context, trust, secret: secret, over: equipment.openCatalog())
+                let reading = try await ReadVault(
+                    owner.context.withoutWaiting, trust, secret: secret, over: equipment.openCatalog())
                 return BrowsedVault(try await reading.find().snapshots.reversed(), in: reading.browser()).newest
             }, logger: owner.logger)
         let worker = Worker(equipment.keys.id, tools)

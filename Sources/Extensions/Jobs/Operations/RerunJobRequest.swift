@@ -72,23 +72,47 @@ struct Rerun: Sendable {
     func run(on files: any VaultFiles, in sandbox: any Sandbox, as keys: ContactKeys, _ time: any TimeSource)
         async throws
     {
-        let result = try await Inference(files: files, policy: terms.policy, sandbox: sandbox, time: time).run(
-            question, cacheFailed: nil)
-        guard result.skippedFiles == record.skippedFiles else {
+        var results: [Inference.Result] = []
+        var obstacle: JobError?
+        for edition in SearchEdition.allCases {
+            let inference = Inference(
+                files: files, policy: terms.policy, sandbox: sandbox, time: time, edition: edition)
+            do {
+                let result = try await inference.run(question, cacheFailed: nil)
+                if hasSameInput(result, keys), result.answer == answer { return }
+                results.append(result)
+            } catch let error as JobError where error.name == .limitExceeded {
+                obstacle = error
+            }
+        }
+        if let same = results.first(where: { hasSameInput($0, keys) }) {
+            let isSameRuntime = try await sandbox.runtimeDigest() == record.runtime
             throw JobError(
-                .rerunDiffers, "this machine skips other files than the worker did; only one of them may read PDFs",
-                expected: "\(record.skippedFiles)", found: "\(result.skippedFiles)")
+                .rerunDiffers,
+                "the model answers differently here, with \(isSameRuntime ? "the same" : "another") runtime",
+                expected: answer, found: same.answer)
         }
+        throw obstacle ?? difference(inInputOf: results, keys)
+    }
+
+    private func hasSameInput(_ result: Inference.Result, _ keys: ContactKeys) -> Bool {
+        guard result.skippedFiles == record.skippedFiles else { return false }
         // Only the owner has the salt.
-        if let note = record.note(for: keys) {
-            try JobError.require(
-                result.commitment(salt: note.salt), is: record.passages, or: .passagesMismatch,
-                "the worker gave the model other passages")
+        return record.note(for: keys).map { result.commitment(salt: $0.salt) == record.passages } ?? true
+    }
+
+    /// The worker is blamed only if this machine reads all that it did.
+    private func difference(inInputOf results: [Inference.Result], _ keys: ContactKeys) -> JobError {
+        guard let result = results.first(where: { $0.skippedFiles == record.skippedFiles }),
+            let note = record.note(for: keys), !results.allSatisfy(\.hasUndecodedFiles)
+        else {
+            return JobError(
+                .rerunDiffers,
+                "this machine skips or decodes other files than the worker did; one of them may lack a converter",
+                expected: "\(record.skippedFiles)", found: results.first.map { "\($0.skippedFiles)" })
         }
-        guard result.answer != answer else { return }
-        let isSameRuntime = try await sandbox.runtimeDigest() == record.runtime
-        throw JobError(
-            .rerunDiffers, "the model answers differently here, with \(isSameRuntime ? "the same" : "another") runtime",
-            expected: answer, found: result.answer)
+        return JobError(
+            .passagesMismatch, "the worker gave the model other passages", expected: record.passages.hex,
+            found: result.commitment(salt: note.salt).hex)
     }
 }

@@ -1,5 +1,7 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudOwner
+import QuloudSearch
 import QuloudServices
 import QuloudSharing
 
@@ -14,6 +16,8 @@ package struct RunJobRequest: Operation {
         case ask(String, vault: String, owner: String?)
         /// The id of an earlier order, or its beginning.
         case resume(String)
+        /// The whole id of an earlier order on this vault, which is not ordered again.
+        case collect(String, vault: String)
     }
 
     package var wish: Wish
@@ -38,10 +42,14 @@ package struct RunJobRequest: Operation {
                         .usage, "the question is longer than \(Wording.number(Self.questionMax)) bytes",
                         hint: "shorten it")
                 }
-                let search = TermsSearch(line: line, nodes: try await node.possibleTrustees().sorted())
-                return try await requester.run(
-                    question, under: search.request(vault, of: owner).granted(), only: worker
-                ).text
+                let found = try await node.owner().context.unlessBrokerIsAway {
+                    try await TermsSearch(line: line, nodes: node.possibleTrustees().sorted()).request(vault, of: owner)
+                }
+                return try await requester.run(question, under: found.granted(), only: worker).text
+            case .collect(let id, let vault):
+                return try await node.owner().context.unlessBrokerIsAway {
+                    try await requester.collect(id, of: vault).text
+                }
             case .resume(let id):
                 let ticket = try await requester.ticket(id)
                 do {
@@ -66,6 +74,16 @@ extension TermsSearch.Found {
 }
 
 extension Requester {
+    fileprivate func collect(_ id: String, of vault: String) async throws -> JobProof {
+        let ticket = try await tickets.all().first { $0.key.hex == id }?.value
+        guard let ticket, ticket.order.value.vault.utf8.elementsEqual(vault.utf8) else {
+            throw Failure(
+                .notFound, "this node has no recent job with that id on vault \(vault)",
+                hint: "give the whole id, or run the job again")
+        }
+        return try await follow(ticket, isNew: false)
+    }
+
     /// The policy may have changed since the order.
     fileprivate func currentTerms(of ticket: JobTicket) async throws -> VerifiedTerms {
         let trust = try ticket.terms.verified().trust

@@ -13,6 +13,8 @@ package struct WorkerReport: Codable, Sendable, Equatable {
     package var runtime: String
     /// The values of the PCRs, by their numbers; empty in a list.
     package var pcrs: [String: String] = [:]
+    /// nil in a list.
+    package var coverage: BootCoverage?
     /// The number of approved boot states.
     package var states = 0
     /// The vaults whose policies name the worker.
@@ -33,6 +35,7 @@ package struct WorkerReport: Codable, Sendable, Equatable {
     }
 
     mutating func show(_ registers: [Int: Bytes32]) {
+        coverage = BootCoverage(registers)
         pcrs = Dictionary(uniqueKeysWithValues: registers.map { (String($0.key), $0.value.hex) })
     }
 }

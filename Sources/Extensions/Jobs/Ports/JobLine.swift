@@ -49,10 +49,15 @@ struct FabricLine: JobLine {
             case .describe, .activate: .seconds(180)
             default: context.settings.placement.headPatience
             }
-        return try await context.peers.answer(from: node, .job, timeout: timeout) {
-            JobRequest(step, from: card, $0).signed(by: context.keys.contact)
-        } accept: {
-            try? JobAnswer.verified(Array($0), from: node, request: $1)
+        do {
+            return try await context.peers.answer(from: node, .job, timeout: timeout) {
+                JobRequest(step, from: card, $0).signed(by: context.keys.contact)
+            } accept: {
+                try? JobAnswer.verified(Array($0), from: node, request: $1)
+            }
+        } catch let error as FabricError where error.kind == .unreachable {
+            // The broker is away, and this node has no link. Others may have one.
+            return nil
         }
     }
 }

@@ -22,14 +22,15 @@ package protocol CredentialMaker: Sendable {
 package protocol PinnedModel: Sendable {
     /// SHA-256 of the very bytes that `answer` runs.
     var digest: Bytes32 { get }
-    func answer(_ prompt: String, _ parameters: JobParameters) async throws(JobError) -> String
+    /// - Throws: `JobError`, `ContextFull`.
+    func answer(_ prompt: String, _ parameters: JobParameters) async throws -> String
     /// Keeps it on disk for later jobs.
     func cache() async throws
 }
 
 /// Runs programs without a network, and without the node's files.
 package protocol Sandbox: Sendable {
-    /// nil where PDFs cannot be read.
+    /// nil where documents cannot be read.
     var documents: (any DocumentReader)? { get }
     /// Starts the runtime without a model.
     func check() async throws(JobError)

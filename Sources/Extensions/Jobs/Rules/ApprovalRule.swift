@@ -32,6 +32,6 @@ package struct ApprovalRule: Sendable {
         let worker = ApprovedWorker(
             node: node, name: name.plain(sizeMax: 64), key: said.card.signingKey, attestationKey: attestation.key,
             isVerified: isVerified, states: [state], runtime: said.runtime)
-        return (worker, registers)
+        return (worker, registers.filter { selection.numbers.contains($0.key) })
     }
 }

@@ -27,6 +27,9 @@ package struct ProvenJob: Codable, Sendable, Equatable {
     /// nil where the proof hides it.
     package var question: String?
     package var answer: String?
+    package var coverage: BootCoverage
+    /// Only the owner's node knows it; nil elsewhere.
+    package var workerStanding: WorkerStanding?
     /// The inference was repeated here, with the same result.
     package var isRerun = false
 
@@ -34,6 +37,13 @@ package struct ProvenJob: Codable, Sendable, Equatable {
     package var doubt: JobError? {
         witnesses > 0 ? nil : JobError(.notWitnessed, "no trustee has cosigned the custody log that has the policy")
     }
+}
+
+/// What the owner thinks today of a proof's worker.
+package enum WorkerStanding: String, Codable, Sendable {
+    case approved, revoked
+    /// It was approved again, with another TPM, boot state or runtime.
+    case superseded
 }
 
 extension JobPermit {
@@ -70,7 +80,7 @@ extension JobProof {
         }
         let worker = try ReleaseRule.worker(for: record.order, under: terms.deed)
         try attested.record.require(by: worker.key, "the record is not signed by the worker")
-        try attested.quote.appraise(as: worker, for: AttestedRecord.purpose(attested.record))
+        let coverage = try attested.quote.appraise(as: worker, for: AttestedRecord.purpose(attested.record))
         try record.permit.check(for: order, worker, trust)
         try JobError.require(
             record.model, is: terms.policy.model, or: .modelMismatch,
@@ -97,7 +107,7 @@ extension JobProof {
             grants: record.permit.grants.count, witnesses: terms.cosigners.count, model: record.model.hex,
             runtime: record.runtime.hex, snapshots: record.snapshots.map(\.hex), skippedFiles: Int(record.skippedFiles),
             finishedAt: record.finishedAt.milliseconds, modelSeconds: Double(record.modelMilliseconds) / 1000,
-            question: question?.text, answer: answer?.text)
+            question: question?.text, answer: answer?.text, coverage: coverage)
     }
 }
 

@@ -11,6 +11,8 @@ struct Inference: Sendable {
         let answer: String
         let model: Bytes32
         let skippedFiles: Int
+        /// HTML or mail was searched as it is written.
+        let hasUndecodedFiles: Bool
         let modelTime: Duration
 
         func commitment(salt: Bytes32) -> Bytes32 {
@@ -23,6 +25,7 @@ struct Inference: Sendable {
     let policy: JobPolicy
     let sandbox: any Sandbox
     let time: any TimeSource
+    var edition = SearchEdition.current
 
     /// The index is in memory.
     static let textMax = 256 << 20
@@ -33,40 +36,56 @@ struct Inference: Sendable {
     func run(_ question: String, cacheFailed: ((any Error) -> Void)?) async throws -> Result {
         do {
             let model = try await model(cacheFailed: cacheFailed)
-            let (passages, skipped) = try await select(for: question)
+            let (found, skipped, undecoded) = try await select(for: question)
             let start = time.uptime
-            let answer =
-                passages.isEmpty
-                ? Self.noMatch : try await model.answer(Prompt.text(question, passages), policy.parameters)
+            let fitted = found.isEmpty ? nil : try await answer(question, from: found, by: model)
             return Result(
-                passages: passages, answer: answer, model: model.digest, skippedFiles: skipped,
+                passages: fitted?.passages ?? [], answer: fitted?.text ?? Self.noMatch, model: model.digest,
+                skippedFiles: skipped, hasUndecodedFiles: undecoded > 0,
                 modelTime: time.uptime - start)
         } catch let error as ChunkUnavailable where error.metDamage {
             throw JobError(.datasetMismatch, error.failure.message)
         }
     }
 
-    private func select(for question: String) async throws -> ([Passage], skipped: Int) {
-        try await sandbox.openIndex().closing { index in
-            var (room, unread) = (Self.textMax, 0)
-            var isComplete = false
-            while !isComplete {
-                let fetched = try await Indexer(index).fetch(files, readsPDF: sandbox.documents != nil) { size in
-                    room -= size
-                    guard room >= 0 else {
-                        throw JobError(
-                            .limitExceeded,
-                            "the vault has more than \(Wording.bytes(Self.textMax)) of text files and PDFs")
-                    }
-                }
-                if let documents = sandbox.documents { try await Indexer(index).convert(with: documents) }
-                (isComplete, unread) = (fetched.isComplete, fetched.skippedCount)
+    private func answer(_ question: String, from passages: [Passage], by model: any PinnedModel) async throws
+        -> FittedAnswer
+    {
+        let fitted = try await FittedAnswer.obtain(question, from: passages) { given in
+            do {
+                return try await model.answer(Prompt.text(question, given), policy.parameters)
+            } catch let full as ContextFull {
+                guard edition.acceptsFullContext, let partial = full.partialAnswer else { throw full }
+                return partial
             }
-            let parameters = policy.parameters
-            let found = try await index.search(question, limit: parameters.passages)
+        }
+        guard let fitted else {
+            throw JobError(.limitExceeded, "the question and its answer do not fit into the model's context")
+        }
+        return fitted
+    }
+
+    private func select(for question: String) async throws -> ([Passage], skipped: Int, undecoded: Int) {
+        let converters = edition.converters.intersection(sandbox.documents?.converters ?? [])
+        return try await sandbox.openIndex().closing { index in
+            var room = Self.textMax
+            func keep(_ size: Int) throws {
+                room -= size
+                guard room >= 0 else {
+                    throw JobError(.limitExceeded, "the vault has more than \(Wording.bytes(Self.textMax)) of text")
+                }
+            }
+            var fetched: Indexer.Fetched
+            repeat {
+                fetched = try await Indexer(index).fetch(files, for: converters, willKeep: keep)
+                if let documents = sandbox.documents {
+                    try await Indexer(index).convert(with: documents, willKeep: keep)
+                }
+            } while !fetched.isComplete
+            let found = try await index.search(question, limit: policy.parameters.passages)
             // The model is a file of the vault, too.
-            let skipped = max(unread + (try await index.skipped().count) - 1, 0)
-            return (Prompt.fitting(found, tokens: parameters.contextTokens - parameters.answerTokens), skipped)
+            let skipped = max(fetched.skippedCount + (try await index.skipped().count) - 1, 0)
+            return (edition.fitting(found, question, policy.parameters), skipped, fetched.undecoded)
         }
     }
 

@@ -9,12 +9,38 @@ package protocol Embedder: Sendable {
 }
 
 package protocol LanguageModel: Sendable {
+    /// - Throws: `ContextFull`.
     func answer(_ prompt: String) async throws -> String
 }
 
+/// The prompt and its answer do not fit into a model's context.
+package struct ContextFull: Error {
+    /// What the model wrote until then; nil if the prompt alone is too long.
+    package let partialAnswer: String?
+
+    package init(partialAnswer: String? = nil) { self.partialAnswer = partialAnswer }
+}
+
+/// The programs that extract text.
+package enum Converter: String, Codable, Sendable, CaseIterable {
+    case pdf
+    /// Office documents, books, HTML, mail and legacy encodings.
+    case general
+}
+
+package struct Document: Sendable {
+    /// The usual extension of its format.
+    package let format: String
+    package let bytes: [UInt8]
+
+    package var converter: Converter { format == "pdf" ? .pdf : .general }
+}
+
 package protocol DocumentReader: Sendable {
-    /// - Throws: `UnreadableDocument` if this file is to blame.
-    func text(ofPDF bytes: [UInt8]) async throws -> [UInt8]
+    /// Those that are installed.
+    var converters: Set<Converter> { get }
+    /// The UTF-8 texts of the first documents, at least one.
+    func texts(of documents: [Document]) async throws -> [Result<[UInt8], UnreadableDocument>]
 }
 
 package struct UnreadableDocument: Error, Equatable {

@@ -13,7 +13,7 @@ package struct Passage: Codable, Sendable, Equatable {
 package struct IndexedFile: Sendable, Equatable {
     package enum Content: Sendable, Equatable {
         case passages([String])
-        /// A PDF whose text is yet to be extracted.
+        /// A file whose text is yet to be extracted.
         case document([UInt8])
         /// It was read, and is not searchable for this reason.
         case skipped(String)
@@ -68,6 +68,10 @@ package enum IndexSetting: String, Sendable {
     case isSuperseded = "superseded"
     /// Identifies the model that made the vectors.
     case embeddingModel = "embedding model"
+    /// Of the last complete run: the snapshots, the time of the newest, and its own time.
+    case snapshots
+    case backedUpAt = "backed up at"
+    case indexedAt = "indexed at"
 }
 
 /// The texts of one vault in the clear, to be searched on this machine. One call, one durable transaction.
@@ -76,8 +80,8 @@ package protocol TextIndex: Sendable {
     func stamps() async throws(CatalogError) -> [String: String]
     /// Each takes the place of what was there of the same file.
     func put(_ files: [IndexedFile]) async throws(CatalogError)
-    /// One of the files whose content is a `document`.
-    func nextDocument() async throws(CatalogError) -> IndexedFile?
+    /// The first files by path whose content is a `document`, until there are `limit` or they have so many bytes.
+    func documents(limit: Int, bytes: Int) async throws(CatalogError) -> [(path: String, stamp: String, bytes: [UInt8])]
     func skipped() async throws(CatalogError) -> [SkippedFile]
     func counts() async throws(CatalogError) -> IndexCounts
 
@@ -131,6 +135,8 @@ package struct IndexName: Codable, Hashable, Sendable {
 package protocol TextIndexes: Sendable {
     /// Makes it if it is not there.
     func open(_ name: IndexName) async throws(CatalogError) -> any TextIndex
+    /// Runs `work` once no other task or process is indexing.
+    func exclusively<Value>(willWait: () -> Void, _ work: () async throws -> Value) async throws -> Value
     /// Those that exist for vaults of this name.
     func names(of vault: String) async throws(CatalogError) -> [IndexName]
 }

@@ -38,6 +38,10 @@ package struct BrowsedVault: VaultFiles {
 
     package var roots: [Bytes32] { snapshots.map(\.manifest.id.value) }
 
+    /// Differs after a backup that changed anything.
+    var fingerprint: String { SHA256.hash(roots.flatMap(\.bytes)).hex }
+    var backedUpAt: Timestamp? { snapshots.map(\.createdAt).max() }
+
     /// The newest snapshot of each set and folder.
     package var newest: BrowsedVault { BrowsedVault(snapshots.newestOfEach, in: browser) }
 

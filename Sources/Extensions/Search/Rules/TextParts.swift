@@ -1,41 +1,29 @@
 import QuloudCore
 
-/// Decides which files are searched, and cuts their texts into passages: pure.
+/// Cuts texts into passages: pure.
 package enum TextParts {
-    package enum Kind: Equatable {
-        case text, document
-        case skipped(String)
-    }
-
     /// Characters of a passage, about.
     static let size = 1200
     /// Longer files are no texts that people write.
     package static let fileMax = 4 << 20
-    static let documentMax = 32 << 20
     /// A token has at least one byte, so this fits the 512 tokens of a small embedding model in any script.
     package static let windowMax = 500
 
-    private static let endings: Set<String> = [
-        "txt", "md", "markdown", "rst", "org", "tex", "csv", "tsv", "json", "yaml", "yml", "toml", "ini", "xml", "html",
-        "htm", "eml", "srt", "log",
-    ]
+    static let notUnicode = "not text in UTF-8 or UTF-16"
 
-    /// A file without an extension is read to see whether it is text.
-    static func kind(of path: String, size: Int64, readsPDF: Bool) -> Kind {
-        let name = path.split(separator: "/").last ?? ""
-        let ending = name.lastIndex(of: ".").map { name[name.index(after: $0)...].lowercased() }
-        let isDocument = ending == "pdf"
-        guard isDocument || ending.map(endings.contains) ?? true else { return .skipped("not a text file or PDF") }
-        let most = isDocument ? documentMax : fileMax
-        guard size <= most else { return .skipped("larger than \(Wording.bytes(most))") }
-        guard isDocument else { return .text }
-        return readsPDF ? .document : .skipped("PDFs need the packages poppler-utils and bubblewrap")
+    /// The same as `content`, except that text in another encoding is left for the converter.
+    static func contentOrDocument(of bytes: [UInt8]) -> IndexedFile.Content {
+        let utf8 = TextFile.utf8(bytes)
+        guard !utf8.contains(0) else { return .skipped("not text") }
+        // ISO-2022-JP uses only ASCII bytes, after this escape.
+        let isShifted = utf8.firstIndex(of: 0x1B).map { utf8[$0...].starts(with: "\u{1B}$".utf8) } ?? false
+        return isShifted || String(validating: utf8, as: UTF8.self) == nil ? .document(bytes) : content(of: bytes)
     }
 
     static func content(of bytes: [UInt8], ifBlank reason: String = "empty") -> IndexedFile.Content {
         let utf8 = TextFile.utf8(bytes)
         guard !utf8.contains(0), String(validating: utf8, as: UTF8.self) != nil else {
-            return .skipped("not text in UTF-8 or UTF-16")
+            return .skipped(notUnicode)
         }
         let parts = passages(of: utf8).filter { !$0.allSatisfy(\.isWhitespace) }
         return parts.isEmpty ? .skipped(reason) : .passages(parts)

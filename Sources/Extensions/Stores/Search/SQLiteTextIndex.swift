@@ -84,14 +84,23 @@ package actor SQLiteTextIndex: TextIndex {
         try database.run("INSERT INTO files (path, content, skipped) VALUES (?, ?, ?)", path, .text(file.stamp), reason)
     }
 
-    package func nextDocument() throws(CatalogError) -> IndexedFile? {
-        try using {
-            try $0.first(
-                "SELECT path, content, bytes FROM documents JOIN files USING (path) ORDER BY documents.path LIMIT 1"
-            ) {
-                IndexedFile($0.text(0), stamp: $0.text(1), .document($0.bytes(2)))
-            }
+    package func documents(limit: Int, bytes: Int) throws(CatalogError) -> [(
+        path: String, stamp: String, bytes: [UInt8]
+    )] {
+        let query = """
+            SELECT path, content, bytes FROM documents JOIN files USING (path)
+            WHERE documents.path > ? ORDER BY documents.path LIMIT 1
+            """
+        var found: [(path: String, stamp: String, bytes: [UInt8])] = []
+        var room = bytes
+        while found.count < limit, room > 0 {
+            let last = Value.text(found.last?.path ?? "")
+            let next = try using { try $0.first(query, last) { ($0.text(0), $0.text(1), $0.bytes(2)) } }
+            guard let next else { break }
+            found.append(next)
+            room -= next.2.count
         }
+        return found
     }
 
     package func skipped() throws(CatalogError) -> [SkippedFile] {

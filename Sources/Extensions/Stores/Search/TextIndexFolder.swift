@@ -36,5 +36,20 @@ package struct TextIndexFolder: TextIndexes {
         }
     }
 
+    package func exclusively<Value>(willWait: () -> Void, _ work: () async throws -> Value) async throws -> Value {
+        let lock = try await Self.pool.run { [path] in
+            try FileDescriptor.open(Array("\(path)/texts.lock".utf8), O_RDWR | O_CREAT, mode: 0o600)
+        }
+        var hasWaited = false
+        while flock(lock.number, LOCK_EX | LOCK_NB) != 0 {
+            guard errno == EWOULDBLOCK else { throw Errno(errno, "lock the search indexes") }
+            if !hasWaited { willWait() }
+            hasWaited = true
+            try await Task.sleep(for: .milliseconds(200))
+        }
+        defer { try? lock.unlock() }
+        return try await work()
+    }
+
     private static func stem(_ vault: String) -> String { "texts-" + Hex.encode(Array(vault.utf8)) }
 }

@@ -77,10 +77,12 @@ struct VerifyJobCommand: Command {
     var worksAsNode: Bool { reruns }
 
     func run(_ session: Session) async throws {
+        // Without a usable node the proof is checked all the same, and the result says what was left out.
+        let hasNode = (try? session.existingNode()) != nil && (try? session.becomeUserOfNode()) != nil
         let card = try owner.map { try ContactCard(text: session.text(in: $0)) }
         let proof = try JobProof(parsing: BoundedFile.read(session.absolute(file).text, sizeMax: JobProof.sizeMax))
         var proven = try proof.check(owner: card)
-        // In this process, because the service may not start a sandbox.
+        if hasNode { proven.workerStanding = try? await session.perform(WorkerStandingRequest(proof)).standing }
         if reruns { proven.isRerun = try await session.performBeside(RerunJobRequest(proof)).get() }
         session.output.result(proven, text: proven.text(.current))
         if card == nil {

@@ -31,7 +31,7 @@ enum WorkerCommand {
 
             Options:
               --words WORDS       approve: require the six words that `quloud worker enrol` showed
-              --pcrs LIST         approve: the PCRs to record (default: as last time, or 0,2,4,7,11)
+              --pcrs LIST         approve: the PCRs to record (default: as last time, or 0,2,4,7,8,9,11,12)
               --keep              approve: also keep the boot states approved earlier, up to four in all
               --unverified-tpm    approve: accept a TPM that no authority in [attestation] ca_files has
                                   certified. Every proof then says so
@@ -57,7 +57,7 @@ enum WorkerCommand {
                 request.pcrs = parts.compactMap { Int($0) }
                 guard request.pcrs?.count == parts.count else {
                     throw UsageError(
-                        "--pcrs: \"\(list)\" is not a list of numbers", hint: "use a list such as 0,2,4,7,11")
+                        "--pcrs: \"\(list)\" is not a list of numbers", hint: "use a list such as 0,2,4,7,8,9,11,12")
                 }
             }
             return ApproveWorkerCommand(request: request)

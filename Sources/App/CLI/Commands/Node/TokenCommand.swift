@@ -7,17 +7,20 @@ import QuloudServices
 
 /// `quloud token`: limited access to the HTTP API.
 enum TokenCommand {
-    private static let (kinds, rights) = (["log", "database", "vault"], ["append", "read"])
+    private static let (kinds, rights) = (["log", "database", "vault"], ["append", "read", "ask", "jobs"])
+    /// These also apply to other owners' vaults.
+    fileprivate static let questionRights = ["ask", "jobs"]
 
     static let definition = CommandDefinition(
         name: "token", summary: "give a program access to one log, database or vault",
         options: [
             Option("log", value: "NAME"), Option("database", value: "NAME"), Option("vault", value: "NAME"),
             Option("append"),
-            Option("read"), Option("expires", value: "TIME"),
+            Option("read"), Option("ask"), Option("jobs"), Option("expires", value: "TIME"),
         ],
         help: """
             Usage: quloud token create NAME (--log NAME | --database NAME | --vault NAME) (--append | --read)
+                   quloud token create NAME --vault NAME (--ask | --jobs)
                    quloud token list
                    quloud token revoke NAME
 
@@ -31,9 +34,11 @@ enum TokenCommand {
             Options:
               --log NAME          create: an event log. The first append creates it
               --database NAME     create: a database, named as for `quloud database versions`
-              --vault NAME        create: the objects in a vault, but not its other files
+              --vault NAME        create: a vault. --append and --read open only its objects
               --append            create: append events, start a backup, or put objects
               --read              create: query and prove events, or list and download versions or objects
+              --ask               create: search the vault's index, which shows passages of all its documents
+              --jobs              create: run attested jobs on the vault, and get their proofs
               --expires TIME      create: how long the token lasts, such as 90d (default: until it is revoked)
 
             Examples:
@@ -59,8 +64,11 @@ enum TokenCommand {
         let (kind, right) = (kinds.filter(arguments.flag), rights.filter(arguments.flag))
         guard kind.count == 1, right.count == 1, let subject = arguments.value(kind[0]), !subject.isEmpty else {
             throw UsageError(
-                "token create needs one of --log, --database and --vault, and one of --append and --read",
+                "token create needs one of --log, --database and --vault, and one of --append, --read, --ask and --jobs",
                 hint: "a program that both appends and reads needs two tokens")
+        }
+        guard kind[0] == "vault" || !questionRights.contains(right[0]) else {
+            throw UsageError("--\(right[0]) needs --vault", hint: arguments.helpHint)
         }
         return CreateTokenCommand(
             name: name, kind: kind[0], subject: subject, right: right[0],
@@ -77,7 +85,9 @@ struct CreateTokenCommand: Command {
 
     func run(_ session: Session) async throws {
         if kind == "log" { _ = try LogName(subject) }
-        if kind == "vault", try await !session.perform(VaultsRequest()).contains(where: { $0.name == subject }) {
+        if kind == "vault", !TokenCommand.questionRights.contains(right),
+            try await !session.perform(VaultsRequest()).contains(where: { $0.name == subject })
+        {
             throw Failure(
                 .notFound, "there is no vault \(subject)",
                 hint: "run `quloud vault create \(Wording.argument(subject))` first")
@@ -86,7 +96,7 @@ struct CreateTokenCommand: Command {
             name, right: right, kind: kind, subject: subject, lasting: lasting)
         session.output.result(report, text: report.token ?? "")
         session.output.note(
-            "this token may \(right == "append" ? "append to" : "read") \(kind) \(SafeText.line(subject)); it is shown only now"
+            "this token may \(report.verb) \(kind) \(SafeText.line(subject)); it is shown only now"
         )
     }
 }

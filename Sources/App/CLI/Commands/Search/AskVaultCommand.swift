@@ -26,12 +26,15 @@ struct IndexVaultCommand: Command {
                 try await QuloudNode.perform(request, configuration: configuration, logger: reporter.logger()) {
                     reporter.show($0)
                 }
+            } willWait: {
+                output.note("waiting for another update of an index to finish")
             } progress: { done, total in
                 if done < total {
                     output.note("embedded \(HumanText.number(done)) of \(HumanText.count(total, "passage"))")
                 }
             }
         }
+        if let warning = report.warning { output.warning(warning) }
         output.result(report, text: report.text(namesAll: session.options.verbosity > 0))
     }
 }
@@ -54,6 +57,7 @@ struct AskVaultCommand: Command {
                 at: Timestamp(milliseconds: TimeText.current.now))
         }
         if let warning = report.warning { session.output.warning(warning) }
+        defer { if !session.options.json { session.output.note(report.age(of: name, .current)) } }
         guard let program else { return session.output.result(report, text: report.text) }
         guard !report.passages.isEmpty else {
             return session.output.note("no matches in vault \(name), so `\(program)` was not run")

@@ -60,9 +60,9 @@ enum VaultCommand {
             transfer    pass your access on to another person, if the owner has allowed that
 
             For both:
-            index       index the vault's text files and PDFs for searching on this machine. The index holds
+            index       index the vault's documents and mail for searching on this machine. The index holds
                         the text unencrypted in the data directory, readable only by the node's user, and is
-                        never backed up
+                        never backed up. The running node keeps the index of your own vault up to date
             ask         search the index, by keyword and, with an embedding model, by meaning. With a language
                         model, print an answer and its sources. See [search] in the configuration
             history     show the questions that were asked on this machine

@@ -16,7 +16,7 @@ extension JobExtension {
         if !worker.runtime.isEmpty {
             findings.append(
                 await check("tpm", hint: "check [worker] tpm, and that the node's user is in the group tss") {
-                    let tpm = TPMTools(worker.tpm, enrolment: directory.enrolment)
+                    let tpm = TPMTools(worker.tpm, enrolment: directory.enrolment, worker.endorsement)
                     _ = try await tpm.identity()
                     _ = try await tpm.quote(.usual, for: Bytes32())
                     return "\(worker.tpm) signs quotes with the enrolled key"

@@ -51,7 +51,9 @@ extension JobExtension.Equipment {
                 try await SQLiteTextIndex.open(at: nil)
             }
         }
-        if !worker.runtime.isEmpty { attester = TPMTools(worker.tpm, enrolment: directory.enrolment) }
+        if !worker.runtime.isEmpty {
+            attester = TPMTools(worker.tpm, enrolment: directory.enrolment, worker.endorsement)
+        }
     }
 
     private static func certificates(in file: String) throws -> [UInt8] {
@@ -63,5 +65,11 @@ extension JobExtension.Equipment {
             )
         }
         return pem + [UInt8(ascii: "\n")]
+    }
+}
+
+extension Configuration.Worker {
+    var endorsement: Endorsement {
+        Endorsement(certificateFile: endorsementCertificateFile, passwordFile: endorsementPasswordFile)
     }
 }

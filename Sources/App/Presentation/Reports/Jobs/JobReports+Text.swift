@@ -17,6 +17,14 @@ private func tpmText(isVerified: Bool) -> String {
     isVerified ? "certified by a trusted maker" : "UNVERIFIED: no trusted maker has certified it, so it may be software"
 }
 
+extension BootCoverage {
+    fileprivate var text: String {
+        let numbers = "PCRs " + measured.map(String.init).joined(separator: ", ")
+        guard let warning else { return numbers }
+        return (measured.isEmpty ? "" : "\(numbers); ") + "WARNING: \(warning)"
+    }
+}
+
 extension WorkerReport {
     private var facts: String {
         var facts = Facts()
@@ -26,6 +34,7 @@ extension WorkerReport {
         for (number, value) in pcrs.sorted(by: { ($0.key.count, $0.key) < ($1.key.count, $1.key) }) {
             facts.add("PCR \(number)", value)
         }
+        if let coverage { facts.add("measured", coverage.text) }
         return facts.text
     }
 
@@ -102,11 +111,23 @@ extension JobPolicyReport {
 }
 
 extension ProvenJob {
+    private var coverageLine: String { coverage.warning.map { "\n" + $0 } ?? "" }
+
+    private var standingText: String {
+        switch workerStanding {
+        case .approved: "the worker is still approved in that state"
+        case .superseded: "the worker's TPM, boot state or runtime of that time is no longer approved"
+        case .revoked: "you have REVOKED this worker; a compromised worker can sign false records, with any date"
+        case nil: "not checked; only the owner's node knows whether the worker was revoked since"
+        }
+    }
+
     /// What a requester is told beside the answer.
     package var summary: String {
         "verified: worker \(SafeText.line(worker)) answered after an attested boot, under the policy of \(SafeText.line(owner)) "
             + "(\(ownerWords.joined(separator: " ")))"
             + (isTPMVerified ? "" : "\nits TPM is \(tpmText(isVerified: false))")
+            + coverageLine
             + (skippedFiles > 0 ? "\n\(HumanText.count(skippedFiles, "file")) in the vault could not be searched" : "")
     }
 
@@ -115,7 +136,10 @@ extension ProvenJob {
         facts.add("job", shortID(job))
         facts.add("vault", "\(SafeText.line(vault)) of \(SafeText.line(owner)) (\(ownerWords.joined(separator: " ")))")
         facts.add("asked by", SafeText.line(requester))
-        facts.add("worker", "\(SafeText.line(worker)), in an approved boot state, on \(time.date(finishedAt))")
+        facts.add(
+            "worker", "\(SafeText.line(worker)), on \(time.date(finishedAt)), in a boot state that was approved then")
+        facts.add("today", standingText)
+        facts.add("measured", coverage.text)
         facts.add("TPM", tpmText(isVerified: isTPMVerified))
         facts.add(
             "trustees",
@@ -131,7 +155,8 @@ extension ProvenJob {
         facts.add("question", question.map(SafeText.line) ?? "(hidden)")
         let said = answer.map { "\n" + SafeText.lines($0, indent: "  ") } ?? ""
         facts.add("answer", answer == nil ? "(hidden)" : "")
-        let verdict = doubt == nil ? "the proof is valid\n" : "the proof holds, but it is not witnessed\n"
+        var verdict = doubt == nil ? "the proof is valid\n" : "the proof holds, but it is not witnessed\n"
+        if workerStanding == .revoked { verdict = "the proof holds, but its worker has been revoked\n" }
         return verdict + facts.text + String(said.dropFirst())
     }
 }

@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudSearch
 
 extension TextIndexReport {
@@ -24,6 +25,13 @@ extension TextIndexReport {
 }
 
 extension PassagesReport {
+    package func age(of vault: String, _ time: TimeText) -> String {
+        guard let indexedAt, let backedUpAt else {
+            return "the index may be old or incomplete; run `quloud vault index \(Wording.argument(vault))`"
+        }
+        return "searched the backup of \(time.date(backedUpAt)), as indexed on \(time.date(indexedAt))"
+    }
+
     /// The answer with its sources, or else the passages, the best first.
     package var text: String {
         guard !passages.isEmpty else { return "no matches in the vault" }

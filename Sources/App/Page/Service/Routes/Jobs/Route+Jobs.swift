@@ -12,7 +12,10 @@ extension Route {
             struct Body: Decodable { let proof: String, card: String? }
             let body = try call.body(Body.self)
             let card = try body.card.map { try ContactCard(text: $0) }
-            let proven = try JobProof(parsing: Array(body.proof.utf8)).check(owner: card)
+            let proof = try JobProof(parsing: Array(body.proof.utf8))
+            var proven = try proof.check(owner: card)
+            // The result says so if this node cannot tell.
+            proven.workerStanding = try? await call.perform(WorkerStandingRequest(proof)).standing
             return .outcome(proven, proven.text(.current), proven.doubt?.failure)
         },
     ]
