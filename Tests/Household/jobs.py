@@ -129,16 +129,16 @@ def host_off(internet):
     ada.sudo("quloud vault entitle papers mia.card")
     run, index = f"quloud job run papers '{QUESTION}'", "quloud vault index papers"
     mia.sudo(run).says(DATE)
-    away = "cannot ask the vault's trustees"
+    away = "cannot ask the vault's (trustees|workers), because the broker is unreachable"
 
     def a_reader_with_a_link_to_the_trustee_gets_a_result_or_a_plain_reason():
         hub.stop()
-        mia.sudo(run, (0, 3, 20)).says(f"{DATE}|NoWorker|{away}")
+        mia.sudo(run, (0, 20)).says(f"{DATE}|{away}")
         mia.sudo(index, (0, 20)).says(f"indexed 1|{away}")
 
     def a_reader_without_a_link_is_refused():
         garden.stop()
-        mia.sudo(run, (3, 20)).says(f"TrusteesAway|{away}")
+        mia.sudo(run, 20).says(away)
         mia.sudo(index, 20).says(away)
 
     yield a_reader_with_a_link_to_the_trustee_gets_a_result_or_a_plain_reason

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudOwner
+import QuloudRuntime
 import QuloudSearch
 import QuloudServices
 import QuloudSharing
@@ -34,7 +35,7 @@ package struct RunJobRequest: Operation {
         ) {
             emit(.note(NoteReport(isWarning: $1, isNews: !$1, text: $0)))
         }
-        return try await JobOutcome {
+        let outcome = try await JobOutcome<String> {
             switch wish {
             case .ask(let question, let vault, let owner):
                 guard question.utf8.count <= Self.questionMax else {
@@ -63,6 +64,13 @@ package struct RunJobRequest: Operation {
                 }
             }
         }
+        guard case .failed(let error) = outcome, [.noWorker, .trusteesAway].contains(error.name),
+            line.hasMissedBroker.value
+        else { return outcome }
+        let others = error.name == .noWorker ? "workers" : "trustees"
+        throw Failure(
+            .fabricUnreachable, "cannot ask the vault's \(others), because the broker is unreachable",
+            hint: "try again when the broker host is back")
     }
 }
 

@@ -33,6 +33,8 @@ extension JobLine {
 struct FabricLine: JobLine {
     private let context: OwnerContext
     let card: ContactCard
+    /// Some node could not be asked, so its silence is not its fault.
+    let hasMissedBroker = Latest(false)
 
     init(_ context: OwnerContext, as name: String) {
         (self.context, card) = (context.withoutWaiting, context.keys.contact.card(of: name).card)
@@ -57,6 +59,7 @@ struct FabricLine: JobLine {
             }
         } catch let error as FabricError where error.kind == .unreachable {
             // The broker is away, and this node has no link. Others may have one.
+            hasMissedBroker.update { $0 = true }
             return nil
         }
     }
