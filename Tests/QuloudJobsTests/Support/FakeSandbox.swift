@@ -56,10 +56,11 @@ final class FakeSandbox: Sandbox {
     }
 
     let runtime = Box(SHA256.hash([7]))
+    let reader = Box<(any DocumentReader)?>(nil)
     let greeting = Box("")
     let willRun = Box<@Sendable () -> Void>({})
 
-    var documents: (any DocumentReader)? { nil }
+    var documents: (any DocumentReader)? { reader.value }
 
     func check() {}
     func runtimeDigest() -> Bytes32 { runtime.value }

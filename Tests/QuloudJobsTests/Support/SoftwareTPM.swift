@@ -66,6 +66,11 @@ struct SoftwareTPM: Sendable {
             "tpm2_pcrextend", "--tcti", connection, "\(number):sha256=\(String(repeating: "1", count: 64))")
     }
 
+    /// Runs a script in its folder, with tpm2-tools connected to it.
+    func shell(_ script: String) async throws {
+        try await Self.run("sh", "-ec", "cd \(folder); export TPM2TOOLS_TCTI=\(connection); \(script)")
+    }
+
     private static func run(_ name: String, _ arguments: String...) async throws {
         var run = ConfinedRun(try #require(ConfinedRun.find(name)), arguments)
         (run.environment, run.timeout) = (["PATH=/usr/bin:/bin"], .seconds(300))
