@@ -22,6 +22,7 @@ options = ["yes", "no", "undecided"]
 def play(browser, household):
     def run(node, *words, **options):
         return household.run(household.command(node, *words), **options)
+    a_document_is_found_by_its_text(browser)
     a_share_is_made_and_ended(browser, household, run)
     a_key_request_is_vetoed(browser, run)
     a_room_is_answered(browser, household, run)
@@ -35,6 +36,19 @@ def play(browser, household):
     browser.type("Space on this machine", "3 GiB")
     browser.press("Save")
     browser.sees("of 3.00.GiB")
+
+
+def a_document_is_found_by_its_text(browser):
+    browser.press("Restore")
+    browser.type("Search all snapshots", "dear jonas")
+    browser.press("Search")
+    browser.press("Search inside documents")
+    browser.press("Index default")
+    browser.press("Index")
+    browser.sees("Searched the backup of.*letter.txt.*Dear Jonas,")
+    browser.press("Versions of letter.txt")
+    check(browser.download("Download") == b"Dear Jonas,\n", "a document is found by its text, and downloaded")
+    browser.press("Close")
 
 
 def a_share_is_made_and_ended(browser, household, run):

@@ -64,6 +64,11 @@ def check_proofs(net):
     do(anybody, f"job verify {net.root}/whole.proof --owner {net.root}/anna.card", "job verify of another", ok=(1,))
 
 
+def check_rerun(net):
+    net["host"].set("search", "runtime", f"{net.root}/runtime")
+    same("the rerun", insist(net["host"], f"job verify {net.root}/whole.proof --rerun")["isRerun"], True)
+
+
 def check_records(net):
     same("approved workers", [worker["name"] for worker in do_all(net["host"], "worker list")], ["ben"])
     insist(net["host"], "job list")

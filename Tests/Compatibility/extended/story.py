@@ -125,6 +125,7 @@ def in_place(fixture, program, old):
             ("a room with a PIN challenge goes on", rooms.check_pin, BFV),
             ("the table is queried", tables.check, BFV),
             ("job proofs are verified", jobs.check_proofs),
+            ("a stored job is rerun", jobs.check_rerun, TPM),
             ("the worker and its jobs are listed", jobs.check_records),
             ("a new job runs under the stored policy", jobs.run, TPM),
             ("the revoked repair token stays revoked", permits.check),
