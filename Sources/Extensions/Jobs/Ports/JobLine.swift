@@ -33,6 +33,8 @@ extension JobLine {
 struct FabricLine: JobLine {
     private let context: OwnerContext
     let card: ContactCard
+    /// Some node could not be asked, so its silence is not its fault.
+    let hasMissedBroker = Latest(false)
 
     init(_ context: OwnerContext, as name: String) {
         (self.context, card) = (context.withoutWaiting, context.keys.contact.card(of: name).card)
@@ -49,10 +51,16 @@ struct FabricLine: JobLine {
             case .describe, .activate: .seconds(180)
             default: context.settings.placement.headPatience
             }
-        return try await context.peers.answer(from: node, .job, timeout: timeout) {
-            JobRequest(step, from: card, $0).signed(by: context.keys.contact)
-        } accept: {
-            try? JobAnswer.verified(Array($0), from: node, request: $1)
+        do {
+            return try await context.peers.answer(from: node, .job, timeout: timeout) {
+                JobRequest(step, from: card, $0).signed(by: context.keys.contact)
+            } accept: {
+                try? JobAnswer.verified(Array($0), from: node, request: $1)
+            }
+        } catch let error as FabricError where error.kind == .unreachable {
+            // The broker is away, and this node has no link. Others may have one.
+            hasMissedBroker.update { $0 = true }
+            return nil
         }
     }
 }
