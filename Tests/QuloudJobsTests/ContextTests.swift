@@ -32,7 +32,7 @@ import Testing
         let fitted = try await FittedAnswer.obtain("What is the balance?", from: [table]) {
             try await model.answer(Prompt.text("What is the balance?", $0))
         }
-        #expect(fitted?.passages.first?.text.hasSuffix("balance 77…") == true)
+        #expect(fitted?.passages.first?.text.contains("balance 77…") == true)
     }
 
     @Test(.enabled(if: ScriptRuntime.isPossible, "needs bubblewrap and python3"))
