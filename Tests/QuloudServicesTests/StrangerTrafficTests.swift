@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudMembership

@@ -5,7 +5,9 @@ extension ConfigurationKey {
     /// The key that `typed` names among `keys`: "owner.quorum", or "quorum" if only one section has it.
     package static func find(_ typed: String, among keys: [ConfigurationKey]) throws(Failure) -> ConfigurationKey {
         let name = typed.stripped.lowercased().replacing("-", with: "_")
-        let found = keys.filter { $0.path == name || $0.name == name }
+        var found = keys.filter { $0.path == name || $0.name == name }
+        // Scripts rely on "capacity" and the like to mean the holder's.
+        if found.count > 1 { found.removeAll { $0.section == "strangers" } }
         if found.count == 1 { return found[0] }
         guard found.isEmpty else {
             throw Failure(

@@ -103,6 +103,7 @@ import Testing
             "08:00-18:00", "/srv/x", "loss", "http://127.0.0.1:11434", "s3://backups/quloud", "23:30",
             "postgresql://a@/b", "smtp://mail.example",
             String(repeating: "ab", count: 32),
+            "quloud://hub.example:4222/" + String(repeating: "ab", count: 32),
         ]
         let candidates: [ConfigurationValue] =
             switch key.kind {

@@ -47,7 +47,7 @@ extension CommandDefinition {
             [
                 ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
                 VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition, JobCommand.definition,
-                WorkerCommand.definition, ModelCommand.definition,
+                WorkerCommand.definition,
             ]
         ),
         (
@@ -63,7 +63,8 @@ extension CommandDefinition {
             "Other",
             [
                 ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition,
-                VersionCommand.definition, CompletionsCommand.definition, HelpCommand.definition,
+                ModelCommand.definition, VersionCommand.definition, CompletionsCommand.definition,
+                HelpCommand.definition,
             ]
         ),
     ]
