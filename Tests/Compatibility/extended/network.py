@@ -72,6 +72,8 @@ def insist(node, line, what=None):
     try:
         until(f"the peers answer {node.name}'s `{line}`", is_answered)
     except Wrong as late:
+        if done is None:
+            raise
         raise Wrong(f"{late}; it ends with {done.returncode}: {done.stdout[-400:]} {done.stderr[-400:]}") from None
     if done.returncode:
         raise Wrong(f"{node.name}: quloud {line} ends with {done.returncode}: {done.stderr[-400:]}")
