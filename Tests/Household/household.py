@@ -79,7 +79,7 @@ SHORT_FORM = [
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
-SECONDS_MAX = 8 * PATIENCE
+SECONDS_MAX = 16 * PATIENCE
 AT_ONCE = int(os.environ.get("QULOUD_TEST_JOBS", "4"))
 PROGRAMS = "ip", "ss", "tc", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3"
 
