@@ -8,6 +8,17 @@ import Testing
 extension SystemTests {
     /// What an owner tells strangers, and what it believes of them.
     @Suite struct StrangerOwnerTests {
+        /// Test holders have labels by default, and an owner ignores a stranger that has one.
+        private func withUnlabelled(holders count: UInt8, _ body: (World, [TestHolder]) async throws -> Void)
+            async throws
+        {
+            try await World.with(holders: 0) { world, _ in
+                var holders: [TestHolder] = []
+                for number in 1...count { holders.append(try await world.join(number) { $0.label = "" }) }
+                try await body(world, holders)
+            }
+        }
+
         private func owner(in world: World, friends: [NodeID], listed: Latest<[NodeID]>) async throws -> TestOwner {
             let strangers = Strangers(time: world.time, isMember: { friends.contains($0) }, askHost: { listed.value })
             try await strangers.refresh(ifOlderThan: .zero)
@@ -18,7 +29,7 @@ extension SystemTests {
         }
 
         @Test func onlyListedStrangersWithoutALabelCount() async throws {
-            try await World.with(holders: 3) { world, holders in
+            try await withUnlabelled(holders: 3) { world, holders in
                 let posing = try await world.join(4) { $0.label = "garden" }
                 let owner = try await owner(
                     in: world, friends: [holders[0].id], listed: Latest([holders[1].id, posing.id]))
@@ -28,7 +39,7 @@ extension SystemTests {
         }
 
         @Test func aRepairNamesNoFriendToAStranger() async throws {
-            try await World.with(holders: 2) { world, holders in
+            try await withUnlabelled(holders: 2) { world, holders in
                 let listed = Latest<[NodeID]>([])
                 let owner = try await owner(in: world, friends: [holders[0].id], listed: listed)
                 listed.set([holders[1].id])
@@ -43,7 +54,7 @@ extension SystemTests {
         }
 
         @Test(arguments: [0, 1]) func strangersHaveNoVoteOnTheTime(friends: Int) async throws {
-            try await World.with(holders: 3) { world, holders in
+            try await withUnlabelled(holders: 3) { world, holders in
                 let ids = holders.map(\.id)
                 let owner = try await owner(in: world, friends: Array(ids.prefix(friends)), listed: Latest(ids))
                 _ = try await owner.audit()
