@@ -1,4 +1,4 @@
-"""The commands of docs/guide/object-storage.md, and what they need: a bucket and the second service."""
+"""The commands of docs/network/object-storage.md, and what they need: a bucket and the second service."""
 
 import re
 import shutil
@@ -9,7 +9,7 @@ from network import PACKAGING, ROOT
 from s3_servers import CREDENTIALS, KEY_ID, REGION, SECRET, Garage
 from story import eventually, expect
 
-TEXT = (ROOT / "docs/guide/object-storage.md").read_text().replace("\\\n", "")
+TEXT = (ROOT / "docs/network/object-storage.md").read_text().replace("\\\n", "")
 ADDING = "Add a bucket as a further holder"
 
 

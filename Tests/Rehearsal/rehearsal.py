@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "Tests/Interop"))
 from fleet import Failed, Fleet, check, make_files, perform, same  # noqa: E402
 
-DOCUMENTS = [page.read_text() for page in (ROOT / "README.md", ROOT / "docs/getting-started.md", *ROOT.glob("docs/guide/*.md"))]
+DOCUMENTS = [page.read_text() for page in (ROOT / "README.md", *ROOT.glob("docs/**/*.md"))]
 SWITCH = "ip link add lan type bridge && ip link set lan up && echo up && exec sleep infinity"
 # From the switch. A new machine with an old address has the old card, too: the others remember it for half a minute.
 CABLE = """

@@ -84,7 +84,7 @@ extension RoomError: ExplainedError {
         case .pinWrong: "run `quloud bfv check`, then join again"
         case .evaluationRefused:
             "the evaluator runs `quloud config set tables.evaluate_for NAME...` with that name among them"
-        case .limitExceeded: "try again later, or with less; docs/guide/rooms.md lists the limits"
+        case .limitExceeded: "try again later, or with less; docs/extensions/rooms.md lists the limits"
         case .signatureInvalid where party == .nobody:
             "check that you have the right files, and get them again; if it stays, do not rely on this result"
         case .signatureInvalid, .definitionChanged, .criteriaChanged, .profileMalformed, .ballotMalformed,
