@@ -50,8 +50,6 @@ import Testing
         ([["a", "€1"], ["a", "$1"]], #"row 3: "$1" has another currency than row 2"#),
         ([["a", " "]], "rows with an amount"),
         ([["a", "12", "50"]], "row 2: it has 3 cells, and the header has 2"),
-        ([["a", "1"], ["b", "2"], ["c", "3"]], "row 4: it equals the sum of the other rows"),
-        ([["a", "1"], ["b", "2"], ["Total:", "4"]], "row 4: it is called a total"),
         ((1...2001).map { ["k\($0)", "1"] }, #"row 2002: "k2001" would be category 2001"#),
         ([], "a table needs 1 to"),
     ]
@@ -61,7 +59,7 @@ import Testing
         #expect(failure.kind == .usage && failure.message.contains(message), "\(failure.message)")
     }
 
-    @Test(arguments: [("Totaal", 1), ("合計", 2), ("", 2), ("Yhteensä", 10)])
+    @Test(arguments: [("Totaal", 1), ("合計", 2), ("", 2), ("Total 2026", 2), ("Yhteensä", 10)])
     func aTotalIsLeftOutWithAWarning(label: String, rows: Int) throws {
         let table = try table((1...rows).map { ["k\($0)", "5"] } + [[label, "\(rows * 5)"]])
         #expect(table.amounts.count == rows && table.shape.rows == rows && table.shape.categories.count == rows)
@@ -73,6 +71,11 @@ import Testing
         [["a", "1"], ["TotalEnergies", "7"]],
     ])
     func anOrdinaryLastRowCounts(rows: [[String]]) throws { #expect(try table(rows).amounts.count == rows.count) }
+
+    @Test(arguments: [["c", "3"], ["Total:", "4"]]) func aDoubtfulLastRowCountsWithAWarning(last: [String]) throws {
+        let table = try table([["a", "1"], ["b", "2"], last])
+        #expect(table.amounts.count == 3 && table.doubts.first?.hasPrefix("row 4 is counted, but") == true)
+    }
 
     @Test(arguments: [(TotalRule.Meaning.total, [1, 2]), (.data, [1, 2, 3])])
     func theLastRowOptionSettlesADoubt(meaning: TotalRule.Meaning, amounts: [Int]) throws {

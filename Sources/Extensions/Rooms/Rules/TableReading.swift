@@ -56,7 +56,7 @@ package struct TableReading: Sendable, Equatable {
                 hint: rows.isEmpty ? "check the file" : "split the file into several tables")
         }
         try take(rows, into: &table)
-        if lastRow == nil, try endsWithTotal(rows, table.amounts) {
+        if lastRow == nil, endsWithTotal(rows, of: &table) {
             table.amounts.removeLast()
             let total = rows.removeLast()
             table.doubts.append(
@@ -224,19 +224,21 @@ package struct TableReading: Sendable, Equatable {
             "add --decimal point or --decimal comma")
     }
 
-    private func endsWithTotal(_ rows: [Row], _ amounts: [Int]) throws(Failure) -> Bool {
-        guard let last = rows.last, let amount = amounts.last else { return false }
+    /// A row that could be either is counted, with a warning.
+    private func endsWithTotal(_ rows: [Row], of table: inout PlainTable) -> Bool {
+        guard let last = rows.last, let amount = table.amounts.last else { return false }
         let label = last.category.folded
         let isShared = !label.isEmpty && Set(rows.dropLast().map(\.category)).contains { $0.folded == label }
-        let others = Array(amounts.dropLast())
+        let others = Array(table.amounts.dropLast())
         if let meaning = TotalRule.meaning(ofLast: amount, labelled: isShared ? nil : label, after: others) {
             return meaning == .total
         }
         let reason =
             amount == others.reduce(0, +)
             ? "it equals the sum of the other rows, so it may be their total"
-            : "it is called a total, but the other rows have a different sum"
-        throw refusal(last.number, reason, "add `--last-row total` to leave it out, or `--last-row data` to count it")
+            : "it is called a total, although the other rows have a different sum"
+        table.doubts.append("row \(last.number) is counted, but \(reason); `--last-row total` would leave it out")
+        return false
     }
 
     private func refusal(_ row: Int, _ reason: String, _ hint: String) -> Failure {

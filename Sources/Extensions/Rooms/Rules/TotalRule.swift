@@ -12,6 +12,9 @@ package enum TotalRule {
             "summa", "suma", "razem", "celkem", "итого", "合計", "合计", "합계",
         ].map(\.folded))
 
+    /// Parts of longer labels, such as "Total 2026". Payees have them too, so they count only with the right sum.
+    private static let stems = ["total", "sum", "gesamt"]
+
     /// nil if it could be either.
     /// - Parameter label: its category, folded; nil if other rows have that category too.
     static func meaning(ofLast amount: Int, labelled label: String?, after others: [Int]) -> Meaning? {
@@ -19,7 +22,11 @@ package enum TotalRule {
         let isCalledTotal = labels.contains(label.filter { $0 != ":" })
         guard amount == others.reduce(0, +) else { return isCalledTotal ? nil : .data }
         let rows = others.count { $0 != 0 }
-        if isCalledTotal || amount != 0 && rows >= (label.isEmpty ? 2 : convincingRows) { return .total }
+        if isCalledTotal || rows >= 2 && stems.contains(where: label.contains)
+            || amount != 0 && rows >= (label.isEmpty ? 2 : convincingRows)
+        {
+            return .total
+        }
         return amount == 0 || rows < 2 ? .data : nil
     }
 }
