@@ -1,7 +1,9 @@
+import QuloudCore
+
 /// Keeps what was loaded last, as much as there is room for. Who wants what is being loaded already waits for the same.
 package actor Shelf<Key: Hashable & Sendable, Value: Sendable> {
     private struct Item {
-        let loading: Task<Value, any Error>
+        let loading: Promise<Value>
         let size: Int
         var used: Int
     }
@@ -25,16 +27,18 @@ package actor Shelf<Key: Hashable & Sendable, Value: Sendable> {
         _ key: Key, size: Int, load: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         let loading = want(key, size: size, load: load)
-        do { return try await loading.value } catch {
+        do { return try await loading.value() } catch {
+            // The load goes on for the other callers.
+            try Task.checkCancellation()
             // Whoever wants it next tries again.
-            if items[key]?.loading == loading { remove(key) }
+            if items[key]?.loading === loading { remove(key) }
             throw error
         }
     }
 
     /// Begins to load what will be wanted soon.
     @discardableResult
-    func want(_ key: Key, size: Int, load: @escaping @Sendable () async throws -> Value) -> Task<Value, any Error> {
+    func want(_ key: Key, size: Int, load: @escaping @Sendable () async throws -> Value) -> Promise<Value> {
         uses += 1
         if let known = items[key] {
             items[key]?.used = uses
@@ -43,7 +47,10 @@ package actor Shelf<Key: Hashable & Sendable, Value: Sendable> {
         while self.size + size > capacity, let oldest = items.min(by: { $0.value.used < $1.value.used }) {
             remove(oldest.key)
         }
-        let loading = Task { try await load() }
+        let loading = Promise<Value>()
+        Task {
+            do { loading.fulfil(.success(try await load())) } catch { loading.fulfil(.failure(error)) }
+        }
         items[key] = Item(loading: loading, size: size, used: uses)
         self.size += size
         return loading
