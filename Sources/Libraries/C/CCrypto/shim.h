@@ -171,35 +171,3 @@ static inline int quloud_p256_verify(const unsigned char *signature, const unsig
     ERR_clear_error();
     return holds;
 }
-
-// Writes the RSA modulus of the certificate `der` if one of the authorities in `pem` vouches for it and its exponent
-// is 65537. Returns its length, or 0.
-static inline int quloud_certified_modulus(const unsigned char *der, long der_size, const unsigned char *pem, int pem_size,
-                                           unsigned char *modulus, int room) {
-    X509 *certificate = der_size > 0 ? d2i_X509(NULL, &der, der_size) : NULL, *authority;
-    X509_STORE *store = X509_STORE_new();
-    X509_STORE_CTX *context = X509_STORE_CTX_new();
-    BIO *source = pem_size > 0 ? BIO_new_mem_buf(pem, pem_size) : NULL;
-    BIGNUM *n = NULL, *e = NULL;
-    int size = 0;
-    if (certificate != NULL && store != NULL && context != NULL && source != NULL) {
-        while ((authority = PEM_read_bio_X509(source, NULL, NULL, NULL)) != NULL) {
-            X509_STORE_add_cert(store, authority);
-            X509_free(authority);
-        }
-        X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
-        const EVP_PKEY *key = X509_get0_pubkey(certificate);
-        if (key != NULL && X509_STORE_CTX_init(context, store, certificate, NULL) == 1 && X509_verify_cert(context) == 1 &&
-            EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_N, &n) == 1 &&
-            EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_E, &e) == 1 && BN_is_word(e, 65537) && BN_num_bytes(n) <= room)
-            size = BN_bn2bin(n, modulus);
-    }
-    BN_free(n);
-    BN_free(e);
-    BIO_free(source);
-    X509_STORE_CTX_free(context);
-    X509_STORE_free(store);
-    X509_free(certificate);
-    ERR_clear_error();
-    return size;
-}
