@@ -118,8 +118,10 @@ extension SystemTests {
 
         @Test func aPackWithoutItsTableIsScanned() async throws {
             try await afterBackup { holder, owner, _, chunks in
-                let holdings = try await holder.holdings()
-                for pack in Set(holdings.map(\.place.pack)) { holder.blobs.tear(pack) }
+                // The fullest pack first: one whose only blob has a damaged header would be quarantined as well.
+                let packs = Dictionary(grouping: try await holder.holdings(), by: \.place.pack)
+                let holdings = packs.values.sorted { $0.count > $1.count }.flatMap(\.self)
+                for pack in packs.keys { holder.blobs.tear(pack) }
                 holder.blobs.tamper(with: holdings[0].key) { $0[$0.count - 1] ^= 1 }
                 holder.blobs.tamper(with: holdings[1].key) { $0[90] ^= 1 }
                 try await holder.index.lose(holdings.map(\.key))
