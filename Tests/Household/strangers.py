@@ -218,6 +218,8 @@ def limits(internet):
     def a_lost_copy_is_repaired():
         for pack in garden.path("/var/lib/quloud/strangers/blobs").glob("??/*"):
             pack.unlink()
+        garden.sudo("quloud scrub", 4).says("damaged or missing")
+        expect(garden.json("quloud holdings")[0]["strangers"]["damagedChunks"] > 0, "holdings shows the damage")
         kiosk.sudo("quloud strangers offer 1GiB")
         expect(ghost.json("quloud audit --all", None)[-1]["lost"], "the audit finds the loss")
         eventually("it is repaired", lambda: ghost.sudo("quloud heal", None).status == 0)

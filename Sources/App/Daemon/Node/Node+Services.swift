@@ -64,6 +64,10 @@ extension Node {
         services.isStranger = configuration.isStranger
         if configuration.isStranger, environment.isDaemon {
             services.roles.holder = { [self] () throws(Failure) in try use(.strangerStore, strangerStore)?.service }
+        } else if environment.isDaemon, StrangerStore(configuration).isNeeded {
+            services.roles.strangerStore = { [self] () throws(Failure) in
+                try use(.strangerStore, strangerStore)?.service
+            }
         }
         services.strangerFacts = {
             var facts = StrangerStatus()

@@ -83,7 +83,9 @@ struct StrangerStore: Sendable {
         guard isNeeded else { return nil }
         let each = holder.grant > 0 ? min(holder.grant, holder.capacity) : holder.capacity
         var offer = StrangerStatus.Offer(capacityBytes: Int64(holder.capacity), eachBytes: Int64(each), folder: blobs)
-        offer.storedBytes = try? await running?.index.usage().storedBytes
+        let usage = try? await running?.index.usage()
+        offer.storedBytes = usage?.storedBytes
+        offer.damagedChunks = usage.map { $0.damagedChunks + $0.missingChunks }
         offer.freeBytes = try? await running?.freeBytes()
         offer.endsAt = running?.departure.end?.milliseconds
         offer.problem = running?.watch.problem

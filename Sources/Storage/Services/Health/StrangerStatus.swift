@@ -32,6 +32,8 @@ package struct StrangerStatus: Codable, Sendable, Equatable {
         package var storedBytes: Int64?
         /// What the capacity and the disk allow, after setting aside all that friends may still store.
         package var freeBytes: Int64?
+        /// Chunks that are damaged or missing; nil unless the store is running.
+        package var damagedChunks: Int?
         /// When the strangers' data will be deleted, because the offer was withdrawn.
         package var endsAt: Int64?
         /// Why the store cannot be used.

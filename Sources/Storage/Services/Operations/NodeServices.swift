@@ -9,6 +9,8 @@ package struct NodeServices: Sendable {
     package struct Roles: Sendable {
         package var owner: @Sendable () throws(Failure) -> OwnerService
         package var holder: @Sendable () throws(Failure) -> HolderService? = { nil }
+        /// A member's second holder, which stores for strangers.
+        package var strangerStore: @Sendable () throws(Failure) -> HolderService? = { nil }
         package var hub: @Sendable () throws(Failure) -> HubService? = { nil }
         package var strangerDesk: @Sendable () throws(Failure) -> StrangerDesk? = { nil }
         package var hosting: @Sendable () throws(Failure) -> Hosting? = { nil }

@@ -24,6 +24,7 @@ extension HoldingsReport {
             let lapse = member.lapsesAt.map { "; not renewed, last lease ends \(time.date($0))" } ?? ""
             facts.add("for \(member.handle)", HumanText.bytes(Int(member.storedBytes)) + quota + lapse)
         }
+        strangers?.add(to: &facts, time)
         if let witnessKey { facts.add("witness key", witnessKey) }
         return facts.text
     }

@@ -28,11 +28,7 @@ extension StrangerStatus {
             facts.add("open network", "\(state); \(door.count) of \(door.countMax) places taken")
             if let link = door.link { facts.add("link", link) }
         }
-        if let offer {
-            facts.add("for strangers", offer.terms(time))
-            if let problem = offer.problem { facts.add("their store", SafeText.line(problem)) }
-            if let use = offer.use { facts.add("they use", use) }
-        }
+        offer?.add(to: &facts, time)
         if let copies {
             if !isStranger { facts.add("with friends", HumanText.count(copies.withFriends, "copy", "copies")) }
             let holders =
@@ -64,7 +60,16 @@ extension StrangerStatus {
 }
 
 extension StrangerStatus.Offer {
-    fileprivate func terms(_ time: TimeText) -> String {
+    func add(to facts: inout Facts, _ time: TimeText) {
+        facts.add("for strangers", terms(time))
+        if let problem { facts.add("their store", SafeText.line(problem)) }
+        if let use { facts.add("they use", use) }
+        if let damagedChunks, damagedChunks > 0 {
+            facts.add("their data", "\(HumanText.count(damagedChunks, "chunk")) damaged or missing")
+        }
+    }
+
+    private func terms(_ time: TimeText) -> String {
         guard capacityBytes > 0 else {
             return "withdrawn; their data will be deleted \(endsAt.map { time.relative($0) } ?? "after its notice")"
         }
@@ -72,7 +77,7 @@ extension StrangerStatus.Offer {
             "\(HumanText.bytes(Int(capacityBytes))), at most \(HumanText.bytes(Int(eachBytes))) each, in \(SafeText.line(folder))"
     }
 
-    fileprivate var use: String? {
+    private var use: String? {
         guard let storedBytes, let freeBytes else { return nil }
         let text = "\(HumanText.bytes(Int(storedBytes))); \(HumanText.bytes(Int(freeBytes))) free"
         guard freeBytes < (capacityBytes - storedBytes) / 2, storedBytes < capacityBytes / 10 * 9 else { return text }

@@ -28,4 +28,6 @@ package struct HoldingsReport: Codable, Sendable, Equatable {
     package var members: [HeldMember] = []
     /// The key with which this node cosigns custody logs, for `quloud log check --witness`; nil if it is no witness.
     package var witnessKey: String?
+    /// The separate store for strangers; nil if they get no space here.
+    package var strangers: StrangerStatus.Offer?
 }

@@ -9,7 +9,7 @@ package struct HoldingsRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> HoldingsReport {
-        let holder = try node.requiredHolder()
+        let holder = try node.mainHolder()
         let summary = try await HoldingSummary.of(holder.context)
         let counts = holder.context.counters.values
         func kept(_ state: Holding.State) -> HoldingsReport.Kept {
@@ -24,6 +24,6 @@ package struct HoldingsRequest: Operation {
             lastProvedAt: counts.lastProved?.milliseconds, leavesAt: holder.context.departure.end?.milliseconds,
             capacityBytes: holder.context.settings.capacityBytes, freeBytes: try await holder.context.freeBytes(),
             members: try await MemberHoldings.all(in: holder.context).map { HeldMember($0).named(by: node.friends) },
-            witnessKey: try await holder.context.witnessKey()?.text)
+            witnessKey: try await holder.context.witnessKey()?.text, strangers: await node.strangerFacts().offer)
     }
 }

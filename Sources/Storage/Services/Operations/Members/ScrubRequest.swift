@@ -10,18 +10,32 @@ package struct ScrubRequest: Operation {
     package init() {}
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ScrubReport {
-        let holder = try node.requiredHolder()
-        let chunks = try await holder.context.index.usage().chunks
+        var report = ScrubReport(chunks: 0, damaged: 0, totalDamaged: 0, seconds: 0)
+        try await scrub(node.mainHolder(), into: &report)
+        if node.holder != nil, let strangers = try node.roles.strangerStore() {
+            try await scrub(strangers, into: &report)
+        }
+        return report
+    }
+
+    private func scrub(_ holder: HolderService, into report: inout ScrubReport) async throws {
+        report.chunks += try await holder.context.index.usage().chunks
         let start = holder.context.time.uptime
         let damaged = try await holder.scrubAll()
         let usage = try await holder.context.index.usage()
-        return ScrubReport(
-            chunks: chunks, damaged: damaged, totalDamaged: max(damaged, usage.damagedChunks + usage.missingChunks),
-            seconds: (holder.context.time.uptime - start).inSeconds)
+        report.damaged += damaged
+        report.totalDamaged += max(damaged, usage.damagedChunks + usage.missingChunks)
+        report.seconds += (holder.context.time.uptime - start).inSeconds
     }
 }
 
 extension NodeServices {
+    /// The holder for members, or else the one for strangers.
+    func mainHolder() throws(Failure) -> HolderService {
+        if try roles.holder() == nil, let strangers = try roles.strangerStore() { return strangers }
+        return try requiredHolder()
+    }
+
     func requiredHolder() throws(Failure) -> HolderService {
         if let holder = try roles.holder() { return holder }
         throw Failure(
